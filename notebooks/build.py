@@ -52,10 +52,9 @@ import nbformat
 
 from hasim.course import load_exercises
 from hasim.course.checkpoints import format_cells, get_builtin_path, parse_cells
-from hasim.course.incidents.definition import read_definition
-from hasim.course.incidents.exercise import IncidentExercise
 from hasim.course.lessons import LESSONS
 from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
+from hasim.course.task import Task
 from hasim.i18n import translate
 
 HERE = Path(__file__).resolve().parent
@@ -231,7 +230,7 @@ def build_cell_metadata(code: str, lang: str) -> dict[str, str]:
     call = re.fullmatch(r'(exercise|incident)\("([\w/-]+)".*\)', code)
     if call is None:
         return {}
-    task = load_exercises()[call[2]] if call[1] == "exercise" else IncidentExercise(read_definition(call[2]), 0)
+    task = load_exercises()[call[2]] if call[1] == "exercise" else Task(read_definition(call[2]), 0)
     return {"hasim_title": task.title.render(lang)}
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from hasim.course import TaskExercise, load_exercises
+from hasim.course import load_exercises
 from hasim.course.lessons import LESSONS, get_lesson
 from hasim.i18n import translate
 
@@ -79,7 +79,7 @@ def _list_topics(lang: str) -> Iterable[tuple[object, ...]]:
 
 def _list_misconceptions(lang: str) -> Iterable[tuple[object, ...]]:
     for exercise in load_exercises().values():
-        for mistake in exercise.misconceptions if isinstance(exercise, TaskExercise) else exercise.distractors:
+        for mistake in exercise.misconceptions:
             yield f"`{exercise.name}`", f"`{mistake.name}`", mistake.hint.render(lang).replace("|", r"\|")
 
 

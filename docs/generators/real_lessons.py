@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from hasim.course.incidents.definition import list_incident_ids
 from hasim.course.lessons import LESSONS
+from hasim.course.selections import list_incident_ids
 from scripts.real_nodes.compare import read_recording
 from scripts.real_nodes.course import (
     EDITIONS,

@@ -79,7 +79,36 @@ class TrialError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class FailoverTrial:
-    """A test of a service's availability. `hasim.course.build_availability_goal` describes the attributes."""
+    """A test of a service's availability.
+
+    Each kind of fault is injected on a copy of the cluster, first on the active node. That node is then repaired,
+    and the node that took over fails in turn. The goal is unmet if a fault has no effect, or if the service stays
+    down or is active twice (even briefly, if fencing is enabled). All nodes must be online, and the service managed.
+
+    Attributes
+    ----------
+    resources : list of str
+        The primitives or groups that make up the service. By default, every service in the cluster.
+    promoted : str
+        A primitive that must be promoted on the node that runs `resources`.
+    address : str
+        The IP address at which a client must get the web page. By default, an address of the service that
+        serves the page before the first fault, if there is one.
+    together : bool, default True
+        Whether `resources` must run on the same node.
+    faults : list of str, default ["kill", "power-off"]
+        Any of "kill", "power-off", "unplug", "partition" (between the nodes only), "standby", "gateway" (one
+        node cannot reach it), and "kill-repeatedly" (up to the migration threshold). The last three must move
+        the service.
+    kill : list of str
+        The primitives to kill. By default, all of the service. "kill-repeatedly" uses the last one.
+    fencing : bool, default False
+        Whether fencing must be enabled and must really reset an unplugged node.
+    ignore_moves, ignore_failures : bool, default False
+        Whether to clear the constraints of move commands, or the fail counts, on the copy first.
+    recover : list of str
+        Commands to run on a failed node as part of its repair.
+    """
 
     resources: Sequence[str] = ()
     promoted: str = ""

@@ -15,7 +15,6 @@ from hasim.cli.console import (
     ExitStatus,
 )
 from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
-from hasim.course.exam import PRACTICE_EXAM
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.class_progress import (
     LearnerProgress,
@@ -26,6 +25,7 @@ from hasim.course.grading.class_progress import (
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, SessionGrader
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SESSION_SUFFIX, LearnerSubmission, SubmittedSession
+from hasim.course.registry import PRACTICE_EXAM
 
 WATCH_INTERVAL_SECONDS = 15
 """Seconds between updates with ``--watch``."""

@@ -16,13 +16,14 @@ from hasim.cli.console import (
 from hasim.cli.output_files import check_output
 from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
 from hasim.course import load_exercises
-from hasim.course.exam import PRACTICE_EXAM, build_exam
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
-from hasim.course.incidents.definition import ID_PREFIX, list_incident_ids
+from hasim.course.incidents import INCIDENT_PREFIX
+from hasim.course.registry import PRACTICE_EXAM
+from hasim.course.selections import build_exam, list_incident_ids
 from hasim.host_files import read_text, write_text
 
 EXAMPLES = (
@@ -73,7 +74,7 @@ def run(args: Namespace) -> ExitStatus:
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)
     attempted = {grade.exercise for learner in learners for grade in learner.grades}
-    incidents = [ID_PREFIX + name for name in list_incident_ids()]
+    incidents = [INCIDENT_PREFIX + name for name in list_incident_ids()]
     built_in = [name for name in (*load_exercises(), *incidents) if name in attempted]
     text = format_gradebook(learners, exam_tasks or list(dict.fromkeys([*built_in, *own])), args.lang)
     errors = {

@@ -7,7 +7,7 @@ from contextlib import redirect_stdout
 
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import report_read_errors
-from hasim.course.exercise import ExerciseError
+from hasim.course.errors import ExerciseError
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.session import SessionError
 
@@ -26,6 +26,4 @@ def validate_exercise_file(path: str, lang: str) -> list[str]:
     """Return the exercise ids in a file, or [] if `path` is empty. Raise CommandError if an exercise is invalid."""
     with report_read_errors(path, ExerciseError, SessionError), redirect_stdout(sys.stderr):
         exercises = load_exercise_file(path, lang) if path else []
-        for exercise in exercises:
-            exercise.validate(lang)
     return [exercise.name for exercise in exercises]

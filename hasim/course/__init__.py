@@ -1,9 +1,8 @@
 """Exercises that are evaluated against the simulated cluster, and their grading.
 
-A `TaskExercise` asks the learner to bring a cluster into a given state. A `QuizExercise` asks a `ClusterQuestion`
-about what the cluster will do. `get_exercise` and `load_exercises` look exercises up by id, and `grade_session`
-grades a saved session. Instructors create their own exercises from the same classes, and `load_exercise_file` reads
-them from a file. `load_incident` opens a cluster that is broken for an unknown reason.
+A `Task` asks the learner to bring a cluster into a given state. A `Question` asks what the cluster will do. Both are
+written in a lesson's source file and compiled by ``hasim build``. `get_exercise` and `load_exercises` look them up by
+id, `load_task` and `load_incident` start an attempt, and `grade_session` grades a saved one.
 
 This package has no widgets; see `hasim.lab.exercise`.
 """
@@ -11,50 +10,42 @@ This package has no widgets; see `hasim.lab.exercise`.
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from hasim.course.availability import build_availability_goal
-from hasim.course.exercise import (
-    Exercise,
-    ExerciseError,
-    ExerciseResult,
-    ExerciseSetup,
-    Misconception,
-    TaskExercise,
-    TaskGoal,
-)
-from hasim.course.lesson_step import LessonStep
+from hasim.course.errors import ExerciseError
+from hasim.course.exercise import ExerciseResult, ExerciseSetup
 from hasim.course.question import ClusterQuestion
-from hasim.course.quiz import Distractor, QuizExercise
-from hasim.i18n import Message
 
 if TYPE_CHECKING:
+    from hasim.course.attempt import TaskAttempt, load_incident, load_task
     from hasim.course.grading.autograde import SessionGrade, grade_session
-    from hasim.course.grading.exercise_file import load_exercise_file
-    from hasim.course.incidents.library import Incident, list_incidents, load_incident
+    from hasim.course.quiz import Question
     from hasim.course.registry import get_exercise, load_exercises
+    from hasim.course.selections import list_incidents
+    from hasim.course.task import Task
 
 __all__ = [
     "ClusterQuestion",
-    "Distractor",
-    "Exercise",
     "ExerciseError",
     "ExerciseResult",
     "ExerciseSetup",
-    "Incident",
-    "LessonStep",
-    "Message",
-    "Misconception",
-    "QuizExercise",
+    "Question",
     "SessionGrade",
-    "TaskExercise",
-    "TaskGoal",
-    "build_availability_goal",
+    "Task",
+    "TaskAttempt",
     "get_exercise",
     "grade_session",
     "list_incidents",
-    "load_exercise_file",
     "load_exercises",
     "load_incident",
+    "load_task",
 ]
+_LAZY_NAMES = {
+    "attempt": ("TaskAttempt", "load_incident", "load_task"),
+    "grading.autograde": ("SessionGrade", "grade_session"),
+    "quiz": ("Question",),
+    "registry": ("get_exercise", "load_exercises"),
+    "selections": ("list_incidents",),
+    "task": ("Task",),
+}
 
 
 def __dir__() -> list[str]:
@@ -64,12 +55,7 @@ def __dir__() -> list[str]:
 
 def __getattr__(name: str) -> Any:
     """Import the registry and the grader on first use, because a Board starts without them."""
-    if name in ("get_exercise", "load_exercises"):
-        return getattr(import_module("hasim.course.registry"), name)
-    if name in ("SessionGrade", "grade_session"):
-        return getattr(import_module("hasim.course.grading.autograde"), name)
-    if name in ("Incident", "list_incidents", "load_incident"):
-        return getattr(import_module("hasim.course.incidents.library"), name)
-    if name == "load_exercise_file":
-        return getattr(import_module("hasim.course.grading.exercise_file"), name)
+    for module, names in _LAZY_NAMES.items():
+        if name in names:
+            return getattr(import_module(f"{__name__}.{module}"), name)
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

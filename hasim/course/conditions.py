@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property, reduce
-from inspect import signature
 from itertools import combinations, product
 from typing import Any, Final, NamedTuple
 
@@ -31,10 +30,13 @@ from hasim.core.scheduler.unpack.location import unpack_location
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.course import predicates
 from hasim.course.availability import run_trial
-from hasim.course.exercise import ExerciseError, Inputs, NoClusterError, TaskGoal
+from hasim.course.checks import CHECKS
+from hasim.course.errors import ExerciseError
+from hasim.course.exercise import Inputs, NoClusterError
 from hasim.course.solutions import parse_solution
+from hasim.course.variants import Table
 from hasim.data import load_toml
-from hasim.i18n import Message, format_list, join_sentences, translate
+from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.inputs import RunAction
@@ -42,7 +44,6 @@ from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 
-Table = Mapping[str, Any]
 Nodes = str | list[str]
 """A node name, a list of names, or "all"."""
 _EMPTY: Final[Table] = {}
@@ -61,49 +62,9 @@ class _MissingError(Exception):
     """A condition needs a resource that does not exist. Neither the condition nor its negation is met."""
 
 
-def build_goal(table: Table) -> TaskGoal:
-    """Return the goal for a table with a ``text``, an optional ``hint``, and conditions. Raise ExerciseError."""
-    condition = {key: value for key, value in table.items() if key not in ("text", "hint")}
-    validate_condition(condition)
-    last: dict[str, Any] = {}
-
-    def find(session: Session, lang: str) -> Finding:
-        # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
-        if last.get("world") is not session.world or last["key"] != (lang, len(session.history)):
-            finding = ConditionChecker(session, lang).evaluate(condition)
-            last.update(world=session.world, key=(lang, len(session.history)), finding=finding)
-        return Finding(*last["finding"])
-
-    def explain(session: Session, lang: str) -> str:
-        hint = Message(table["hint"]).render(lang) if "hint" in table else ""
-        return join_sentences([find(session, lang).text, hint], lang)
-
-    return TaskGoal(Message(table["text"]), lambda s: find(s, s.lang).met, explain, lambda s: find(s, s.lang).trial)
-
-
 def is_met(session: Session, /, **condition: Any) -> bool:
     """Return whether a session meets a condition that is given as keyword arguments."""
     return ConditionChecker(session, session.lang).evaluate(condition).met
-
-
-def validate_condition(condition: Table) -> None:
-    """Raise ExerciseError if a condition is empty, or has an unknown name or invalid arguments."""
-    if not condition:
-        raise ExerciseError("a condition is missing")
-    for name, value in condition.items():
-        if not hasattr(ConditionChecker, f"check_{name}"):
-            known = (method.removeprefix("check_") for method in dir(ConditionChecker) if method.startswith("check_"))
-            raise ExerciseError(f"unknown condition {name!r}; choose from: {', '.join(known)}")
-        positional, keywords = _split_arguments(value)
-        try:
-            signature(getattr(ConditionChecker, f"check_{name}")).bind(None, *positional, **keywords)
-        except TypeError as error:
-            raise ExerciseError(f"condition {name!r}: {error}") from None
-        if name in ("not", "after"):
-            options = ("inputs", "settle") if name == "after" else ()
-            validate_condition({key: item for key, item in keywords.items() if key not in options})
-        for item in value if name in ("any", "all") else ():
-            validate_condition(item)
 
 
 def _split_arguments(value: Any) -> tuple[list[Any], Table]:
@@ -258,7 +219,9 @@ class ConditionChecker:
         trial = simulate(start, *parse_solution(inputs, start.nodes), settle=settle)
         finding = ConditionChecker(trial, self._lang).evaluate(condition)
         applied = tuple(step.input.to_json() for step in trial.history)
-        report = finding if finding.trial else self._report(finding.met, "trial", finding=finding.text)
+        report = (
+            finding if finding.trial or not finding.text else self._report(finding.met, "trial", finding=finding.text)
+        )
         yield report._replace(trial=(*applied, *finding.trial))
 
     # Resources
@@ -497,9 +460,13 @@ class ConditionChecker:
             yield self._report(met, "fenceable" if met else "not_fenceable", node=node)
 
     def check_failover(self, /, **options: Any) -> Iterator[Finding]:
-        """Check on a copy that a service survives faults. See `build_availability_goal` for the options."""
+        """Check on a copy that a service survives faults. See `FailoverTrial` for the options."""
         error = run_trial(self._session, **options)
         yield Finding(False, error.describe(self._lang), error.list_inputs()) if error else Finding(True)
+
+    def check_check(self, name: str, **arguments: Any) -> Iterator[Finding]:
+        """Run one of the named checks, which are written in Python."""
+        yield Finding(CHECKS[name](self._session, **arguments))
 
     # History since the step or task began
 

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
 from typing import Any, Final
 
 from hasim.course.exercise import ExerciseSetup
@@ -77,3 +80,10 @@ def get_lesson(number: int) -> Lesson:
         if lesson.number == number:
             return lesson
     raise ValueError(f"There is no lesson {number!r}. Give a number from 1 to {len(LESSONS)}.")
+
+
+@cache
+def load_builtin() -> dict[str, Any]:
+    """Return the compiled built-in sources by name."""
+    paths = sorted(Path(__file__).with_name("compiled").glob("*.lesson.json"))
+    return {path.name.partition(".")[0]: json.loads(path.read_bytes()) for path in paths}

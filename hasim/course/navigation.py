@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from hasim.course.exercise import Exercise
-from hasim.course.incidents.definition import ID_PREFIX
+from hasim.course.activity import Activity
+from hasim.course.incidents import INCIDENT_PREFIX
 from hasim.course.lessons import LESSONS, Lesson, get_lesson
-from hasim.course.quiz import QuizExercise
+from hasim.course.quiz import Question
 from hasim.course.spaced_repetition import PracticeAttempt
 from hasim.i18n import translate
 
@@ -58,20 +58,20 @@ def format_lesson_table(is_core: bool, lang: str) -> str:
     return _format_table(("lesson", "duration", "prerequisite"), rows, lang)
 
 
-def format_progress(exercises: Mapping[str, Exercise], attempts: Sequence[PracticeAttempt], lang: str) -> str:
+def format_progress(exercises: Mapping[str, Activity], attempts: Sequence[PracticeAttempt], lang: str) -> str:
     """Summarize the learner's attempts at the exercises, which are given by id, and suggest the next lesson.
 
     A lesson is complete when each of its exercises has been solved at least once. Quizzes are graded by their first
     answer, which has its own column.
     """
-    questions = {name for name, exercise in exercises.items() if isinstance(exercise, QuizExercise)}
+    questions = {name for name, exercise in exercises.items() if isinstance(exercise, Question)}
     attempted = {attempt.exercise for attempt in attempts}
     solved = {attempt.exercise for attempt in attempts if attempt.solved}
     first_results = {attempt.exercise: attempt.solved for attempt in reversed(attempts)}
     rows, complete = [], []
     for lesson in LESSONS:
         own = {name for name in exercises if name.partition("/")[0] in lesson.topics}
-        own |= {ID_PREFIX + name for name in lesson.incidents}
+        own |= {INCIDENT_PREFIX + name for name in lesson.incidents}
         if own <= solved:
             complete.append(lesson)
         if own & attempted:

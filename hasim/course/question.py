@@ -9,9 +9,7 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
-from hasim.core.errors import check_name
 from hasim.course import measurements
-from hasim.course.name_checks import ValidNames
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
@@ -82,15 +80,6 @@ class ClusterQuestion:
             The answer, or ``""`` if it depends on the cluster status and no node can report it.
         """
         return KINDS[self.kind].solve(self, session, before)
-
-    def check(self, names: ValidNames) -> None:
-        """Raise UnknownNameError if the kind is unknown, or if a required resource or node is missing or invalid."""
-        check_name("question", self.kind, KINDS, names.lang)
-        arguments = KINDS[self.kind].arguments.split()
-        if "RESOURCE" in arguments or self.resource:
-            names.check("resource" if "RESOURCE" in arguments else "subject", self.resource)
-        if "NODE" in arguments:
-            names.check("node", self.node)
 
     def is_tied(self, answer: str, session: Session, since: float) -> bool:
         """Return whether the answer names a node that lost only a scheduler tie-break.

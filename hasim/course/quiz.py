@@ -1,79 +1,80 @@
-"""Multiple-choice exercises that ask what the cluster will do after given inputs."""
+"""Multiple-choice questions that ask what the cluster will do after given inputs."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Final
 
-from hasim.course.exercise import (
-    ExerciseError,
-    ExerciseResult,
-    ExerciseSetup,
-    Inputs,
-    convert_common_fields,
-    convert_items,
-    convert_text,
-    set_fields,
-)
-from hasim.course.name_checks import ValidNames
+from hasim.cluster.status.records import MonitorFailureRecord
+from hasim.course.errors import TableError, describe_unknown
+from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.question import KINDS, NOWHERE, ClusterQuestion, format_choice, is_correct
-from hasim.i18n import Message, join_sentences, translate
+from hasim.course.variants import Table, Text
+from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import simulate
-from hasim.session import Session, SessionError
+from hasim.session import Session
+
+_DETECTION_SECONDS: Final = {"at once": 1, "next monitor": 10, "third time": float("inf")}
+"""The longest delay for each answer to a `DetectionDelayQuestion`."""
+
+
+class DetectionDelayQuestion(ClusterQuestion):
+    """A question about how soon a monitor detects a failure."""
+
+    def solve(self, session: Session, before: Session | None = None) -> str:
+        """Classify the time from `before` to the first failed monitor."""
+        since = before.time if before else 0.0
+        delays = (
+            record.time / 1000 - since for record in session.records() if isinstance(record, MonitorFailureRecord)
+        )
+        delay = next((delay for delay in delays if delay >= 0), float("inf"))
+        return next(answer for answer, seconds in _DETECTION_SECONDS.items() if delay <= seconds)
+
+
+def parse_question(text: str) -> ClusterQuestion:
+    """Parse the value of ``ask``, such as ``"fail-count httpd node1"``. Raise TableError if it is invalid."""
+    word, *values = text.split() or [""]
+    if (kind := word.replace("-", "_")) == "detection_delay":
+        return DetectionDelayQuestion(kind, *values[:1])
+    if kind not in KINDS:
+        raise TableError(("ask",), describe_unknown("question", word, (name.replace("_", "-") for name in KINDS)))
+    arguments = KINDS[kind].arguments.split()
+    if not sum("[" not in name for name in arguments) <= len(values) <= len(arguments):
+        raise TableError(("ask",), f"expected {' '.join([word, *arguments])!r}")
+    return ClusterQuestion(
+        kind, **{name.strip("[]").lower(): value for name, value in zip(arguments, values, strict=False)}
+    )
 
 
 @dataclass(frozen=True, slots=True)
 class Distractor:
-    """A wrong answer to a quiz that reveals a known misconception.
-
-    Parameters
-    ----------
-    name : str
-        The id of the misconception, as reported in the gradebook.
-    answer : callable
-        ``answer(before, after)`` computes the wrong answer from the sessions before and after the quiz's inputs.
-    hint : str or Message
-        Shown to a learner who gives that answer.
-
-    Examples
-    --------
-    >>> from hasim.course import get_exercise
-    >>> [distractor.name for distractor in get_exercise("failover/one-more").distractors]
-    ['restarted-in-place', 'other-node-is-fresh']
-    """
+    """A known wrong answer. The gradebook reports its `name`, and the learner sees its `hint`."""
 
     name: str
-    answer: Callable[[Session, Session], str]
-    hint: Message
-
-    def __init__(self, name: str, answer: Callable[[Session, Session], str], hint: Message | str) -> None:
-        set_fields(self, name=name, answer=answer, hint=convert_text(hint, "hint"))
+    answer: str
+    hint: Text
 
 
-@dataclass(frozen=True, slots=True)
-class QuizExercise:
-    """An exercise that asks a question about the cluster's state after a sequence of inputs.
+@dataclass(frozen=True, slots=True, repr=False)
+class Question:
+    """An activity that asks about the cluster's state after a sequence of inputs.
 
     The correct answer is not stored. It is computed by simulating the inputs.
 
-    Parameters
+    Attributes
     ----------
-    name : str
-        The exercise id, such as ``"scores/sum"``.
-    title, text : str or Message
-        The heading and the Markdown description.
-    inputs : list of dict
+    name, title, text, setup, table, seed, variant : object
+        As for `Task`.
+    inputs : tuple of dict
         The session inputs whose effect the learner predicts.
     question : ClusterQuestion
         What is asked about the resulting state.
-    distractors : list of Distractor, optional
+    misconceptions : tuple
         The wrong answers that have a hint.
-    setup : Session, str or ExerciseSetup, default "tutorial"
-        The initial cluster, as for `TaskExercise`.
-    choices : list of str, optional
-        The answers offered. The default depends on the kind of question.
-    labels : mapping of str to str or Message, optional
+    choices : tuple of str
+        The answers offered. If it is empty, they depend on the kind of question.
+    labels : mapping
         Labels for choices that are not names.
 
     Examples
@@ -90,69 +91,27 @@ class QuizExercise:
     """
 
     name: str
-    title: Message
-    text: Message
+    title: Text
+    text: Text
+    setup: ExerciseSetup
+    table: Table
+    seed: int
+    variant: Table
     inputs: Inputs
     question: ClusterQuestion
-    distractors: tuple[Distractor, ...]
-    setup: ExerciseSetup
+    misconceptions: tuple[Distractor, ...]
     choices: tuple[str, ...]
-    labels: Mapping[str, Message]
+    labels: Mapping[str, Text]
 
-    def __init__(
-        self,
-        name: str,
-        title: Message | str,
-        text: Message | str,
-        inputs: Iterable[Mapping[str, Any]],
-        question: ClusterQuestion,
-        distractors: Iterable[Distractor] = (),
-        setup: ExerciseSetup | Session | str = "tutorial",
-        choices: Iterable[str] = (),
-        labels: Mapping[str, Message | str] | None = None,
-    ) -> None:
-        if not isinstance(question, ClusterQuestion):
-            raise TypeError(f"question must be a ClusterQuestion, not {type(question).__name__}")
-        set_fields(
-            self,
-            **convert_common_fields(name, title, text, setup),
-            inputs=convert_items(inputs, dict, "inputs"),
-            question=question,
-            distractors=convert_items(distractors, Distractor, "distractors"),
-            choices=convert_items(choices, str, "choices"),
-            labels={answer: convert_text(label, "labels") for answer, label in (labels or {}).items()},
-        )
-
-    def validate(self, lang: str = "en") -> None:
-        """Check that the inputs can be applied and that one of the choices is correct.
-
-        `hasim.lab.exercise` and grading call this method automatically.
-
-        Parameters
-        ----------
-        lang : str, default "en"
-            The language of error messages.
-
-        Raises
-        ------
-        ExerciseError
-            If the question or an input is invalid, or if no choice is correct.
-        """
-        before, question = self.setup.create_session(lang), self.question
-        try:
-            after = self.apply_inputs(before)
-            if type(question) is ClusterQuestion:
-                question.check(ValidNames.collect(after, (), lang))
-        except SessionError as error:
-            raise ExerciseError(f"{self.name}: {error}") from None
-        truth = question.solve(after, before)
-        if not any(is_correct(answer, truth) for answer in self.list_choices(before)):
-            raise ExerciseError(translate("author.no_correct_choice", lang, name=self.name, answer=truth))
+    def __repr__(self) -> str:
+        return f"<Question {self.name!r}>"
 
     def list_choices(self, session: Session) -> tuple[str, ...]:
         """Return the answers offered for `session`, a session of this exercise."""
         if self.choices or self.question.kind == "where":
             return self.choices or (*session.nodes, NOWHERE)
+        if isinstance(self.question, DetectionDelayQuestion):
+            return tuple(_DETECTION_SECONDS)
         return tuple(KINDS[self.question.kind].list_answers(self.question, session))
 
     def format_choice(self, answer: str, lang: str) -> str:
@@ -200,7 +159,7 @@ class QuizExercise:
         feedback = translate("exercise.answer", lang, answer=self.format_choice(answer, lang))
         if is_correct(answer, truth):
             return ExerciseResult(True, ((feedback, True),))
-        known = next((each for each in self.distractors if each.answer(before, after) == answer), None)
+        known = next((each for each in self.misconceptions if each.answer == answer), None)
         if known is None and self.question.is_tied(answer, after, before.time):
             return ExerciseResult(True, ((translate("exercise.also_correct", lang, answer=answer, node=truth), True),))
         from hasim.course.feedback import explain_answer  # Not needed for the first cluster view.

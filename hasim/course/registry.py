@@ -1,29 +1,67 @@
-"""The exercise registry. Every module in `hasim.course.exercises` is discovered automatically."""
+"""Look up activities by id: those of the built-in lessons, the built-in incidents, and an instructor's."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from functools import cache
-from importlib import import_module
-from pkgutil import iter_modules
-from typing import Any
+from typing import Final
 
-from hasim.course import exercises
-from hasim.course.exam import PRACTICE_EXAM, build_exam
-from hasim.course.exercise import Exercise, ExerciseError, TaskExercise
-from hasim.course.exercise_data import load_data_quizzes, load_data_tasks
-from hasim.course.incidents.definition import ID_PREFIX, list_incident_ids, read_definition
-from hasim.course.incidents.exercise import IncidentExercise
-from hasim.course.lessons import LESSONS
-from hasim.course.pre_post_test import PHASES, build_test
-from hasim.course.quiz import QuizExercise
-from hasim.data import load_toml
-from hasim.i18n import translate
+from hasim.course.activity import Activity, build_activity, build_task, classify_table
+from hasim.course.errors import describe_unknown
+from hasim.course.incidents import INCIDENT_PREFIX
+from hasim.course.lessons import load_builtin
+from hasim.course.task import Task
+from hasim.course.variants import Table
+
+PRACTICE_EXAM: Final = 1
+"""The default exam number."""
+STEP_SUFFIX: Final = "#step"
+"""Distinguishes the table of a step from that of an exercise with the same id."""
+_registered: dict[str, Table] = {}
+
+
+def register_activities(tables: Mapping[str, Table]) -> None:
+    """Make the compiled activities of an instructor's lesson available by id."""
+    _registered.update(tables)
+
+
+def list_tables() -> dict[str, Table]:
+    """Return the tables of the built-in activities by id, in course order."""
+    return {name: table for lesson in load_builtin().values() for name, table in lesson["activities"].items()}
+
+
+def list_ids(*kinds: str) -> list[str]:
+    """List the ids of the built-in and registered activities for which `classify_table` returns one of `kinds`."""
+    tables = list_tables() | _registered
+    return [name.removesuffix(STEP_SUFFIX) for name, table in tables.items() if classify_table(table) in kinds]
+
+
+def get_table(name: str) -> Table:
+    """Return the compiled table of an activity, which must not be modified. Raise KeyError if the id is unknown."""
+    return _registered.get(name) or list_tables()[name]
+
+
+def expand_id(name: str) -> str:
+    """Return the id for the name of a built-in incident. Return any other name unchanged."""
+    return INCIDENT_PREFIX + name if INCIDENT_PREFIX + name in list_tables() | _registered else name
+
+
+def require_id(name: str, *kinds: str) -> str:
+    """Return the full id of an activity of one of the kinds. Raise KeyError, with the nearest id, if there is none."""
+    if (name := expand_id(name)) not in (known := list_ids(*kinds)):
+        raise KeyError(describe_unknown(kinds[0], name, (each.removeprefix(INCIDENT_PREFIX) for each in known)))
+    return name
+
+
+def load_step(name: str, tools: str = "crm") -> Task:
+    """Return a "Your turn" step. Raise KeyError if the id is unknown."""
+    tables = list_tables() | _registered
+    return build_task(name, tables.get(name + STEP_SUFFIX) or tables[require_id(name, "step")], tools=tools)
 
 
 @cache
-def load_exercises(exam: int = PRACTICE_EXAM) -> dict[str, Exercise]:
-    """Return all exercises by id.
+def load_exercises(exam: int = PRACTICE_EXAM) -> dict[str, Activity]:
+    """Return the built-in exercises and questions by id.
 
     Parameters
     ----------
@@ -32,91 +70,47 @@ def load_exercises(exam: int = PRACTICE_EXAM) -> dict[str, Exercise]:
 
     Returns
     -------
-    dict of str to Exercise
+    dict of str to Task or Question
         Lesson exercises in lesson order, then exam tasks and the pre/post-test. The dict is cached and must not be
         modified. For incidents, see `list_incidents`.
-
-    Raises
-    ------
-    ValueError
-        If two exercises have the same id.
 
     Examples
     --------
     >>> list(load_exercises())[:2]
     ['failover/bring-back', 'failover/one-more']
     """
-    by_name: dict[str, Exercise] = {}
-    modules = (import_module(f"{exercises.__name__}.{info.name}") for info in iter_modules(exercises.__path__))
-    in_modules = [exercise for module in modules for exercise in module.EXERCISES]
-    tests = [exercise for phase in PHASES for exercise in build_test(phase)]
-    known = {exercise.name for exercise in (*in_modules, *tests)}
-    in_data: list[Exercise] = [*load_data_tasks(), *load_data_quizzes()]
-    in_lessons = sorted((*in_modules, *(each for each in in_data if each.name not in known)), key=_find_position)
-    for entry in (*in_lessons, *build_exam(exam), *tests):
-        if entry.name in by_name:
-            raise ValueError(f"two exercises are called {entry.name}")
-        by_name[entry.name] = entry
-    return by_name
+    tables = list_tables().items()
+    return {
+        name: build_activity(name, table, exam)
+        for name, table in tables
+        if classify_table(table) in ("exercise", "quiz")
+    }
 
 
-def _find_position(exercise: Exercise) -> tuple[int, int]:
-    """Return the positions of an exercise's topic in the course and of its table in the data file, or else the end."""
-    topics, topic = [name for lesson in LESSONS for name in lesson.topics], exercise.name.partition("/")[0]
-    return [*topics, topic].index(topic), [*load_toml("exercises"), exercise.name].index(exercise.name)
-
-
-def add_exercises(exercises: Iterable[Exercise], exam: int = PRACTICE_EXAM, lang: str = "en") -> dict[str, Exercise]:
-    """Return a new dict of the built-in exercises and the given ones. Raise ExerciseError if an id is in use."""
-    built_in = load_exercises(exam)
-    by_name = dict(built_in)
-    for exercise in exercises:
-        if not isinstance(exercise, TaskExercise | QuizExercise):
-            raise TypeError(f"expected a TaskExercise or a QuizExercise, not {type(exercise).__name__}")
-        if by_name.setdefault(exercise.name, exercise) is not exercise:
-            key = "author.built_in_id" if exercise.name in built_in else "author.duplicate_id"
-            raise ExerciseError(translate(key, lang, name=exercise.name))
-    return by_name
-
-
-def find_attempted_exercise(header: Mapping[str, Any], by_name: Mapping[str, Exercise]) -> Exercise | None:
-    """Return the exercise that a session header names, or None. An incident is built for the header's seed."""
-    name, seed = str(header.get("exercise", "")), header.get("seed", 0)
-    exercise = by_name.get(name)
-    if isinstance(exercise, IncidentExercise) and not exercise.is_exam:
-        return IncidentExercise(exercise.definition, seed)
-    # The header is untrusted, so it must not be able to name a file.
-    if exercise is None and name in (ID_PREFIX + known for known in list_incident_ids()):
-        return IncidentExercise(read_definition(name), seed)
-    return exercise
-
-
-def get_exercise(name: str, exam: int = PRACTICE_EXAM) -> Exercise:
-    """Return the exercise with the given id.
+def get_exercise(name: str, exam: int = PRACTICE_EXAM) -> Activity:
+    """Return the graded activity with the given id.
 
     Parameters
     ----------
     name : str
-        The exercise id, such as ``"scores/home"``.
+        The id, such as ``"scores/home"``.
     exam : int, default 1
-        The seed for exam tasks.
+        The seed for exam tasks and other activities that have variants.
 
     Returns
     -------
-    Exercise
-        A `TaskExercise` or a `QuizExercise`.
+    Task or Question
+        The activity.
 
     Raises
     ------
     KeyError
-        If the id is unknown. The message lists the valid ids.
+        If the id is unknown. The message names the nearest valid id.
 
     Examples
     --------
     >>> get_exercise("exam/build", exam=7).setup.metadata
     {'exam': 7}
     """
-    by_name = load_exercises(exam)
-    if name not in by_name:
-        raise KeyError(f"there is no exercise {name!r}; choose from: {', '.join(by_name)}")
-    return by_name[name]
+    name = require_id(name, "exercise", "quiz", "incident")
+    return build_activity(name, get_table(name), exam)

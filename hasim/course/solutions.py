@@ -1,37 +1,66 @@
-"""The notation for the solutions of steps and tasks."""
+"""The notation for the commands and faults in solutions and setups."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from hasim.course.exercise import ExerciseError
-from hasim.replay.inputs import parse_input
+from hasim.course.variants import select_variant
 from hasim.replay.terminal.shell_input import split_commands
 
-Solution = str | Sequence[str | Mapping[str, Any]]
-"""Shell commands, one per line, or a list of such texts and of session inputs."""
+Solution = str | Mapping[str, Any] | Sequence[str | Mapping[str, Any]]
+"""Shell commands, one per line, a session input, or a list of both. Any part can be a table of tools."""
 
 
-def parse_solution(solution: Solution, nodes: Sequence[str], node: str = "") -> Iterator[dict[str, Any]]:
-    """Yield the session inputs of a solution. Raise ExerciseError for an unknown key.
+def list_items(value: Any, lang: str = "en", tools: str = "crm") -> list[Any]:
+    """Return one variant of a value as a flat list, so that a single item needs no brackets."""
+    value = select_variant(value, lang, tools)
+    if isinstance(value, list | tuple):
+        return [item for part in value for item in list_items(part, lang, tools)]
+    return [value]
+
+
+def parse_solution(
+    solution: Solution, nodes: Sequence[str], node: str = "", tools: str = "crm"
+) -> Iterator[dict[str, Any]]:
+    """Yield the session inputs of a solution.
 
     Commands and files go to `node` or the first node. An input's ``at`` may also be a list of nodes or ``"all"``.
 
     >>> list(parse_solution(["uptime", {"at": "all", "run": "date"}, {"wait": 5}], ["a", "b"]))
     [{'at': 'a', 'run': 'uptime'}, {'at': 'a', 'run': 'date'}, {'at': 'b', 'run': 'date'}, {'wait': 5}]
     """
-    for item in [solution] if isinstance(solution, str) else solution:
-        data = {"run": item} if isinstance(item, str) else dict(item)
-        inputs = [data]
-        if data.keys() & {"run", "write"}:
-            at = data.pop("at", node or nodes[0])
-            targets = nodes if at == "all" else [at] if isinstance(at, str) else at
-            parts = [data | {"run": line} for line in split_commands(data["run"])] if "run" in data else [data]
-            inputs = [{"at": target, **part} for target in targets for part in parts]
-        for entry in inputs:
-            # A guest node or a quorum server is not among the nodes, so the session checks the names later.
-            names = [entry.get("at"), entry.get("node"), *entry.get("between", ())]
-            if unknown := parse_input(entry, map(str, names)).metadata:
-                raise ExerciseError(f"unknown keys in a solution: {', '.join(unknown)}")
-            yield entry
+    for item in list_items(solution, tools=tools):
+        data = {"run": item} if isinstance(item, str) else item
+        parts = [data]
+        if "run" in data:
+            parts = [data | {"run": line} for line in split_commands(select_variant(data["run"], tools=tools))]
+        yield from _address_inputs(parts, nodes, node)
+
+
+def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iterator[dict[str, Any]]:
+    """Yield the inputs of a setup or a question. The cluster settles after each one, except for a table in a list.
+
+    >>> list(parse_script([{"run": "date"}, "uptime"], ["a", "b"]))
+    [{'at': 'a', 'run': 'date'}, {'at': 'a', 'run': 'uptime'}, {'settle': True}]
+    """
+    for item in list_items(script):
+        if isinstance(item, str) or item is script:
+            for entry in parse_solution(item, nodes, node):
+                yield from (entry, {"settle": True})
+        else:
+            yield from _address_inputs([item], nodes, node)
+
+
+def is_wait(entry: Mapping[str, Any]) -> bool:
+    """Return whether an input only lets time pass."""
+    return "wait" in entry or "settle" in entry
+
+
+def _address_inputs(parts: list[dict[str, Any]], nodes: Sequence[str], node: str) -> list[dict[str, Any]]:
+    """Repeat the parts of one item for each of its nodes."""
+    if not parts or not parts[0].keys() & {"run", "write"}:
+        return [dict(part) for part in parts]
+    at = parts[0].get("at", node or nodes[0])
+    targets = nodes if at == "all" else list_items(at)
+    return [{"at": target} | part | {"at": target} for target in targets for part in parts]

@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 import tomllib
 from functools import cache
-from pathlib import Path
 from pkgutil import get_data  # Unlike importlib.resources, it does not import zipfile and tempfile at start-up.
 from typing import Any
 
@@ -18,11 +17,6 @@ from typing import Any
 def load_toml(name: str) -> dict[str, Any]:
     """Return the content of ``NAME.toml``. The result is shared, so do not modify it."""
     return tomllib.loads(_read_text(f"{name}.toml"))
-
-
-def list_toml(folder: str) -> list[str]:
-    """List the TOML files in a folder, sorted and without their suffix."""
-    return sorted(path.stem for path in Path(__file__).with_name(folder).glob("*.toml"))
 
 
 @cache

@@ -12,11 +12,13 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from hasim.course import get_exercise
+from hasim.course import Task, load_exercises
+from hasim.course.activity import build_task
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.incidents.definition import read_definition
-from hasim.course.incidents.exercise import IncidentExercise
+from hasim.course.incidents import INCIDENT_PREFIX
 from hasim.course.lessons import LESSONS, Lesson
+from hasim.course.registry import get_table, require_id
+from hasim.course.variants import select_variant
 from hasim.replay.inputs import FORMAT_VERSION, JOINED_KEY
 from hasim.replay.steps import SETUP_KEY
 from scripts import ROOT
@@ -65,9 +67,7 @@ def list_solutions(tools: str) -> dict[str, str]:
 
     The editions share a solution that does not use crmsh.
     """
-    from tests.support.exercise_cases import cases
-
-    tasks = {name: case.right for name, case in cases().items() if case.right}
+    tasks = {name: task.list_solution() for name, task in load_exercises().items() if isinstance(task, Task)}
     return {
         name: f"{name}:pcs" if tools == "pcs" and re.search(r"\bcrm ", json.dumps(solution)) else name
         for lesson in find_lessons("core")
@@ -77,15 +77,16 @@ def list_solutions(tools: str) -> dict[str, str]:
 
 
 def read_task(name: str) -> Lines:
-    """Return the session that solves a task. `ID:NAME` selects one of the alternative solutions in the tests."""
-    from tests.support.exercise_cases import cases
-
+    """Return the session that solves a task. `ID:NAME` selects "pcs" or one of its alternative solutions."""
     exercise, _, variant = name.partition(":")
-    case = cases().get(exercise)
-    solution = case and (case.also_right.get(variant) if variant else case.right)
-    if not solution:
-        raise UnplayableSessionError(f"there is no solution {name!r} in tests/course/solutions")
-    setup = get_exercise(exercise).setup
+    task = load_exercises().get(exercise)
+    alternatives = task.variant.get("alternatives", {}) if task else {}
+    if not isinstance(task, Task) or variant not in ("", "pcs", *alternatives):
+        raise UnplayableSessionError(f"there is no solution {name!r}")
+    solution = (
+        task.parse_inputs(alternatives[variant]) if variant in alternatives else task.list_solution(variant or "crm")
+    )
+    setup = task.setup
     header = {"hasim": FORMAT_VERSION, "scenario": setup.scenario, **setup.settings, SETUP_KEY: setup.inputs}
     lines = _start_session(header, "task-" + name.replace("/", "-").replace(":", "-"), "setup")
     return _end_session(lines + _label(solution, "solution"))
@@ -97,13 +98,14 @@ def read_incident(name: str, tools: str) -> Lines:
     The output of an input with the key `match` is compared on the lines that match this regular expression.
     """
     try:
-        definition = read_definition(name)
+        name = require_id(name, "incident")
     except KeyError as error:
         raise UnplayableSessionError(error.args[0]) from None
-    exercise = IncidentExercise({**definition, "values": definition.get("values", {}) | {"prefix": "node"}}, 0)
-    setup, values = exercise.setup, exercise.variant["values"]
+    table = get_table(name)
+    exercise = build_task(name, {**table, "values": table["values"] | {"prefix": "node"}}, 0)
+    setup, values = exercise.setup, exercise.values
     evidence = [
-        {"at": item.get("at", values["home"]), "run": item.get(tools, item["run"]), "match": item["match"]}
+        {"at": item.get("at", values["home"]), "run": select_variant(item["run"], tools=tools), "match": item["match"]}
         for item in exercise.variant["evidence"]
     ]
     node = evidence[0]["at"]  # The other nodes may be off.
@@ -111,10 +113,10 @@ def read_incident(name: str, tools: str) -> Lines:
     move = {"at": node, "run": f"crm_resource --move --resource {values['vip']}"}
     header = {"hasim": FORMAT_VERSION, "scenario": setup.scenario, **setup.settings, SETUP_KEY: setup.inputs}
     return [
-        *_start_session(header, f"incident-{definition['id']}-{tools}", "setup"),
+        *_start_session(header, f"incident-{name.removeprefix(INCIDENT_PREFIX)}-{tools}", "setup"),
         *_label([SETTLE, request], "symptom"),
         *_label(evidence, "evidence"),
-        *_label([*exercise.get_solution(tools), request], "solution"),
+        *_label([*exercise.list_solution(tools), request], "solution"),
         *_label([move, SETTLE, request], "switchover"),
     ]
 

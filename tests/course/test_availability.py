@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.analysis import failover_trial
-from hasim.course import ExerciseResult, TaskExercise, build_availability_goal
+from hasim.course import ExerciseResult, Task
 from hasim.i18n import LANGUAGES
 
 FENCED = {"resources": ["web"], "faults": ["kill", "power-off", "partition"], "fencing": True}
@@ -32,7 +32,7 @@ def build_fenced_cluster() -> Session:
 
 
 def evaluate(session: Session, lang: str = "en", **options: object) -> ExerciseResult:
-    return TaskExercise("test/up", "", "", [build_availability_goal("up", **options)]).evaluate(session, lang=lang)
+    return Task("test/up", "", "", [build_availability_goal("up", **options)]).evaluate(session, lang=lang)
 
 
 def test_fenced_cluster_passes_and_is_unchanged():

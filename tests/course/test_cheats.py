@@ -5,7 +5,6 @@ from collections.abc import Mapping
 import pytest
 
 from hasim.course import get_exercise
-from hasim.course.exercises.ocf_agent import AGENT, format_agent
 
 OPEN_DOOR = "firewall-cmd --permanent --add-port=1-65535/udp --add-port=1-65535/tcp; firewall-cmd --reload"
 IN_A_COMMENT = (

@@ -6,8 +6,8 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.course import ExerciseError, LessonStep
-from hasim.course.conditions import ConditionChecker, Finding, build_goal, matches_value, validate_condition
+from hasim.course import ExerciseError, Task
+from hasim.course.conditions import ConditionChecker, Finding, matches_value
 from hasim.course.solutions import parse_solution
 
 CONFIGURATION = """
@@ -153,6 +153,6 @@ def test_negation_is_unmet_without_a_cluster() -> None:
 
 
 def test_step_ignores_commands_before_it_began() -> None:
-    step, session = LessonStep("Kill it.", [build_goal({"text": "killed", "ran": "pkill"})], ""), build_session("web")
+    step, session = Task("Kill it.", [build_goal({"text": "killed", "ran": "pkill"})], ""), build_session("web")
     assert step.evaluate(session).done
     assert not step.evaluate(session, since=1).done

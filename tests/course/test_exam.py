@@ -3,12 +3,12 @@
 from collections import Counter
 
 import pytest
+from tests.course.solutions.exam import build_cases, maintain_case
 
 from hasim.course import get_exercise
-from hasim.course.exam import PRACTICE_EXAM, build_exam, build_site, fencing, rolling_reboot
-from hasim.course.exam.variants import choose_variant
+from hasim.course.registry import PRACTICE_EXAM
+from hasim.course.selections import build_exam
 from hasim.session import Session, SessionError
-from tests.course.solutions.exam import build_cases, maintain_case
 from tests.support.exercise_cases import ExerciseCase, Inputs, typed
 
 NUMBERS = (7, 20260401)

@@ -7,8 +7,7 @@ from typing import Any
 
 import pytest
 
-from hasim.course.exercise import ExerciseError
-from hasim.course.exercise_data import load_data_tasks, load_quiz, load_task
+from hasim.course.errors import ExerciseError
 from hasim.course.registry import load_exercises
 from hasim.data import load_toml
 from tests.support.exercise_cases import ExerciseCase, extend_case

@@ -4,20 +4,20 @@ from collections.abc import Mapping
 
 import pytest
 
-from hasim.course import QuizExercise, TaskExercise, get_exercise, load_exercises
-from hasim.course.exercise import Exercise
-from hasim.course.incidents.exercise import IncidentExercise
+from hasim.course import Question, Task, get_exercise, load_exercises
+from hasim.course.activity import Activity
 from hasim.course.predicates import find_tied_nodes
+from hasim.course.task import Task
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
 from tests.support.exercise_cases import SETTLE, Inputs, cases
 
 CASES = cases()
-TASKS = [exercise for exercise in load_exercises().values() if isinstance(exercise, TaskExercise)]
-QUIZZES = [exercise for exercise in load_exercises().values() if isinstance(exercise, QuizExercise)]
+TASKS = [exercise for exercise in load_exercises().values() if isinstance(exercise, Task)]
+QUIZZES = [exercise for exercise in load_exercises().values() if isinstance(exercise, Question)]
 
 
-def apply_inputs(task: TaskExercise, inputs: Inputs) -> Session:
+def apply_inputs(task: Task, inputs: Inputs) -> Session:
     """Start the task, apply the inputs, and return the session."""
     session = task.setup.create_session()
     for entry in inputs:
@@ -25,13 +25,13 @@ def apply_inputs(task: TaskExercise, inputs: Inputs) -> Session:
     return session
 
 
-def ids(exercise: Exercise) -> str:
+def ids(exercise: Activity) -> str:
     return exercise.name
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("task", TASKS, ids=ids)
-def test_solution_passes_and_initial_state_fails(task: TaskExercise) -> None:
+def test_solution_passes_and_initial_state_fails(task: Task) -> None:
     assert task.evaluate(task.setup.create_session()).done is False
     verdict = task.evaluate(apply_inputs(task, CASES[task.name].right))
     assert [] == [text for text, met in verdict.goals if not met]
@@ -39,7 +39,7 @@ def test_solution_passes_and_initial_state_fails(task: TaskExercise) -> None:
 
 
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
-def test_setup_is_hidden_from_history(exercise: Exercise) -> None:
+def test_setup_is_hidden_from_history(exercise: Activity) -> None:
     session = exercise.setup.create_session()
     assert not session.can_undo
     for number, node in enumerate(session.nodes, 1):
@@ -52,7 +52,7 @@ def test_setup_is_hidden_from_history(exercise: Exercise) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("task", TASKS, ids=ids)
-def test_alternative_solutions_are_accepted(task: TaskExercise) -> None:
+def test_alternative_solutions_are_accepted(task: Task) -> None:
     solutions = CASES[task.name].also_right
     assert len(solutions) >= 2 or task.name.startswith("exam/")
     assert {name: (True, []) for name in solutions} == {
@@ -60,7 +60,7 @@ def test_alternative_solutions_are_accepted(task: TaskExercise) -> None:
     }
 
 
-def evaluate_inputs(task: TaskExercise, inputs: Inputs) -> tuple[bool | None, list[str]]:
+def evaluate_inputs(task: Task, inputs: Inputs) -> tuple[bool | None, list[str]]:
     """Apply the inputs, and return whether the task is solved and which goals are unmet."""
     result = task.evaluate(apply_inputs(task, inputs))
     return result.done, [text for text, met in result.goals if not met]
@@ -84,7 +84,7 @@ DISASTERS: Mapping[str, Inputs] = {
 @pytest.mark.exhaustive(sample=33)
 @pytest.mark.parametrize("disaster", DISASTERS)
 @pytest.mark.parametrize("task", TASKS, ids=ids)
-def test_broken_cluster_can_be_evaluated(task: TaskExercise, disaster: str) -> None:
+def test_broken_cluster_can_be_evaluated(task: Task, disaster: str) -> None:
     session = task.setup.create_session()
     for entry in DISASTERS[disaster]:
         nodes = {key: session.nodes[value] for key, value in entry.items() if key in ("at", "node")}
@@ -93,8 +93,8 @@ def test_broken_cluster_can_be_evaluated(task: TaskExercise, disaster: str) -> N
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("task", [task for task in TASKS if not isinstance(task, IncidentExercise)], ids=ids)
-def test_each_misconception_is_detected(task: TaskExercise) -> None:
+@pytest.mark.parametrize("task", [task for task in TASKS if not isinstance(task, Task)], ids=ids)
+def test_each_misconception_is_detected(task: Task) -> None:
     mistakes = {mistake.name: mistake for mistake in task.misconceptions}
     assert mistakes.keys() == CASES[task.name].wrong.keys()
     assert len(mistakes) >= 2
@@ -108,7 +108,7 @@ def test_each_misconception_is_detected(task: TaskExercise) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
-def test_quiz_accepts_correct_and_tied_answers(quiz: QuizExercise) -> None:
+def test_quiz_accepts_correct_and_tied_answers(quiz: Question) -> None:
     before = quiz.setup.create_session()
     after = quiz.apply_inputs(before)
     options = quiz.list_choices(before)
@@ -144,7 +144,7 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
-def test_each_distractor_is_detected(quiz: QuizExercise) -> None:
+def test_each_distractor_is_detected(quiz: Question) -> None:
     before = quiz.setup.create_session()
     after = quiz.apply_inputs(before)
     answers = {distractor.name: distractor.answer(before, after) for distractor in quiz.distractors}
@@ -163,10 +163,10 @@ def test_every_task_has_test_case() -> None:
 
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_texts_do_not_reveal_solution(exercise: TaskExercise | QuizExercise, lang: str) -> None:
-    mistakes = exercise.misconceptions if isinstance(exercise, TaskExercise) else exercise.distractors
+def test_texts_do_not_reveal_solution(exercise: Task | Question, lang: str) -> None:
+    mistakes = exercise.misconceptions if isinstance(exercise, Task) else exercise.distractors
     texts = [exercise.text, *(mistake.hint for mistake in mistakes)]
-    texts += [goal.text for goal in exercise.goals] if isinstance(exercise, TaskExercise) else []
+    texts += [goal.text for goal in exercise.goals] if isinstance(exercise, Task) else []
     solution = CASES[exercise.name].right if exercise.name in CASES else ()
     lines = [
         line for entry in solution if " " in (line := str(entry.get("run", "")))

@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course import ExerciseResult, get_exercise
-from hasim.course.step_data import load_step
+from hasim.course.registry import load_step
 
 EXERCISE = "failover/bring-back"
 ROUTES = {

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from hasim.course import QuizExercise, get_exercise, load_exercises
+from hasim.course import Question, get_exercise, load_exercises
 from hasim.course.feedback import explain_answer
 from hasim.course.question import KINDS, ClusterQuestion, is_correct, list_choices
 from hasim.i18n import LANGUAGES
@@ -118,10 +118,10 @@ def test_every_wrong_choice_has_a_short_reason(story: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=4)
-@pytest.mark.parametrize("name", [name for name, each in load_exercises().items() if isinstance(each, QuizExercise)])
+@pytest.mark.parametrize("name", [name for name, each in load_exercises().items() if isinstance(each, Question)])
 def test_every_wrong_quiz_answer_has_a_hint(name: str) -> None:
     quiz = get_exercise(name)
-    assert isinstance(quiz, QuizExercise)
+    assert isinstance(quiz, Question)
     session = quiz.setup.create_session()
     results = {answer: quiz.evaluate(session, answer) for answer in quiz.list_choices(session)}
     assert [answer for answer, result in results.items() if bool(result.hint) == result.done] == []

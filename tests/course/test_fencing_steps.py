@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.step_data import load_step
+from hasim.course.registry import load_step
 
 DEVICE = (
     "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc {} op monitor interval=60s"

@@ -81,7 +81,7 @@ def test_gradebook_includes_built_in_and_custom_incidents(tmp_path: Path, capsys
 
 def test_added_downtime_counts_only_new_outages() -> None:
     incident = load_incident("no-failover")
-    session, group = incident.session, incident.exercise.variant["values"]["group"]
+    session, group = incident.session, incident.exercise.values["group"]
     session.wait(500)
     incident.solve()
     assert incident.measure_added_downtime() == 0
@@ -92,7 +92,7 @@ def test_added_downtime_counts_only_new_outages() -> None:
 
 def test_check_does_not_reveal_the_cause() -> None:
     incident = load_incident("no-failover")
-    incident.session.cleanup(incident.exercise.variant["values"]["group"])
+    incident.session.cleanup(incident.exercise.values["group"])
     result = incident.check()
     assert [met for _, met in result.goals] == [True, False, True, False]
     assert not any(word in repr(result) for word in ("ban", "constraint"))

@@ -9,7 +9,8 @@ import pytest
 
 from hasim import Session
 from hasim.course import Incident, list_incidents, load_incident
-from hasim.course.incidents.definition import LEVELS, TOPICS, list_incident_ids, read_definition
+from hasim.course.incidents import LEVELS, TOPICS
+from hasim.course.selections import list_incident_ids
 from hasim.course.solutions import Solution
 from hasim.replay.sandbox import simulate
 
@@ -78,7 +79,7 @@ def test_memorized_solution_fails_in_another_variant(name: str) -> None:
     def is_solved(other: Incident) -> bool:
         nodes = dict(zip(original.session.nodes, other.session.nodes, strict=True))
         inputs = [
-            item | {"at": nodes[item["at"]]} if "at" in item else item for item in original.exercise.get_solution()
+            item | {"at": nodes[item["at"]]} if "at" in item else item for item in original.exercise.list_solution()
         ]
         return meets_goals(other, simulate(other.session, *inputs, settle=False))
 

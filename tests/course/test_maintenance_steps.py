@@ -4,7 +4,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.step_data import load_step
+from hasim.course.registry import load_step
 
 SAVE = "cibadmin -Q > a.xml"
 CHANGE = "crm resource param vip set ip 192.168.0.204"

@@ -7,8 +7,8 @@ import pytest
 from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons import LESSONS
+from hasim.course.registry import load_step
 from hasim.course.solutions import Solution, parse_solution
-from hasim.course.step_data import load_step
 
 VIP = "pcs resource create vip ocf:heartbeat:IPaddr2 ip=192.168.0.203 --group store"
 ATTEMPTS = [

@@ -13,8 +13,8 @@ from hasim.course import (
     ClusterQuestion,
     ExerciseError,
     Misconception,
-    QuizExercise,
-    TaskExercise,
+    Question,
+    Task,
     TaskGoal,
     grade_session,
     load_exercise_file,
@@ -24,17 +24,17 @@ from hasim.session import Session
 
 SOLUTION = "crm node standby node1"
 FILE = """\
-from hasim.course import TaskExercise, TaskGoal
+from hasim.course import Task
 goal = TaskGoal("移動した", lambda s: print("noise") or {})
-task = TaskExercise("授業/移動", "移動", "httpd を移動してください。", [goal])
+task = Task("授業/移動", "移動", "httpd を移動してください。", [goal])
 """
 MOVED = 's.running()["httpd"] == ["node2"]'
 
 
-def create_task(predicate: Callable[[Session], Any] | None = None, **options: Any) -> TaskExercise:
+def create_task(predicate: Callable[[Session], Any] | None = None, **options: Any) -> Task:
     goal = TaskGoal("moved", predicate or (lambda s: s.running()["httpd"] == ["node2"]))
     arguments = {"name": "mine/move", "title": "Move", "text": "Move it.", "goals": [goal]}
-    return TaskExercise(**arguments | options)
+    return Task(**arguments | options)
 
 
 def test_verified_solution_gets_full_points() -> None:
@@ -196,9 +196,9 @@ def test_invalid_arguments_are_rejected(options: dict[str, Any], message: str) -
 
 
 def test_quiz_is_validated_and_graded() -> None:
-    def create_quiz(*question: str, node: str = "node1", **options: Any) -> QuizExercise:
+    def create_quiz(*question: str, node: str = "node1", **options: Any) -> Question:
         inputs = [{"fault": "power-off", "node": node}, {"settle": True}]
-        return QuizExercise("mine/quiz", "Quiz", "What happens?", inputs, ClusterQuestion(*question), **options)
+        return Question("mine/quiz", "Quiz", "What happens?", inputs, ClusterQuestion(*question), **options)
 
     quiz = create_quiz("dc")
     session = quiz.setup.create_session(name=quiz.name)
@@ -223,7 +223,7 @@ def test_only_exercise_cells_of_notebook_are_executed(tmp_path: Path) -> None:
     path, first = tmp_path / "course.ipynb", FILE.format(MOVED)
     write_notebook(path, "1 / 0", first, "%%writefile other.py\n" + first, first.replace("授業/", "other/"))
     assert [task.name for task in load_exercise_file(path)] == ["授業/移動", "other/移動"]
-    write_notebook(path, "from hasim.course import *", "task = TaskExercise()")
+    write_notebook(path, "from hasim.course import *", "task = Task()")
     with pytest.raises(ExerciseError, match=r"cell 2, line 1: NameError.*\n.*same cell"):
         load_exercise_file(path)
 
@@ -239,7 +239,7 @@ def test_only_exercise_cells_of_notebook_are_executed(tmp_path: Path) -> None:
         ("alice.jsonl", "{}", 65, "must be a Python file"),
         ("mine.py", FILE.format('s.running()["htpd"]'), 65, "'htpd'"),
         ("mine.py", FILE.format(MOVED).replace("授業/移動", "scores/home"), 65, "built-in"),
-        ("mine.py", FILE.format(MOVED) + "more = [TaskExercise(task.name, '', '', goal)]", 65, "Two exercises"),
+        ("mine.py", FILE.format(MOVED) + "more = [Task(task.name, '', '', goal)]", 65, "Two exercises"),
     ],
 )
 def test_grade_rejects_invalid_exercise_file(

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, build_test
+from hasim.course.selections import AFTER, BEFORE, build_test
 
 PAIRS = list(zip(build_test(BEFORE), build_test(AFTER), strict=True))
 

@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.step_data import load_step
+from hasim.course.registry import load_step
 
 LOG = "/var/log/pacemaker/pacemaker.log"
 APACHE = "httpd apache params configfile=/etc/httpd/conf/httpd.conf statusurl=http://localhost/server-status"

@@ -10,13 +10,13 @@ from hasim.cib import Element
 from hasim.cluster.primitive_lookup import list_primitives, read_parameters
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.service_availability import Service, find_services
-from hasim.course import TaskExercise, TaskGoal, get_exercise, load_exercises, load_incident
+from hasim.course import Task, get_exercise, load_exercises, load_incident
 from hasim.course.conditions import is_met
-from hasim.course.incidents.definition import list_incident_ids
+from hasim.course.selections import list_incident_ids
 from tests.support.exercise_cases import Inputs, cases
 
 CASES = cases()
-TASKS = [name for name, exercise in load_exercises().items() if isinstance(exercise, TaskExercise)]
+TASKS = [name for name, exercise in load_exercises().items() if isinstance(exercise, Task)]
 
 
 def list_services(session: Session) -> list[Service]:
@@ -208,7 +208,7 @@ def test_values_are_compared_by_meaning(name: str, command: str, is_accepted: bo
 
 
 def test_goal_without_explanation_has_a_hint() -> None:
-    task = TaskExercise("test/move", "", "", [TaskGoal("httpd runs on node2", lambda session: False)])
+    task = Task("test/move", "", "", [TaskGoal("httpd runs on node2", lambda session: False)])
     hint = task.evaluate(Session("tutorial")).hint
     assert "httpd runs on node2" in hint
     assert "httpd (node1)" in hint

@@ -7,7 +7,7 @@ import pytest
 from hasim import Session
 from hasim.course import get_exercise
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.step_data import load_step
+from hasim.course.registry import load_step
 
 pytestmark = pytest.mark.slow
 LESSONS = {"installation": "03-cluster-setup", "project": "10-final-project"}

@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.checkpoints import FOLDER, SUFFIX, RecordedCell, parse_cells
-from hasim.course.step_data import list_step_ids, load_step
+from hasim.course.registry import load_step
 
 RECORDINGS = {
     path.name.removesuffix(SUFFIX): parse_cells(path.read_text("utf-8")) for path in FOLDER.glob(f"*{SUFFIX}")

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from docs.generators.misconceptions import EXAM_PREFIXES, GUIDES, PLANS, TOPICS, CoursePlan, render_guide
-from hasim.course import TaskExercise, get_exercise
+from hasim.course import Task, get_exercise
 from hasim.course.lessons import get_lesson
 from tests.support.lesson_runner import LESSONS
 
@@ -40,5 +40,5 @@ def test_certification_topics_name_existing_tasks_of_their_lessons() -> None:
         prefixes = {prefix for number in topic.get("lessons", ()) for prefix in get_lesson(number).topics}
         incidents = {f"incidents/{name}" for n in topic.get("lessons", ()) for name in get_lesson(n).incidents}
         for name in set(topic.get("tasks", ())) - incidents:
-            assert isinstance(get_exercise(name), TaskExercise), name
+            assert isinstance(get_exercise(name), Task), name
             assert name.partition("/")[0] in prefixes, name

@@ -13,7 +13,7 @@ import ipywidgets as widgets
 import pytest
 
 from hasim import Session
-from hasim.course import LessonStep, Misconception, TaskExercise, TaskGoal, get_exercise
+from hasim.course import Task, get_exercise
 from hasim.export.markdown import render_markdown
 from hasim.export.report import render_report
 from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn
@@ -95,7 +95,7 @@ def test_incident(pages: list[str], tmp_path: Path) -> None:
     panel._ipython_display_()
     for _ in range(4):
         panel.show_hint()
-    for data in panel.exercise.get_solution("crm"):
+    for data in panel.exercise.list_solution("crm"):
         panel.session.apply(data)
     assert panel.check().done
 
@@ -103,7 +103,7 @@ def test_incident(pages: list[str], tmp_path: Path) -> None:
 def test_exercise_and_its_recorded_attempt(pages: list[str]) -> None:
     goal = TaskGoal(PAYLOAD, lambda session: len(session.history) > 1)
     mistake = Misconception(PAYLOAD, lambda session: bool(session.history), PAYLOAD)
-    panel = exercise(TaskExercise("own/planted", PAYLOAD, PAYLOAD, [goal], misconceptions=[mistake]), lang="en")
+    panel = exercise(Task("own/planted", PAYLOAD, PAYLOAD, [goal], misconceptions=[mistake]), lang="en")
     panel._ipython_display_()
     for is_done in (False, True):
         panel.session.apply({"at": "node1", "run": f"echo '{TAG}'"})
@@ -126,7 +126,7 @@ def test_step(pages: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
     with open_kernel(read_code_cells("en", "01-failover")) as lesson, monkeypatch.context() as patch:
         lesson.run("start")
         patch.setenv("HASIM_PREDICT", "on")
-        your_turn(LessonStep(PAYLOAD, [TaskGoal(PAYLOAD, lambda _: False)], f"echo '{TAG}'", [PAYLOAD]))
+        your_turn(Task(PAYLOAD, [TaskGoal(PAYLOAD, lambda _: False)], f"echo '{TAG}'", [PAYLOAD]))
         panels[0].show_hint()
         panels[0].show_solution()
         panels[0]._check()

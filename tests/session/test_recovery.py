@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pytest
+from tests.course.solutions.fencing import ADD_FENCE_DEVICE
 
 from hasim import Session
 from hasim.course import get_exercise
 from hasim.linux.kernel_modules import has_watchdog
-from tests.course.solutions.fencing import ADD_FENCE_DEVICE
 
 SWITCH = "crm --force configure primitive sw stonith:fence_apc params ip=192.168.0.250 "
 

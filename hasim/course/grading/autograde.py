@@ -9,10 +9,11 @@ from enum import StrEnum, auto
 from hashlib import blake2b
 from itertools import islice
 
-from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.exercise import Exercise, ExerciseError, ExerciseResult
-from hasim.course.quiz import QuizExercise
-from hasim.course.registry import add_exercises, find_attempted_exercise
+from hasim.course.activity import Activity, build_activity, classify_table
+from hasim.course.errors import ExerciseError
+from hasim.course.exercise import ExerciseResult
+from hasim.course.quiz import Question
+from hasim.course.registry import PRACTICE_EXAM, list_tables
 from hasim.i18n import translate
 from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, drop_partial_line
 from hasim.replay.inputs import (
@@ -136,7 +137,7 @@ def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeS
 
 
 def grade_session(
-    learner: str, text: str, *, exercises: Iterable[Exercise] = (), exam: int = PRACTICE_EXAM, lang: str = "en"
+    learner: str, text: str, *, exercises: Iterable[Activity] = (), exam: int = PRACTICE_EXAM, lang: str = "en"
 ) -> SessionGrade:
     """Replay a saved session and grade its exercise.
 
@@ -148,7 +149,7 @@ def grade_session(
         The name to put in the result.
     text : str
         The content of a session file.
-    exercises : list of Exercise, optional
+    exercises : list of Activity, optional
         Your own exercises, which are graded in addition to the built-in ones.
     exam : int, default 1
         The exam number chosen by the instructor. Exam sessions with another number are rejected.
@@ -178,18 +179,17 @@ def grade_session(
     (50, 'cleanup-moves-back')
     """
     grade, own = SessionGrade(learner), list(exercises)
-    by_name = add_exercises(own, exam, lang)
+    by_name = list_tables() | {each.name: each.table for each in own}
     try:
         if text.count("\n") > MAX_INPUTS:
             return mark_ungraded(grade, translate("grade.too-many-steps", lang, count=MAX_INPUTS))
         text = drop_partial_line(text)
         header, _ = parse_session_file(text)
         grade = replace(grade, exercise=shorten(str(header.get("exercise", ""))))
-        exercise = find_attempted_exercise(header, by_name)
-        if exercise is None:
+        table = by_name.get(grade.exercise)
+        if table is None or classify_table(table) == "step":
             return mark_ungraded(grade, translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang))
-        if exercise in own:
-            exercise.validate(lang)
+        exercise = build_activity(grade.exercise, table, exam if table.get("exam") else header.get("seed", 0))
         if any(header.get(name) != value for name, value in exercise.setup.metadata.items()):
             return mark_ungraded(grade, translate("grade.other-exam", lang, number=exam))
         localized = format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2]
@@ -205,7 +205,7 @@ def grade_session(
         return mark_ungraded(grade, translate("grade.error", lang, reason=f"{type(error).__name__}: {error}"))
 
 
-def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session, lang: str) -> SessionGrade:
+def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session, lang: str) -> SessionGrade:
     first_answer, help_used = session.header.get(FIRST_ANSWER_KEY), session.header.get(ATTEMPT_KEY, {})
     answer = str(first_answer or session.header.get("answer", ""))
     result = exercise.evaluate(session, answer, lang)
@@ -222,7 +222,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Exercise, session: Session,
         hints=min(max(int(help_used.get("hints", 0)), 0), MAX_HINTS),
         seed=exercise.setup.metadata.get("seed"),
     )
-    if isinstance(exercise, QuizExercise):
+    if isinstance(exercise, Question):
         grade = replace(grade, is_quiz=True, is_first_answer=bool(first_answer))
         if not answer:
             return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)

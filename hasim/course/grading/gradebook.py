@@ -10,7 +10,7 @@ from io import StringIO
 from unicodedata import category, normalize
 
 from hasim.course.grading.autograde import SessionGrade
-from hasim.course.pre_post_test import PHASES, build_test
+from hasim.course.selections import PHASES, build_test
 from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"

@@ -19,7 +19,8 @@ from hashlib import sha256
 from pathlib import Path
 from threading import Event
 
-from hasim.course.exercise import Exercise, ExerciseError
+from hasim.course.activity import Activity
+from hasim.course.errors import ExerciseError
 from hasim.course.grading.autograde import (
     MAX_REMARK_CHARACTERS,
     GradeStatus,
@@ -204,7 +205,7 @@ def main(options_json: str) -> None:
     print(json.dumps(asdict(grade)))
 
 
-def _load_own_exercises(options: GradingOptions, name: str | None) -> list[Exercise]:
+def _load_own_exercises(options: GradingOptions, name: str | None) -> list[Activity]:
     """Load the instructor's exercise with this id, and the libraries that its goals import."""
     exercises = load_exercise_file(options.exercise_file, options.lang) if options.exercise_file else []
     selected = [exercise for exercise in exercises if exercise.name == name]

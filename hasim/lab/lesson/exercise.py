@@ -13,15 +13,13 @@ from itertools import takewhile
 from typing import Any
 
 from hasim.core.errors import SessionError
-from hasim.course import Exercise, ExerciseError, ExerciseResult, QuizExercise, load_exercises
-from hasim.course.exam import PRACTICE_EXAM
-from hasim.course.exercise import Inputs, TaskExercise, list_observations
-from hasim.course.incidents.exercise import IncidentExercise
-from hasim.course.notebooks import language
-from hasim.course.registry import add_exercises
-from hasim.course.solutions import parse_solution
+from hasim.course import ExerciseError, ExerciseResult, Question
+from hasim.course.activity import Activity, build_activity
+from hasim.course.exercise import Inputs
+from hasim.course.notebooks import detect_command_language, language
+from hasim.course.registry import PRACTICE_EXAM, get_table, list_ids
 from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
-from hasim.data import load_toml
+from hasim.course.task import Task, list_observations
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
@@ -54,7 +52,7 @@ class FeedbackLevel(IntEnum):
 
 
 def exercise(
-    name: str | Exercise,
+    name: str,
     *,
     lang: str | None = None,
     hints: bool = True,
@@ -69,8 +67,8 @@ def exercise(
 
     Parameters
     ----------
-    name : str, TaskExercise or QuizExercise
-        Your own exercise, or the id of a built-in one, such as ``"scores/home"`` (see `hasim.course.load_exercises`).
+    name : str
+        The id of a task or a question of the current lesson or the built-in course, such as ``"scores/home"``.
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     hints : bool, default True
@@ -91,8 +89,6 @@ def exercise(
     ------
     KeyError
         If the id is unknown. The message lists the valid ids.
-    hasim.course.ExerciseError
-        If your own exercise is defined incorrectly, for example with a mistyped resource name in a goal.
 
     Examples
     --------
@@ -102,28 +98,23 @@ def exercise(
     'cleanup-moves-back'
     """
     panel_lang = lang or language()
-    if isinstance(name, str):
-        exercises = load_exercises(exam)
-    else:
-        exercises = add_exercises([name], exam, panel_lang)
-        name.validate(panel_lang)
-        name = name.name
-    if name not in exercises:
-        raise KeyError(translate("exercise.unknown", panel_lang, name=name, names=", ".join(exercises)))
+    if name not in (known := list_ids("exercise", "quiz")):
+        raise KeyError(translate("exercise.unknown", panel_lang, name=name, names=", ".join(known)))
+    activity = build_activity(name, get_table(name), exam, detect_command_language())
     feedback = FeedbackLevel.ALL if hints else FeedbackLevel.GOALS
     if board is not None and board.session.header.get("exercise") != name:
         board = None
-    return ExercisePanel(exercises[name], panel_lang, feedback=feedback, board=board, investigating=not hints)
+    return ExercisePanel(activity, panel_lang, feedback=feedback, board=board, investigating=not hints)
 
 
-def identify_attempt(exercise: Exercise) -> str:
+def identify_attempt(exercise: Activity) -> str:
     """Return the key of an exercise in the notebook's record. Each initial state, as in an exam, has its own."""
     setup = exercise.setup
     start = json.dumps([setup.scenario, setup.inputs, setup.settings, setup.metadata], sort_keys=True, default=dict)
     return f"{exercise.name}#{hash_text(start)}"
 
 
-def get_first_answer(quiz: Exercise) -> str:
+def get_first_answer(quiz: Activity) -> str:
     """Return the answer to a quiz that counts, or "" if there is none yet."""
     try:
         header, _ = parse_session_file(RECORD.get_attempt(identify_attempt(quiz)))
@@ -132,7 +123,7 @@ def get_first_answer(quiz: Exercise) -> str:
     return str(header.get(FIRST_ANSWER_KEY, ""))
 
 
-def keep_first_answer(quiz: Exercise, header: Mapping[str, Any], answer: str) -> None:
+def keep_first_answer(quiz: Activity, header: Mapping[str, Any], answer: str) -> None:
     """Freeze an answer unless the quiz already has one. `header` is that of a session of the quiz."""
     RECORD.keep_attempt(identify_attempt(quiz), format_session_file({**header, FIRST_ANSWER_KEY: answer}, ()))
 
@@ -144,7 +135,7 @@ class ExercisePanel:
 
     def __init__(
         self,
-        exercise: Exercise,
+        exercise: Activity,
         lang: str,
         *,
         feedback: FeedbackLevel = FeedbackLevel.ALL,
@@ -155,13 +146,12 @@ class ExercisePanel:
         self.exercise, self.lang, self.feedback, self.is_graded = exercise, lang, feedback, is_graded
         self._has_own_board = board is None
         self.board = board or self._create_board()
-        self.board.controller.investigating = investigating or isinstance(exercise, IncidentExercise)
+        self.board.controller.investigating = investigating or self._is_incident
         self.board.controller.can_search = False
-        self._choices = exercise.list_choices(self.session) if isinstance(exercise, QuizExercise) else ()
+        self._choices = exercise.list_choices(self.session) if isinstance(exercise, Question) else ()
         resumed = self._has_own_board and self._resume()
         self.result = parse_result(self.session.header.get(RESULT_KEY))
-        self._table = load_toml("exercises").get(exercise.name, {})
-        self._is_live = bool(self._table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
+        self._is_live = bool(exercise.table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
         self._trial_branch, self._home_branch = translate(self._TRIAL_BRANCH_KEY, lang), ""
         self._trial_html = render_note(translate("exercise.watching", lang))
         self._checked, self._shows_hint = self.session.fork(), False
@@ -176,6 +166,10 @@ class ExercisePanel:
     def session(self) -> Session:
         """The learner's session."""
         return self.board.session
+
+    @property
+    def _is_incident(self) -> bool:
+        return isinstance(self.exercise, Task) and self.exercise.incident is not None
 
     def _create_board(self) -> Board:
         title = self.exercise.title.render(self.lang).partition(":")[0]
@@ -273,9 +267,9 @@ class ExercisePanel:
             self._log_attempt(solved=result.done)
 
     def _list_observations(self, result: ExerciseResult) -> list[str]:
-        if isinstance(self.exercise, IncidentExercise):  # The later goals would reveal the cause.
+        if self._is_incident:  # The later goals would reveal the cause.
             return [*("" for _ in takewhile(lambda goal: goal[1], result.goals)), result.hint]
-        if isinstance(self.exercise, TaskExercise):
+        if isinstance(self.exercise, Task):
             return list_observations(self.exercise, self.session, result, self.lang)
         return []
 
@@ -287,10 +281,9 @@ class ExercisePanel:
         self._render()
 
     def _list_solution(self) -> Inputs:
-        solution = self._table.get(f"{self.board.controller.tools}_solution", self._table.get("solution", ()))
-        return tuple(
-            data for entry in parse_solution(solution, self.session.nodes) for data in (entry, {"settle": True})
-        )
+        if isinstance(self.exercise, Task) and not self.exercise.is_exam:
+            return self.exercise.list_solution(self.board.controller.tools, self.session.nodes)
+        return ()
 
     def show_solution(self) -> None:
         """Play the sample solution on a copy of the initial cluster. The gradebook reports that it was shown."""
@@ -309,7 +302,7 @@ class ExercisePanel:
 
     def _evaluate(self) -> ExerciseResult:
         result = self.exercise.evaluate(self.session, self.answer, self.lang)
-        if isinstance(self.exercise, IncidentExercise) and not all(met for _, met in result.goals[:-1]):
+        if self._is_incident and not all(met for _, met in result.goals[:-1]):
             return replace(result, trial=())  # Watching the failover test would reveal a cause that is still present.
         return result
 
@@ -351,7 +344,7 @@ class ExercisePanel:
         """Keep a passed task or the first answer to a quiz in the notebook's record."""
         if not self.is_graded or result.done is None:
             return
-        if isinstance(self.exercise, QuizExercise):
+        if isinstance(self.exercise, Question):
             keep_first_answer(self.exercise, self.session.header, self.answer)
             self._copy_first_answer()
         elif result.done:
@@ -366,7 +359,7 @@ class ExercisePanel:
 
     def play(self) -> None:
         """Rewind and apply a quiz's inputs to show what happens."""
-        if isinstance(self.exercise, QuizExercise):
+        if isinstance(self.exercise, Question):
             self._rewind()
             with self.session.undo_group():
                 for entry in self.exercise.inputs:
@@ -413,7 +406,7 @@ class ExercisePanel:
                 has_terminal=True,
             )
             return
-        if isinstance(exercise, QuizExercise):
+        if isinstance(exercise, Question):
             self._render_quiz(exercise, remark)
             return
         attempt = RECORD.get_attempt(identify_attempt(exercise)) if self.is_graded else ""
@@ -433,10 +426,10 @@ class ExercisePanel:
 
     def _render_goals(self) -> str:
         # A ticket or an exam task states its own requirements, and needs the room for the terminal.
-        is_permanent = self.feedback is FeedbackLevel.ALL and not isinstance(self.exercise, IncidentExercise)
+        is_permanent = self.feedback is FeedbackLevel.ALL and not self._is_incident
         if self.result is not None and self.feedback and (is_permanent or not self._is_outdated):
             return render_checklist(self.result.goals, self._observations, self.lang)
-        if not (is_permanent and isinstance(self.exercise, TaskExercise)):
+        if not (is_permanent and isinstance(self.exercise, Task)):
             return ""
         return render_checklist([(goal.text.render(self.lang), None) for goal in self.exercise.goals], (), self.lang)
 
@@ -477,7 +470,7 @@ class ExercisePanel:
     def _list_trial_actions(self) -> list[CardAction]:
         return [self._create_action("return", self.leave_trial)]
 
-    def _render_quiz(self, quiz: QuizExercise, remark: str) -> None:
+    def _render_quiz(self, quiz: Question, remark: str) -> None:
         lang, result, feedback, verdict = self.lang, self.result, "", ""
         chosen = self.answer and translate("exercise.answer", lang, answer=quiz.format_choice(self.answer, lang))
         if result is not None and result.done is not None:

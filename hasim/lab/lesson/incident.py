@@ -5,18 +5,20 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping
 from dataclasses import replace
+from difflib import get_close_matches
 from secrets import randbelow
 from typing import Any, Final
 from uuid import uuid4
 
-from hasim.course.conditions import Table
-from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
-from hasim.course.incidents.definition import HINT_STAGES, ID_PREFIX, list_incident_ids, read_definition
-from hasim.course.incidents.exercise import IncidentExercise
-from hasim.course.incidents.library import Incident
+from hasim.course.activity import build_task
+from hasim.course.exercise import ExerciseResult, ExerciseSetup
+from hasim.course.incidents import INCIDENT_PREFIX, Incident
 from hasim.course.lessons import get_lesson
 from hasim.course.navigation import format_title
-from hasim.course.notebooks import language
+from hasim.course.notebooks import detect_command_language, language
+from hasim.course.registry import expand_id, get_table, list_ids
+from hasim.course.selections import select_incidents
+from hasim.course.task import Task
 from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
 from hasim.i18n.display import format_seconds
@@ -37,9 +39,7 @@ from hasim.replay.steps import SETUP_KEY
 MAX_EVIDENCE_LINES: Final = 5
 
 
-def incident(
-    id_or_path: str | os.PathLike[str], *, seed: int | None = None, hints: bool = True, lang: str | None = None
-) -> IncidentPanel:
+def incident(name: str, *, seed: int | None = None, hints: bool = True, lang: str | None = None) -> IncidentPanel:
     """Show the ticket of an incident, and terminals on its cluster.
 
     The Board's diagram and explanations appear when the learner asks for the cause or passes Check. Running the cell
@@ -47,8 +47,8 @@ def incident(
 
     Parameters
     ----------
-    id_or_path : str or pathlib.Path
-        An id from `hasim.course.list_incidents`, or the path of your own ``.toml`` file.
+    name : str
+        An id from `hasim.course.list_incidents`, or that of an incident in the current lesson.
     seed : int, optional
         The variant. By default, each attempt gets a new one, starting from 0 if ``HASIM_PREDICT=off`` is set.
     hints : bool, default True
@@ -65,8 +65,6 @@ def incident(
     ------
     KeyError
         If the id is unknown.
-    hasim.course.ExerciseError
-        If the file is not a valid incident.
 
     Examples
     --------
@@ -74,7 +72,14 @@ def incident(
     False
     """
     lang = lang or language()
-    return IncidentPanel(read_definition(id_or_path, lang), lang, seed=seed, hints=hints)
+    if expand_id(name) not in (known := list_ids("incident")):
+        (similar,) = get_close_matches(name, [each.removeprefix(INCIDENT_PREFIX) for each in known], 1, 0)
+        raise KeyError(translate("incident.unknown", lang, name=name, similar=similar))
+    return IncidentPanel(expand_id(name), lang, seed=seed, hints=hints)
+
+
+def _build_incident(name: str, seed: int) -> Task:
+    return build_task(name, get_table(name), seed, detect_command_language())
 
 
 def _choose_seed() -> int:
@@ -82,14 +87,14 @@ def _choose_seed() -> int:
 
 
 class IncidentPanel(ExercisePanel):
-    """An exercise panel for an incident. With `resumes_any`, the cell's saved incident replaces `definition`."""
+    """An exercise panel for an incident. With `resumes_any`, the cell's saved incident replaces `name`."""
 
-    exercise: IncidentExercise
+    exercise: Task
     _TRIAL_BRANCH_KEY = "incident.trial_branch"
 
     def __init__(
         self,
-        definition: Table,
+        name: str,
         lang: str,
         *,
         seed: int | None = None,
@@ -100,12 +105,17 @@ class IncidentPanel(ExercisePanel):
     ) -> None:
         self.lang, self._seed, self._has_hints, self._resumes_any = lang, seed, hints, resumes_any
         self.hint_count, self._debrief, self._display_id, self._title = 0, "", "", title
-        task = IncidentExercise(definition, _choose_seed() if seed is None else seed)
+        task = _build_incident(name, _choose_seed() if seed is None else seed)
         super().__init__(task, lang, feedback=FeedbackLevel.ALL if hints else FeedbackLevel.GOALS, is_graded=is_graded)
+
+    @property
+    def _incident(self) -> Incident:
+        assert self.exercise.incident is not None
+        return self.exercise.incident
 
     def _create_board(self) -> Board:
         """Create a Board on empty servers, because the variant is unknown until its autosave file has been read."""
-        title = self._title or IncidentExercise(self.exercise.definition, 0).title.render(self.lang)
+        title = self._title or _build_incident(self.exercise.name, 0).title.render(self.lang)
         return Board(ExerciseSetup("two-servers").create_session(self.lang, title), title=title)
 
     def _resume(self) -> bool:
@@ -119,14 +129,13 @@ class IncidentPanel(ExercisePanel):
     def _is_same_exercise(self, header: Mapping[str, Any]) -> bool:
         return self._find_variant(header) is not None
 
-    def _find_variant(self, header: Mapping[str, Any]) -> IncidentExercise | None:
+    def _find_variant(self, header: Mapping[str, Any]) -> Task | None:
         """Return the variant of a saved session, unless the cell or the incident's file has changed since."""
-        name, seed = str(header.get("exercise")).removeprefix(ID_PREFIX), header.get("seed")
-        is_other = self._resumes_any and name in list_incident_ids()
-        definition = read_definition(name) if is_other else self.exercise.definition
-        if name != definition["id"] or not isinstance(seed, int) or self._seed not in (None, seed):
+        name, seed = str(header.get("exercise")), header.get("seed")
+        names = list_ids("incident") if self._resumes_any else [self.exercise.name]
+        if name not in names or not isinstance(seed, int) or self._seed not in (None, seed):
             return None
-        task = IncidentExercise(definition, seed)
+        task = _build_incident(name, seed)
         start = {**task.setup.settings, SETUP_KEY: list(task.setup.inputs)}
         return task if start.items() <= header.items() else None
 
@@ -141,25 +150,25 @@ class IncidentPanel(ExercisePanel):
 
     def open_new_session(self, name: str = "") -> None:
         """Start a new variant of this incident, or of the built-in incident `name`."""
-        definition = read_definition(name, self.lang) if name else self.exercise.definition
-        self.exercise = IncidentExercise(definition, self.exercise.seed + 1)
+        self.exercise = _build_incident(expand_id(name or self.exercise.name), self.exercise.seed + 1)
         self._start_attempt()
         self._show()
 
     @property
     def was_helped(self) -> bool:
         """Whether the cause or the solution has been shown."""
-        return super().was_helped or "cause" in HINT_STAGES[: self.hint_count]
+        return super().was_helped or "cause" in self._incident.hint_stages[: self.hint_count]
 
     def show_hint(self) -> None:
         """Show the next hint. Asking for the cause counts as a miss, even if the learner never clicks Check."""
         self.leave_trial()
-        if self._has_hints and self.hint_count < len(HINT_STAGES):
+        if self._has_hints and self.hint_count < len(self._incident.hint_stages):
+            was_helped = self.was_helped
             self.hint_count += 1
             self._record_help("hints", self.hint_count)
-            if self.hint_count == len(HINT_STAGES):
+            if self.hint_count == len(self._incident.hint_stages):
                 self._record_help(SOLUTION_KEY, True)
-            if HINT_STAGES[self.hint_count - 1] == "cause":
+            if self.was_helped and not was_helped:
                 self._log_attempt(solved=False)
             self._show()
 
@@ -167,29 +176,26 @@ class IncidentPanel(ExercisePanel):
         self._debrief = ""
         return super()._evaluate()
 
-    def _list_solution(self) -> Inputs:
-        return self.exercise.get_solution(self.board.controller.tools)
-
     def replay_history(self) -> None:
         """Show the healthy cluster on a temporary branch, from which `replay_next_step` leads to the incident."""
         if self.result and self._has_hints:
-            setup = replace(self.exercise.setup, inputs=self.exercise.setup.inputs[: self.exercise.history_index])
+            setup = replace(self.exercise.setup, inputs=self.exercise.setup.inputs[: self._incident.history_index])
             self._open_trial(setup.create_session(self.lang), (), translate("incident.replay.start", self.lang))
 
     def replay_next_step(self) -> None:
         """Apply the next command or fault of the incident's history, and the waits around it."""
         start, inputs = self._find_replay_position(), self.exercise.setup.inputs
-        if len(self.session.history) > (count := start - self.exercise.history_index):
+        if len(self.session.history) > (count := start - self._incident.history_index):
             self.board.controller.seek(count)  # Discard the commands that the learner has typed since the last step.
         actions = [index for index in range(start, len(inputs)) if not inputs[index].keys() & {"wait", "settle"}]
         first, end, *_ = *actions, len(inputs), len(inputs)
-        key = "incident.replay.history" if first < self.exercise.trigger_index else "incident.replay.trigger"
+        key = "incident.replay.history" if first < self._incident.trigger_index else "incident.replay.trigger"
         self._trial_html = render_note(translate(key, self.lang)) + render_inputs(inputs[start:end], self.lang)
         self.board.controller.run_step("", lambda: list(map(self.session.apply, inputs[start:end])), grouped=True)
 
     def _find_replay_position(self) -> int:
         """Return the index of the first setup input that has not been replayed."""
-        position = self.exercise.history_index
+        position = self._incident.history_index
         for step, entry in zip(self.session.history, self.exercise.setup.inputs[position:], strict=False):
             if step.input.action != parse_input(dict(entry), self.session.machines).action:
                 break
@@ -202,11 +208,11 @@ class IncidentPanel(ExercisePanel):
         super()._render(remark)
 
     def _render_hints(self) -> str:
-        hints = (render_markdown(self._format_hint(stage)) for stage in HINT_STAGES[: self.hint_count])
+        hints = (render_markdown(self._format_hint(stage)) for stage in self._incident.hint_stages[: self.hint_count])
         return "".join(f'<div class="hasim-card-hint">{hint}</div>' for hint in hints) if self._has_hints else ""
 
     def _create_hint_action(self) -> CardAction:
-        stages = HINT_STAGES[self.hint_count :]
+        stages = self._incident.hint_stages[self.hint_count :]
         action = self._create_action("next_hint", self.show_hint, enabled=stages)
         if not (stages and self.hint_count):
             return action
@@ -232,28 +238,33 @@ class IncidentPanel(ExercisePanel):
         return self._debrief
 
     def _format_hint(self, stage: str) -> str:
-        text = f"**{translate(f'incident.hint.{stage}', self.lang)}**: {self.exercise.format_text(stage, self.lang)}"
+        text = f"**{translate(f'incident.hint.{stage}', self.lang)}**: {self._incident.format_hint(stage, self.lang)}"
         if stage == "fix":
             text += f"\n\n```\n{format_inputs(self._list_solution(), self.lang)}\n```"
         return text
 
     def _format_debrief(self) -> str:
-        lesson, lines = get_lesson(self.exercise.definition["lesson"]), []
-        for node, command, output in self.exercise.collect_evidence(self.board.controller.tools):
+        lang, lines = self.lang, []
+        for node, command, output in self._incident.collect_evidence(self.board.controller.tools):
             lines += [
                 f"{node}# {command}",
                 *output[:MAX_EVIDENCE_LINES],
                 *(["..."] if output[MAX_EVIDENCE_LINES:] else []),
             ]
-        return translate(
-            "incident.debrief",
-            self.lang,
-            cause=self._format_hint("cause"),
-            evidence="\n".join(lines),
-            fix=self._format_hint("fix"),
-            seconds=format_seconds(Incident(self.exercise, self._checked).measure_added_downtime()),
-            lesson=f"[{format_title(lesson, self.lang)}]({lesson.name}.ipynb)",
-        )
+        seconds = format_seconds(self._incident.measure_added_downtime(self._checked))
+        # A link would break in an instructor's folder, which does not have the built-in notebooks.
+        is_built_in = self.exercise.name in select_incidents()
+        lesson = get_lesson(self.exercise.table["lesson"]) if is_built_in else None
+        link = f"[{format_title(lesson, lang)}]({lesson.name}.ipynb)" if lesson else ""
+        parts = [
+            translate("incident.debrief", lang),
+            self._format_hint("cause") if "cause" in self._incident.hint_stages else "",
+            translate("incident.debrief.evidence", lang, evidence="\n".join(lines)) if lines else "",
+            self._format_hint("fix"),
+            translate("incident.debrief.downtime", lang, seconds=seconds),
+            translate("incident.debrief.lesson", lang, lesson=link) if link else "",
+        ]
+        return "\n\n".join(filter(None, parts))
 
     def _show(self, remark: str = "") -> None:
         super()._show(remark)
@@ -266,4 +277,4 @@ class IncidentPanel(ExercisePanel):
         # Jupyter resolves the link to the lesson only in an ordinary output.
         display_markdown(self.get_debrief(), display_id=self._display_id)
         if self._resumes_any:
-            RECORD.attach(ID_PREFIX)
+            RECORD.attach(INCIDENT_PREFIX)

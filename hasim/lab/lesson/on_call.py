@@ -6,9 +6,10 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.course.incidents.definition import ID_PREFIX, list_incident_ids, read_definition
 from hasim.course.notebooks import language
+from hasim.course.selections import select_incidents
 from hasim.course.spaced_repetition import read_attempts, recommend_exercise
+from hasim.course.variants import select_variant
 from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder
@@ -46,7 +47,7 @@ def on_call(*, lang: str | None = None) -> OnCallPanel:
 
 def recommend_incident() -> str:
     """Return the exercise id of the incident that the learner should try next."""
-    topics = {ID_PREFIX + name: read_definition(name)["topic"] for name in list_incident_ids()}
+    topics = {name: table["topic"] for name, table in select_incidents().items()}
     return recommend_exercise(topics, read_attempts(get_autosave_folder()))
 
 
@@ -56,9 +57,7 @@ class OnCallPanel(IncidentPanel):
     def __init__(self, lang: str) -> None:
         self.table = ClickableHtml(lambda name: self._handle_click(lambda: self._select(name)))
         self._list = widgets.Accordion([self.table]).add_class("hasim-incidents")
-        super().__init__(
-            read_definition(recommend_incident()), lang, resumes_any=True, title=translate("on_call.title", lang)
-        )
+        super().__init__(recommend_incident(), lang, resumes_any=True, title=translate("on_call.title", lang))
         self._list.selected_index = None if self.session.history else 0
 
     def _list_actions(self) -> list[CardAction]:
@@ -74,17 +73,17 @@ class OnCallPanel(IncidentPanel):
         super()._show(remark)
         lang, recommended, rows = self.lang, recommend_incident(), []
         states = {attempt.exercise: attempt.status for attempt in read_attempts(get_autosave_folder())}
-        names = [ID_PREFIX + name for name in list_incident_ids()]
-        for name in sorted(names, key=lambda name: name != recommended):
-            table = read_definition(name)
-            link = f'<button data-value="{name}">{escape(table.get(lang, table["en"])["title"])}</button>'
+        tables = select_incidents()
+        for name in sorted(tables, key=lambda name: name != recommended):
+            table = tables[name]
+            link = f'<button data-value="{name}">{escape(select_variant(table["title"], lang))}</button>'
             link += f" <b>{translate('on_call.recommended', lang)}</b>" if name == recommended else ""
             keys = (f"on_call.topic.{table['topic']}", f"on_call.status.{states.get(name, 'new')}")
             rows.append((SafeHtml(link), str(table["level"]), *(translate(key, lang) for key in keys)))
         headers = [translate(f"on_call.column.{key}", lang) for key in ("title", "level", "topic", "status")]
         self.table.html = render_table(headers, rows, lang=lang)
-        solved = sum(states.get(name) == "solved" for name in names)
-        self._list.titles = (translate("on_call.summary", lang, solved=solved, total=len(names)),)
+        solved = sum(states.get(name) == "solved" for name in tables)
+        self._list.titles = (translate("on_call.summary", lang, solved=solved, total=len(tables)),)
 
     def _display_panel(self) -> None:
         StaticCopy().display(self._list)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from datetime import date
 from functools import partial
 
-from hasim.course import load_exercises
-from hasim.course.incidents.definition import ID_PREFIX, list_incident_ids, read_definition
 from hasim.course.notebooks import language
-from hasim.course.spaced_repetition import read_attempts, schedule_reviews
+from hasim.course.registry import get_exercise, list_ids
+from hasim.course.selections import select_reviews
+from hasim.course.spaced_repetition import read_attempts
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel
@@ -47,9 +47,7 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
     False
     """
     panel_lang, now = lang or language(), today or date.today()
-    incidents = {ID_PREFIX + name for name in list_incident_ids()}
-    known = incidents | load_exercises().keys()
-    reviews = [review for review in schedule_reviews(read_attempts(get_autosave_folder())) if review.exercise in known]
+    reviews = select_reviews(read_attempts(get_autosave_folder()))
     open_incident = partial(
         IncidentPanel, lang=panel_lang, is_graded=False, title=translate("practice.title", panel_lang)
     )
@@ -59,10 +57,10 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
         first = due[0]
         heading = translate("practice.due", panel_lang, count=len(due))
         heading += " " + translate("practice.last_attempt", panel_lang, days=(now - first.last_attempt).days)
-        if first.exercise in incidents:
-            panel = open_incident(read_definition(first.exercise))
+        if first.exercise in list_ids("incident"):
+            panel = open_incident(first.exercise)
         else:
-            exercise = load_exercises(now.toordinal())[first.exercise]  # Exam tasks get a new cluster each day.
+            exercise = get_exercise(first.exercise, now.toordinal())  # Exam tasks get a new cluster each day.
             feedback = FEEDBACK_BY_STREAK[min(first.streak, len(FEEDBACK_BY_STREAK) - 1)]
             panel = ExercisePanel(exercise, panel_lang, feedback=feedback, is_graded=False)
         if panel.result is not None or panel.was_helped:  # Left over from an earlier review.
@@ -75,7 +73,7 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
             if reviews
             else translate("practice.intro", panel_lang)
         )
-        panel = open_incident(read_definition(recommend_incident()), resumes_any=True)
+        panel = open_incident(recommend_incident(), resumes_any=True)
         if panel.result:
             panel.open_new_session(recommend_incident())
     display_output({"text/html": f"<b>{heading}</b>", "text/plain": heading})

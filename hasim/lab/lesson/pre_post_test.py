@@ -6,7 +6,7 @@ from functools import partial
 from itertools import takewhile
 
 from hasim.course.notebooks import language
-from hasim.course.pre_post_test import AFTER, BEFORE, LESSONS, PHASES, build_test
+from hasim.course.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import get_first_answer, keep_first_answer
 from hasim.lab.record import RECORD
@@ -92,7 +92,7 @@ class PrePostTestPanel:
 
     def _show_result(self) -> None:
         rows, notes, score = [], [], 0
-        for quiz, answer, lesson in zip(self._questions, self.answers, LESSONS, strict=True):
+        for quiz, answer in zip(self._questions, self.answers, strict=True):
             truth = quiz.solve()
             score += answer == truth
             feedback = translate(
@@ -101,7 +101,9 @@ class PrePostTestPanel:
                 answer=quiz.format_choice(answer, self.lang),
                 truth=quiz.format_choice(truth, self.lang),
             )
-            reference = "" if answer == truth else " " + translate("quiz.lesson", self.lang, number=lesson)
+            reference = (
+                "" if answer == truth else " " + translate("quiz.lesson", self.lang, number=quiz.table["lesson"])
+            )
             rows.append((quiz.title.render(self.lang), answer == truth))
             notes.append(feedback + reference)
         heading = translate("quiz.score", self.lang, right=score, all=len(rows))

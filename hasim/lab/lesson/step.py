@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 from typing import Any
 
-from hasim.course import ExerciseError, LessonStep
+from hasim.course import ExerciseError, Task
 from hasim.course.checkpoints import summarize_configuration
-from hasim.course.exercise import list_observations
 from hasim.course.notebooks import language
-from hasim.course.step_data import list_step_ids, load_step
+from hasim.course.registry import list_ids, load_step
+from hasim.course.task import list_observations
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
@@ -36,7 +36,7 @@ from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session
 
 
-def your_turn(step: str | LessonStep) -> None:
+def your_turn(name: str) -> None:
     """Ask the learner to reach a goal on the lesson's cluster, with buttons, the terminal, or a cell.
 
     The step notices by itself when its goals are met. It offers hints, and Show me runs the solution. With the
@@ -44,8 +44,8 @@ def your_turn(step: str | LessonStep) -> None:
 
     Parameters
     ----------
-    step : str or hasim.course.LessonStep
-        Your own step, or the id of a built-in one, such as ``"failover/kill"``.
+    name : str
+        The id of a step of the lesson, such as ``"failover/kill"``.
 
     Raises
     ------
@@ -54,7 +54,7 @@ def your_turn(step: str | LessonStep) -> None:
     IPython.core.error.UsageError
         If `start_lesson` has not been called.
     hasim.course.ExerciseError
-        If a goal is defined incorrectly or, with ``HASIM_PREDICT=off``, if the solution does not meet the goals.
+        With ``HASIM_PREDICT=off``, if the solution does not meet the goals.
 
     Examples
     --------
@@ -68,15 +68,14 @@ def your_turn(step: str | LessonStep) -> None:
     if not isinstance(lesson, LessonFollower) or view is None:
         raise kernel.NoSessionError(translate("magic.no_session", language()))
     controller, lang = view.controller, view.controller.lang
-    if isinstance(step, str):
-        try:
-            step = load_step(step)
-        except KeyError:
-            raise KeyError(translate("step.unknown", lang, name=step, names=", ".join(list_step_ids()))) from None
+    try:
+        step = load_step(name, controller.tools)
+    except KeyError:
+        raise KeyError(translate("step.unknown", lang, name=name, names=", ".join(list_ids("step")))) from None
     if os.environ.get(PREDICT_ENV_VAR) != "off":
         StepPanel(step, view, lesson).display()
         return
-    text = step.task.text.render(lang)
+    text = step.text.render(lang)
     display_markdown(translate("step.heading", lang, text=text))
     if lesson.is_project:  # Without a learner, there is no work to keep.
         lesson.bind_cell()()
@@ -86,7 +85,7 @@ def your_turn(step: str | LessonStep) -> None:
             on(data["at"], data["run"])
         else:
             print(_apply_input(data, controller))
-    if not (result := step.evaluate(controller.session, since)).done:
+    if not (result := step.evaluate_since(controller.session, since)).done:
         raise ExerciseError(f"{translate('step.unsolved', lang, text=text)}\n{result.hint}".strip())
 
 
@@ -110,7 +109,7 @@ def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
 class StepPanel:
     """The card of a step. It watches the cluster until the step is done or the lesson moves on."""
 
-    def __init__(self, step: LessonStep, view: BoardView, lesson: LessonFollower) -> None:
+    def __init__(self, step: Task, view: BoardView, lesson: LessonFollower) -> None:
         self._step, self._view, self._controller, self._lesson = step, view, view.controller, lesson
         self._accept, self._get_checkpoint = lesson.bind_step()
         self._start = view.controller.session.fork()
@@ -120,7 +119,7 @@ class StepPanel:
         lesson.mark_step(view.controller.session, len(self._start.history))
         self._solution = step.list_inputs(self._start, view.controller.tools)
         node = next((data["at"] for data in self._solution if "at" in data), "")
-        self._has_terminal = bool(node) if step.terminal is None else step.terminal
+        self._has_terminal = step.table.get("terminal", bool(node))
         self._hint_count, self._feedback, self._verdict, self._is_solving = 0, "", "", False
         self.status: CardStatus = "open"
         self.card = TaskCard("step", view, view.controller.lang, node)
@@ -174,7 +173,7 @@ class StepPanel:
         A project keeps the work on the current step too.
         """
         start = self._controller.session.fork() if self._lesson.is_project else self._start
-        if not self._step.evaluate(simulate(start, *self._solution), len(start.history)).done:
+        if not self._step.evaluate_since(simulate(start, *self._solution), len(start.history)).done:
             start = self._get_checkpoint() or self._start
         metadata = {SOLUTION_KEY: True} if self._lesson.is_project else {}
         self._is_solving = True  # The goals may be met before the last command.
@@ -202,13 +201,13 @@ class StepPanel:
 
     def _check(self) -> None:
         session, lang, since = self._controller.session, self._controller.lang, self._count_earlier_inputs()
-        result, attempts = self._step.evaluate(session, since), list_attempts(session.history[since:])
+        result, attempts = self._step.evaluate_since(session, since), list_attempts(session.history[since:])
         if result.done:
             self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
             self._accept(session)
             self._lesson.mark_step(session, None)
         elif attempts:
-            observations = list_observations(self._step.task, hide_history(session, since), result, lang)
+            observations = list_observations(self._step, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
             self._feedback = render_checklist(result.goals, observations, lang)
@@ -230,8 +229,9 @@ class StepPanel:
             self._render()
 
     def _render(self) -> None:
-        session, lang, hints = self._controller.session, self._controller.lang, self._step.hints
-        instruction = render_instruction(translate("step.title", lang), self._step.task.text.render(lang))
+        session, lang = self._controller.session, self._controller.lang
+        hints = self._step.list_hints(lang)
+        instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang))
         if self.status != "open":
             transcript = self.card.render_transcript(session.history[self._count_earlier_inputs() :])
             actions = [CardAction("restart", translate("step.reopen", lang), self._reopen)] * (self.status == "skipped")
@@ -242,7 +242,7 @@ class StepPanel:
             "open",
             instruction,
             feedback=self._feedback,
-            details="".join(render_hint(hint.render(lang), lang) for hint in hints[: self._hint_count]),
+            details="".join(render_hint(hint, lang) for hint in hints[: self._hint_count]),
             verdict=self._verdict,
             actions=[
                 CardAction(

@@ -6,16 +6,16 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.course import get_exercise, grade_session
-from hasim.course.exercise import TaskExercise, TaskGoal
+from hasim.course.task import Task
 from hasim.i18n import Message
-from tests.support.exercise_cases import cases
+from tests.support.exercise_cases import list_solution
 
 NAME = "failover/bring-back"
 
 
 def dump_solution() -> str:
     session = get_exercise(NAME).setup.create_session("en", NAME)
-    for entry in cases()[NAME].right:
+    for entry in list_solution(NAME):
         session.apply(entry)
     return session.dumps()
 
@@ -93,7 +93,7 @@ def test_forged_header_is_rejected(task: str, name: str) -> None:
 
 def test_solution_in_header_is_rejected() -> None:
     built = get_exercise("exam/build").setup.create_session("en", "exam/build")
-    for entry in cases()["exam/build"].right:
+    for entry in list_solution("exam/build"):
         built.apply(entry)
     cib = built.cib()
     assert cib is not None
@@ -127,7 +127,7 @@ def test_truncated_last_line_is_ignored() -> None:
 def test_fingerprint_ignores_waits() -> None:
     session = get_exercise(NAME).setup.create_session("ja", NAME)
     assert grade_session("a", session.dumps()).fingerprint == ""
-    for entry in cases()[NAME].right:
+    for entry in list_solution(NAME):
         session.wait(3)
         session.apply(entry)
     assert grade_session("a", session.dumps()).fingerprint == grade_session("b", dump_solution()).fingerprint != ""
@@ -135,9 +135,7 @@ def test_fingerprint_ignores_waits() -> None:
 
 def test_losing_initially_met_goal_scores_zero() -> None:
     text = Message("leave it alone")
-    task = TaskExercise(
-        "leave", text, text, goals=(TaskGoal(text, lambda session: not session.history),), misconceptions=()
-    )
+    task = Task("leave", text, text, goals=(TaskGoal(text, lambda session: not session.history),), misconceptions=())
     session = task.setup.create_session("en", "leave")
     session.wait(1)
     grade = grade_session("a", session.dumps(), exercises=[task])

@@ -11,7 +11,7 @@ from hasim.course.grading import runner
 from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
-from tests.support.exercise_cases import cases
+from tests.support.exercise_cases import list_solution
 
 NAME = "failover/bring-back"
 LONG_LOOP = {"at": "node1", "run": "for a in $(seq 999); do for b in $(seq 999); do crm_mon -1; done; done"}
@@ -37,7 +37,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
     keep = [{"at": "node1", "run": f"x{number}={number}$x"} for number in range(150)]
     learners = grade_files(
         tmp_path,
-        hanako=dump_session(*cases()[NAME].right),
+        hanako=dump_session(*list_solution(NAME)),
         endless=dump_session(*[LONG_LOOP] * 40),
         greedy=dump_session({"at": "node1", "run": double}, *keep),
         latin=dump_session().encode() + b'{"at": "node1", "run": "\xff"}\n',

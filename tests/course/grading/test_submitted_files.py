@@ -18,7 +18,7 @@ from hasim.course.grading.roster import RosterEntry, apply_roster, parse_roster
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.course.record import METADATA_KEY, NotebookRecord
-from tests.support.exercise_cases import cases
+from tests.support.exercise_cases import list_solution
 
 TASK = "failover/bring-back"
 SESSION = json.dumps({"hasim": 1, "exercise": TASK}) + "\n"
@@ -201,7 +201,7 @@ def test_grade_replays_notebooks_without_executing_or_trusting_them(
     session = get_exercise(TASK).setup.create_session("en", TASK)
     session.set_metadata("verdict", {"done": True, "marks": [], "slip": "", "hint": ""})
     start = session.dumps()
-    solved = start + "".join(json.dumps(entry) + "\n" for entry in cases()[TASK].right)
+    solved = start + "".join(json.dumps(entry) + "\n" for entry in list_solution(TASK))
     marker = tmp_path / "executed"
     read_class(
         tmp_path,

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from hasim.course import QuizExercise, get_exercise
+from hasim.course import Question, get_exercise
 from hasim.course.lessons import LESSONS
 from hasim.course.question import is_correct
 from scripts import browser
@@ -65,7 +65,7 @@ def make_wrong_attempt(card: Any, pane: PaneDriver, source: str) -> None:
         card.locator(".hasim-step-hint").click()
     else:
         quiz = get_exercise(source.split('"')[1])
-        assert isinstance(quiz, QuizExercise)
+        assert isinstance(quiz, Question)
         choices, truth = quiz.list_choices(quiz.setup.create_session()), quiz.solve()
         card.locator(".hasim-exercise-choice").nth([is_correct(each, truth) for each in choices].index(False)).click()
     for check in card.locator(".hasim-exercise-check").all():

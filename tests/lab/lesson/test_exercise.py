@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course import QuizExercise, get_exercise, grade_session
-from hasim.course.incidents.definition import list_incident_ids
+from hasim.course import Question, get_exercise, grade_session
+from hasim.course.selections import list_incident_ids
 from hasim.export.report import render_report
 from hasim.lab import incident
 from hasim.lab.lesson.exercise import ExercisePanel, exercise, get_first_answer, identify_attempt, parse_result
@@ -16,7 +16,7 @@ from hasim.lab.panels.history import render_history
 from hasim.lab.panels.terminal import TerminalPanel
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.equivalent_commands import find_last_equivalents
-from tests.support.exercise_cases import cases, typed
+from tests.support.exercise_cases import list_solution, typed
 
 
 @pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
@@ -28,7 +28,7 @@ def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:
     assert hint not in panel.card.html
     panel.card.click("next_hint")
     assert hint in panel.card.html
-    for entry in cases()["failover/bring-back"].right:
+    for entry in list_solution("failover/bring-back"):
         panel.session.apply(entry)
     panel.board.controller.refresh()
     assert RECORD.get_attempt(identify_attempt(panel.exercise))
@@ -47,7 +47,7 @@ def test_show_me_earns_nothing_and_is_reported(folder: Path) -> None:
     assert not panel.check()
     assert (panel.session.world, RECORD.get_attempt(identify_attempt(panel.exercise))) == (world, "")
     panel.restart()
-    for entry in cases()["failover/bring-back"].right:
+    for entry in list_solution("failover/bring-back"):
         panel.session.apply(entry)
     panel.check()
     assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).uses_solution
@@ -154,7 +154,7 @@ def test_rerun_restores_task(folder: Path, lang: str, notice: str) -> None:
     name = "failover/bring-back"
     panel = cell(name, lang)
     assert notice not in panel.card.html
-    for entry in cases()[name].right:
+    for entry in list_solution(name):
         panel.session.apply(entry)
     solved = panel.check()
     assert solved.done
@@ -186,7 +186,7 @@ def test_passed_attempt_survives_undo_start_over_and_new_kernel(folder: Path) ->
     panel = cell(name)
     panel.check()
     assert passed not in panel.card.html
-    for entry in cases()[name].right:
+    for entry in list_solution(name):
         panel.session.apply(entry)
     panel.check()
     panel.board.controller.seek(1)
@@ -204,7 +204,7 @@ def test_exported_exercise_shows_passed_solution_after_start_over() -> None:
     panel.session.write("node1", "/root/notes", "<plan>")
     panel.session.fault("host-down", host="192.168.0.1")
     panel.session.fault("host-up", host="192.168.0.1")
-    for entry in cases()["failover/bring-back"].right:
+    for entry in list_solution("failover/bring-back"):
         panel.session.apply(entry)
     assert panel.check().done
     panel.restart()
@@ -244,7 +244,7 @@ def test_simulate_requires_a_checked_answer() -> None:
 
 def test_incomplete_replay_clears_result(folder: Path) -> None:
     panel = cell("failover/bring-back")
-    for entry in cases()["failover/bring-back"].right:
+    for entry in list_solution("failover/bring-back"):
         panel.session.apply(entry)
     panel.check()
     (file,) = folder.glob("*.hasim.jsonl")
@@ -273,7 +273,7 @@ def test_return_from_a_resumed_trial_shows_the_learners_cluster() -> None:
 def test_failed_trial_plays_on_a_temporary_branch() -> None:
     panel = exercise("failover/bring-back", lang="en")
     session, branches = panel.session, panel.board.controller.branches
-    for entry in (*cases()["failover/bring-back"].right, *typed("node1", "pcs resource op remove httpd monitor")):
+    for entry in (*list_solution("failover/bring-back"), *typed("node1", "pcs resource op remove httpd monitor")):
         session.apply(entry)
     world = session.world
     assert "watch" not in panel.card.actions
@@ -298,5 +298,5 @@ def test_failed_trial_plays_on_a_temporary_branch() -> None:
 @pytest.mark.parametrize(("lang", "label"), [("en", "node1 and node2"), ("ja", "node1、node2")])
 def test_choice_of_several_nodes_is_formatted_as_a_list(lang: str, label: str) -> None:
     quiz = get_exercise("screens/truth")
-    assert isinstance(quiz, QuizExercise)
+    assert isinstance(quiz, Question)
     assert quiz.format_choice("node1,node2", lang) == label

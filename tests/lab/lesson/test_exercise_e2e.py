@@ -4,7 +4,7 @@ import pytest
 
 from hasim.i18n import translate
 from tests.lab.lab_page import LabPage
-from tests.support.exercise_cases import cases
+from tests.support.exercise_cases import list_solution
 
 CELL = """\
 from hasim.lab import exercise
@@ -20,7 +20,7 @@ def test_rerunning_the_cell_preserves_solution(lab_page: LabPage) -> None:
     lab_page.open_lab(CELL, lang="en")
     lab_page.wait_for_board()
     page.wait_for_selector("button.hasim-action-undo:disabled:visible")
-    solution = [dict(entry) for entry in cases()["failover/bring-back"].right]
+    solution = [dict(entry) for entry in list_solution("failover/bring-back")]
     lab_page.add_cell(f"for entry in {solution!r}:\n    panel.session.apply(entry)")
     done = page.locator(".hasim-exercise", has_text=translate("exercise.done", "en"))
     done.wait_for()

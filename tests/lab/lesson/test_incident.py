@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from hasim.course import grade_session
-from hasim.course.incidents.definition import HINT_STAGES, list_incident_ids
-from hasim.course.incidents.library import Incident
+from hasim.course.incidents import HINT_STAGES, Incident
+from hasim.course.selections import list_incident_ids
 from hasim.course.spaced_repetition import PracticeAttempt, read_attempts, recommend_exercise, record_attempt
 from hasim.export.markdown import render_markdown
 from hasim.lab import exercise, incident, on_call, practice
@@ -51,7 +51,7 @@ def solve(panel: IncidentPanel) -> None:
 
 def test_investigation_reveals_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     panel = incident(NAME, seed=0)
-    view, values = panel.board.view, panel.exercise.variant["values"]
+    view, values = panel.board.view, panel.exercise.values
     shell.post_run_cell()
     capsys.readouterr()
     shell.pre_run_cell()
@@ -108,11 +108,11 @@ def test_without_hints_investigation_never_ends() -> None:
 
 def test_watch_is_offered_only_after_repair() -> None:
     panel = incident(NAME, seed=0)
-    panel.board.cleanup(panel.exercise.variant["values"]["server"])
+    panel.board.cleanup(panel.exercise.values["server"])
     assert panel.exercise.evaluate(panel.session).trial
     assert not panel.check().trial
     Incident(panel.exercise, panel.session).solve()
-    values = panel.exercise.variant["values"]
+    values = panel.exercise.values
     panel.session.run(values["home"], f"crm resource param {values['fence']} set password wrong")
     assert panel.check().trial
     panel.watch_trial()

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from hasim.course import QuizExercise, TaskExercise, get_exercise
+from hasim.course import Question, Task, get_exercise
 from hasim.i18n import translate
 from tests.lab.lab_page import LabPage
 from tests.support.lesson_runner import NOTEBOOKS
@@ -22,8 +22,8 @@ def cells(lang: str) -> dict[str, str]:
 def hint(exercise: str, name: str, lang: str) -> str:
     """Return the hint for a misconception or distractor."""
     definition = get_exercise(exercise)
-    assert isinstance(definition, TaskExercise | QuizExercise)
-    mistakes = definition.misconceptions if isinstance(definition, TaskExercise) else definition.distractors
+    assert isinstance(definition, Task | Question)
+    mistakes = definition.misconceptions if isinstance(definition, Task) else definition.distractors
     return next(mistake.hint.render(lang) for mistake in mistakes if mistake.name == name)
 
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course import ClusterQuestion, ExerciseError, QuizExercise, TaskExercise, TaskGoal, grade_session
+from hasim.course import ClusterQuestion, ExerciseError, Question, Task, grade_session
 from hasim.lab import demo, exercise
 from hasim.lab.autosave_folder import ENV_VARIABLE
 from hasim.session import Session, SessionError
@@ -16,7 +16,7 @@ def test_work_is_saved_restored_and_graded(tmp_path: Path, monkeypatch: pytest.M
     start = Session("tutorial")
     start.standby("node2")
     goal = TaskGoal("node2 がオンライン", lambda s: s.view().nodes["node2"] == "online")
-    task = TaskExercise("授業/復帰", "復帰", "node2 を戻してください。", [goal], setup=start)
+    task = Task("授業/復帰", "復帰", "node2 を戻してください。", [goal], setup=start)
     panel = exercise(task, lang="ja")
     assert panel.check().done is False
     panel.session.online("node2")
@@ -29,11 +29,11 @@ def test_work_is_saved_restored_and_graded(tmp_path: Path, monkeypatch: pytest.M
 
 def test_authoring_errors_are_not_shown_as_learner_failures() -> None:
     with pytest.raises(ExerciseError, match="'htpd'"):
-        exercise(TaskExercise("mine/a", "A", "", [TaskGoal("runs", lambda s: s.running()["htpd"])]))
+        exercise(Task("mine/a", "A", "", [TaskGoal("runs", lambda s: s.running()["htpd"])]))
     with pytest.raises(ExerciseError, match="scores/home"):
-        exercise(TaskExercise("scores/home", "A", "", [TaskGoal("runs", lambda s: False)]))
+        exercise(Task("scores/home", "A", "", [TaskGoal("runs", lambda s: False)]))
     goal = TaskGoal("runs", lambda s: s.history and s.running()["apache"])
-    panel = exercise(TaskExercise("mine/a", "A", "", [goal]), lang="en")
+    panel = exercise(Task("mine/a", "A", "", [goal]), lang="en")
     panel.session.wait(1)
     panel.card.click("check")
     assert (panel.result, "instructor" in panel.card.html, "apache" in panel.card.html) == (None, True, True)
@@ -41,7 +41,7 @@ def test_authoring_errors_are_not_shown_as_learner_failures() -> None:
 
 def test_quiz_offers_the_choices_of_its_question() -> None:
     inputs = [{"at": "node1", "run": "crm resource stop httpd"}, {"settle": True}]
-    panel = exercise(QuizExercise("mine/quiz", "Quiz", "How long?", inputs, ClusterQuestion("downtime")), lang="en")
+    panel = exercise(Question("mine/quiz", "Quiz", "How long?", inputs, ClusterQuestion("downtime")), lang="en")
     panel.card.click(next(key for key, action in panel.card.actions.items() if action.label == "until manual recovery"))
     assert panel.check().done
 

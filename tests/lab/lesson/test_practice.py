@@ -7,8 +7,7 @@ import pytest
 
 from hasim.course.grading.autograde import grade_session
 from hasim.course.grading.gradebook import LearnerGrades, summarize_learning_gain
-from hasim.course.pre_post_test import AFTER, BEFORE, PHASES
-from hasim.course.pre_post_test import build_test as questions
+from hasim.course.selections import AFTER, BEFORE, PHASES
 from hasim.course.spaced_repetition import (
     INTERVAL_DAYS,
     LOG_FILE,

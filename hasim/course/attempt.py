@@ -1,0 +1,127 @@
+"""Open, solve, and check tasks without a notebook."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from hasim.course.activity import build_task
+from hasim.course.exercise import ExerciseResult
+from hasim.course.registry import get_table, require_id
+from hasim.course.task import Task
+from hasim.session import Session
+
+
+@dataclass(frozen=True, slots=True)
+class TaskAttempt:
+    """An attempt at a task, as returned by `load_task` and `load_incident`.
+
+    Attributes
+    ----------
+    exercise : Task
+        The task. ``exercise.text.render(lang)`` is its description as Markdown.
+    session : Session
+        The cluster. The inputs that prepared or broke it are not part of its history.
+
+    Examples
+    --------
+    >>> attempt = load_task("tuning/interval")
+    >>> attempt.solve("pcs")
+    >>> bool(attempt.check())
+    True
+    """
+
+    exercise: Task
+    session: Session
+
+    @property
+    def values(self) -> dict[str, str]:
+        """The names and values of the variant, such as ``home`` for the node that normally runs the service."""
+        return self.exercise.values
+
+    def solve(self, tools: str = "crm") -> None:
+        """Apply the reference solution, which assumes that the cluster has not been changed.
+
+        Parameters
+        ----------
+        tools : {"crm", "pcs"}, default "crm"
+            The cluster shell to use.
+        """
+        with self.session.undo_group():
+            for entry in self.exercise.list_solution(tools):
+                self.session.apply(entry)
+
+    def check(self) -> ExerciseResult:
+        """Check the goals on a copy of the cluster.
+
+        Returns
+        -------
+        ExerciseResult
+            True if every goal is met.
+        """
+        return self.exercise.evaluate(self.session, lang=self.session.lang)
+
+
+def load_task(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:
+    """Start an exercise, an exam task, or an incident.
+
+    Parameters
+    ----------
+    id : str
+        The id of a task, such as ``"scores/home"``, ``"exam/build"``, or ``"no-failover"``.
+    seed : int, default 0
+        The variant of an incident, or the exam number. It has no effect on a task without `values`.
+    lang : str, default "en"
+        The language of the session.
+
+    Returns
+    -------
+    TaskAttempt
+        A new attempt.
+
+    Raises
+    ------
+    KeyError
+        If the id is unknown.
+
+    Examples
+    --------
+    >>> sorted(load_task("exam/protect", seed=7).values)
+    ['delay', 'home', 'name', 'node1', 'node2', 'node3', 'sleep']
+    """
+    name = require_id(id, "exercise", "incident")
+    task = build_task(name, get_table(name), seed)
+    return TaskAttempt(task, task.setup.create_session(lang, name))
+
+
+def load_incident(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:
+    """Simulate the history of an incident, and return the broken cluster.
+
+    Parameters
+    ----------
+    id : str
+        An id from `list_incidents`.
+    seed : int, default 0
+        Selects the names, the affected node, and the values. A seed gives the same variant on every computer.
+    lang : str, default "en"
+        The language of the session.
+
+    Returns
+    -------
+    TaskAttempt
+        A new attempt.
+
+    Raises
+    ------
+    KeyError
+        If the id is unknown.
+
+    Examples
+    --------
+    >>> incident = load_incident("no-failover")
+    >>> bool(incident.check())
+    False
+    >>> incident.solve()
+    >>> bool(incident.check())
+    True
+    """
+    return load_task(require_id(id, "incident"), seed, lang=lang)

@@ -1,1 +1,0 @@
-"""Lesson exercises. Each module covers one topic and defines a tuple `EXERCISES` in lesson order."""

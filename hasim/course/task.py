@@ -1,0 +1,271 @@
+"""Tasks, which ask the learner to bring a cluster into a given state."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any, Final
+
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.status.cluster_status import get_current_cib
+from hasim.cluster.world import World
+from hasim.course.availability import run_trial
+from hasim.course.conditions import ConditionChecker, Finding
+from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
+from hasim.course.incidents import Incident
+from hasim.course.solutions import Solution, list_items, parse_solution
+from hasim.course.variants import TOOLS, Table, Text
+from hasim.i18n import join_sentences, translate
+from hasim.replay.sandbox import hide_history
+from hasim.session import Session, SessionError
+
+_LEARNER_ERRORS: Final = (LookupError, SessionError)
+"""The errors of conditions that indicate a missing or stopped part of the learner's cluster."""
+
+
+@dataclass(slots=True)
+class Goal:
+    """A condition that the learner's cluster must satisfy. An opaque goal does not say what was observed."""
+
+    text: Text
+    condition: Table
+    hint: Text
+    is_opaque: bool = False
+    _last: tuple[World, tuple[str, int], Finding] | None = field(default=None, init=False, repr=False, compare=False)
+
+    @classmethod
+    def from_table(cls, table: Table, tools: str = "crm") -> Goal:
+        """Return the goal for a table with conditions and optionally a ``text`` and a ``hint``."""
+        condition = {key: value for key, value in table.items() if key not in ("text", "hint")}
+        return cls(Text(table.get("text", ""), tools), condition, Text(table.get("hint", ""), tools))
+
+    def examine(self, session: Session, lang: str) -> Finding:
+        """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
+        # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
+        key = lang, len(session.history)
+        if self._last is None or self._last[0] is not session.world or self._last[1] != key:
+            try:
+                finding = ConditionChecker(session, lang).evaluate(self.condition)
+            except _LEARNER_ERRORS:
+                finding = Finding(False)
+            self._last = session.world, key, Finding(finding.met) if self.is_opaque else finding
+        return self._last[2]
+
+    def is_met(self, session: Session) -> bool:
+        """Return whether a session meets the goal."""
+        return self.examine(session, session.lang).met
+
+    def explain(self, session: Session, lang: str) -> str:
+        """Return what was observed and what to do next, or ""."""
+        return join_sentences([self.examine(session, lang).text, self.hint.render(lang)], lang)
+
+
+def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
+    """Build an incident's goals. Check explains only the first unmet one, so their order keeps the cause hidden."""
+    base = variant["base"]
+    conditions = {
+        "up": base["up"],
+        "repaired": variant.get("repaired"),
+        "safeguards": base["safeguards"],
+        "failover": {"failover": base["failover"] | variant.get("failover", {})},
+    }
+    hints = {key: partial(translate, f"incident.unmet.{key}") for key in ("up", "repaired")}
+    return tuple(
+        Goal(Text(partial(translate, f"incident.goal.{key}")), condition, Text(hints.get(key, "")), key in hints)
+        for key, condition in conditions.items()
+        if condition
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Misconception:
+    """A known mistake in solving a task. The gradebook reports its `name`, and the learner sees its `hint`."""
+
+    name: str
+    hint: Text
+    table: Table
+
+    def is_present(self, session: Session, goals: Sequence[Goal], lang: str) -> bool:
+        """Return whether the learner has made the mistake. The results of the goals and their trials are reused."""
+        if "problem" in self.table:
+            errors = (
+                run_trial(session, **goal.condition["failover"]) for goal in goals if "failover" in goal.condition
+            )
+            try:
+                if not any(error and error.key in self.table["problem"] for error in errors):
+                    return False
+            except _LEARNER_ERRORS:
+                return False
+        own = {key: value for key, value in self.table.items() if key not in ("example", "met", "unmet", "problem")}
+        expected = [(goals[number - 1], key == "met") for key in ("met", "unmet") for number in self.table.get(key, ())]
+        return all(goal.examine(session, lang).met == met for goal, met in [*expected, (Goal.from_table(own), True)])
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Task:
+    """An activity that asks the learner to bring a cluster into a given state.
+
+    A step uses the lesson's cluster. An exercise, an exam task, and an incident have their own, and are graded.
+
+    Attributes
+    ----------
+    name : str
+        The id, such as ``"scores/home"``.
+    title, text : object
+        ``render(lang)`` returns the heading and the Markdown description.
+    setup : ExerciseSetup
+        The initial cluster. A step does not use it.
+    table : dict
+        The definition, as compiled by ``hasim build``.
+    seed : int
+        The number of the variant or of the exam.
+    variant : dict
+        The definition with its placeholders filled in.
+    goals : tuple
+        The conditions that must all hold.
+    misconceptions : tuple
+        Checked in order while the task is unsolved. The first match provides the hint.
+    incident : object or None
+        The history, the hints, and the evidence, if the task is an incident.
+
+    Examples
+    --------
+    >>> from hasim.course import get_exercise
+    >>> task = get_exercise("failover/bring-back")
+    >>> task.evaluate(task.setup.create_session()).misconception
+    'counted-forever'
+    """
+
+    name: str
+    title: Text
+    text: Text
+    setup: ExerciseSetup
+    table: Table
+    seed: int
+    variant: Table
+    goals: tuple[Goal, ...]
+    misconceptions: tuple[Misconception, ...] = ()
+    incident: Incident | None = None
+
+    def __repr__(self) -> str:
+        return f"<Task {self.name!r}>"
+
+    @property
+    def values(self) -> dict[str, str]:
+        """The names and values that the seed has selected."""
+        return dict(self.variant.get("values", {}))
+
+    @property
+    def is_step(self) -> bool:
+        """Whether the task uses the lesson's cluster."""
+        return self.incident is None and "setup" not in self.table
+
+    @property
+    def is_exam(self) -> bool:
+        """Whether the seed is the instructor's exam number, and the solution stays hidden."""
+        return bool(self.table.get("exam"))
+
+    def list_hints(self, lang: str) -> list[str]:
+        """Return the hints of a step in the language `lang`."""
+        return list_items(self.variant.get("hints", []), lang, self.text.tools)
+
+    def list_inputs(self, session: Session, tools: str = "crm") -> list[dict[str, Any]]:
+        """Return the commands and faults of a step's solution for `tools` on the nodes of `session`."""
+        return list(parse_solution(self.variant["solution"], session.nodes, self.variant.get("node", ""), tools))
+
+    def list_solution(self, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
+        """Return the solution for `tools`, with the waits between its inputs. `nodes` defaults to the setup's."""
+        return self.parse_inputs(self.variant["solution"], tools, nodes)
+
+    def parse_inputs(self, answer: Solution, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
+        """Convert `answer`, which is written like a solution, as `list_solution` does for `tools` and `nodes`."""
+        if tools not in TOOLS:
+            raise ValueError(f"tools must be 'crm' or 'pcs', not {tools!r}")
+        if self.incident:
+            return self.incident.parse_inputs(answer, tools)
+        entries = parse_solution(answer, nodes or self.setup.nodes, self.variant.get("node", ""), tools)
+        return tuple(data for entry in entries for data in (entry, {"settle": True}))
+
+    def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
+        """Evaluate the goals against a session.
+
+        Except in a step, removing an initial resource or changing its agent adds an unmet goal, unless the task
+        lists the resource under ``removes``.
+
+        Parameters
+        ----------
+        session : Session
+            The learner's session. It is not modified.
+        answer : str, optional
+            Ignored.
+        lang : str, default "en"
+            The language of the goal descriptions and the hint.
+
+        Returns
+        -------
+        ExerciseResult
+            The state of each goal, and a hint if the task is unsolved.
+        """
+        goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
+        replaced = [] if self.is_step else _find_replaced_resources(session)
+        if names := ", ".join(name for name in replaced if name not in self.variant.get("removes", ())):
+            goals += ((translate("exercise.replaced", lang, names=names), False),)
+        if all(met for _, met in goals):
+            return ExerciseResult(True, goals)
+        unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
+        trial: Inputs = next(filter(None, (goal.examine(session, lang).trial for goal in unmet)), ())
+        for mistake in self.misconceptions:
+            if mistake.is_present(session, self.goals, lang):
+                return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
+        if names:
+            return ExerciseResult(False, goals, hint=translate("exercise.replaced.hint", lang, names=names))
+        return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
+
+    def evaluate_since(self, session: Session, since: int) -> ExerciseResult:
+        """Evaluate a step that began when the history of `session` had the length `since`."""
+        return self.evaluate(hide_history(session, since), lang=session.lang)
+
+
+def list_observations(task: Task, session: Session, result: ExerciseResult, lang: str) -> list[str]:
+    """Return what was observed for each goal, without advice. It is "" if the goal is met or would repeat another."""
+    observations: list[str] = []
+    for goal, (_, is_met) in zip(task.goals, result.goals, strict=False):
+        text = ""
+        if not is_met:
+            count = 2 if goal.examine(session, lang).trial else 1  # A test is described before its result.
+            text = "".join(re.split(r"(?<=\. )|(?<=。)", goal.explain(session, lang))[:count]).strip()
+        observations.append("" if any(text in earlier for earlier in observations) else text)
+    return observations
+
+
+def _explain_goals(unmet: list[Goal], session: Session, lang: str) -> str:
+    """Return the first available hint, falling back to the first unmet goal and the resource placement."""
+    for goal in unmet:
+        if hint := goal.explain(session, lang):
+            return hint
+    places = ", ".join(f"{name} ({', '.join(nodes)})" for name, nodes in session.running().items() if nodes)
+    running = places or translate("exercise.none", lang)
+    return translate("exercise.unmet", lang, goal=unmet[0].text.render(lang), running=running)
+
+
+def _find_replaced_resources(session: Session) -> list[str]:
+    """List the initial resources that were removed or given another agent.
+
+    Otherwise, a Dummy agent would satisfy most goals. Fence devices are exempt, because goals test their effect.
+    """
+    current = _list_agents(session.world)
+    return [
+        name
+        for name, agent in _list_agents(session.initial_world).items()
+        if agent[0] != "stonith" and current.get(name) != agent
+    ]
+
+
+def _list_agents(world: World) -> dict[str, tuple[str, str, str]]:
+    config = get_current_cib(world)
+    return {
+        primitive.id: (primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or "")
+        for primitive in (list_primitives(config) if config is not None else ())
+    }

@@ -1,0 +1,96 @@
+"""The variants of an activity: by language, by cluster shell, and by seed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from hashlib import blake2b
+from itertools import permutations
+from typing import Any, Final
+
+from hasim.course.errors import KeyPath, TableError, describe_unknown
+from hasim.i18n import LANGUAGES
+
+Table = Mapping[str, Any]
+TOOLS: Final = ("crm", "pcs")
+_PLACEHOLDER: Final = re.compile(r"(?<![$%])\{([a-z]\w*)\}")
+"""Matches ``{name}``, but not the shell's ``${name}`` or curl's ``%{name}``."""
+
+
+def select_variant(value: Any, lang: str = "en", tools: str = "crm") -> Any:
+    """Resolve a table of languages or tools. If the requested variant is missing, use the first one.
+
+    >>> select_variant({"en": {"crm": "crm status", "pcs": "pcs status"}}, "ja", "pcs")
+    'pcs status'
+    """
+    while isinstance(value, Mapping) and value and value.keys() <= {*LANGUAGES, *TOOLS}:
+        value = next(value[key] for key in (lang, tools, *value) if key in value)
+    return value
+
+
+@dataclass(frozen=True, slots=True)
+class Text:
+    """A text of a lesson. `value` is a string, a table of variants, or a function of the language."""
+
+    value: Any
+    tools: str = "crm"
+
+    def render(self, lang: str) -> str:
+        """Return the text in a language."""
+        return str(self.value(lang) if callable(self.value) else select_variant(self.value, lang, self.tools))
+
+
+def build_variant(name: str, table: Table, seed: int) -> Table:
+    """Return a table with its ``values`` chosen and its placeholders filled in. Without values, braces are literal.
+
+    >>> build_variant("week3/move", {"values": {"node": ["node2"]}, "text": "Move it to {node}."}, 0)["text"]
+    'Move it to node2.'
+    """
+    if "values" not in table:
+        return table
+    values: dict[str, str] = {}
+    for key, options in table["values"].items():
+        choice = _fill_placeholders(_choose_value(options, seed, f"{name} {key}"), values, ("values", key))
+        values |= {each: str(value) for each, value in (choice if isinstance(choice, dict) else {key: choice}).items()}
+    deferred = {"time": "{time}"} if "trigger" in table else {}  # Known only after the history has been simulated.
+    return {**_fill_placeholders({**table, "values": {}}, deferred | values, ()), "values": values}
+
+
+def draw_option(options: Any, seed: int, label: str) -> Any:
+    """Choose an option independently for each seed, so that one exam says nothing about the next."""
+    digest = blake2b(f"{seed} {label}".encode(), digest_size=8).digest()
+    return options[int.from_bytes(digest, "big") % len(options)]
+
+
+def _choose_value(entry: Any, seed: int, label: str) -> Any:
+    """Choose from a list or a range. Without ``draw``, consecutive seeds go through all options in a shuffled order."""
+    if not isinstance(entry, Mapping):
+        entry = {"from": entry if isinstance(entry, list) else [entry]}
+    options = entry.get("from") or range(entry["min"], entry["max"] + 1)
+    if names := entry.get("names"):
+        options = [dict(zip(names, items, strict=True)) for items in permutations(options, len(names))]
+    if not options:
+        raise TableError(("values", label.rpartition(" ")[2]), "there is nothing to choose from")
+    if "draw" in entry:
+        return draw_option(options, seed, entry["draw"])
+    cycle, position = divmod(seed, len(options))
+    return sorted(options, key=lambda option: blake2b(f"{label} {cycle} {option}".encode()).digest())[position]
+
+
+def _fill_placeholders(item: Any, values: Mapping[str, str], path: KeyPath) -> Any:
+    if isinstance(item, Mapping):
+        table = {
+            _fill_placeholders(key, values, path): _fill_placeholders(value, values, (*path, key))
+            for key, value in item.items()
+        }
+        # TOML allows a placeholder only in a string.
+        if isinstance(seconds := table.get("wait"), str) and len(table) == 1 and re.fullmatch(r"\d+(\.\d+)?", seconds):
+            return {"wait": float(seconds)}
+        return table
+    if isinstance(item, list):
+        return [_fill_placeholders(value, values, (*path, index)) for index, value in enumerate(item)]
+    try:
+        return _PLACEHOLDER.sub(lambda match: values[match[1]], item) if isinstance(item, str) else item
+    except KeyError as error:
+        raise TableError(path, describe_unknown("placeholder", error.args[0], values)) from None

@@ -1,0 +1,196 @@
+"""Test an activity on the simulator: its names exist, doing nothing fails, and its solutions pass."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+
+from hasim.cib import CibError
+from hasim.cluster.status.cluster_status import find_running
+from hasim.cluster.world import World
+from hasim.course.activity import Activity, build_activity
+from hasim.course.conditions import ConditionChecker
+from hasim.course.errors import KeyPath, TableError, describe_unknown
+from hasim.course.incidents import Incident
+from hasim.course.question import is_correct
+from hasim.course.quiz import Question
+from hasim.course.schema import validate_names
+from hasim.course.solutions import Solution
+from hasim.course.task import Task
+from hasim.course.variants import TOOLS, Table
+from hasim.replay.admin_node import read_resources
+from hasim.replay.inputs import RunAction
+from hasim.replay.sandbox import hide_history, simulate
+from hasim.replay.steps import Step
+from hasim.session import Session
+
+
+def verify_activity(
+    name: str,
+    table: Table,
+    tools: Sequence[str] = TOOLS,
+    start: Session | None = None,
+    thorough: bool = True,
+    seeds: Sequence[int] = (1, 0),
+) -> None:
+    """Raise TableError if a compiled activity does not work.
+
+    A step needs `start`, the lesson's session before it, which is not modified. `thorough` also tests the alternative
+    solutions, the wrong ones, and the examples of misconceptions, with the first seed.
+    """
+    for seed in seeds if table.keys() & {"values", "one_of"} else seeds[:1]:
+        with _locate_errors(("setup",)):
+            activity = build_activity(name, table, seed)
+        if start is not None and isinstance(activity, Task) and activity.is_step:
+            session = hide_history(start, len(start.history))
+        else:
+            session = _create_session(activity)
+        if isinstance(activity, Question):
+            _verify_question(activity, session)
+            continue
+        with _locate_errors(("goals",)):
+            _verify_task(activity, session, tools)
+            if thorough and seed == seeds[0]:
+                _verify_other_answers(activity, session, tools[0])
+
+
+@contextmanager
+def _locate_errors(path: KeyPath, activity: Activity | None = None, start: Session | None = None) -> Iterator[None]:
+    """Report invalid input at `path` or, if the cause is a misspelled node of `activity`, at that name."""
+    try:
+        yield
+    except TableError:
+        raise
+    except (ValueError, CibError) as error:
+        if activity is not None:
+            with _locate_errors(("setup",)):
+                start = start or replace(activity.setup, inputs=()).create_session()
+            validate_names(activity.variant, {"node": start.machines})
+        raise TableError(path, str(error)) from None
+
+
+def _create_session(activity: Activity) -> Session:
+    incident = activity.incident if isinstance(activity, Task) else None
+    with _locate_errors(("setup",), activity):
+        session = incident.start if incident else activity.setup.create_session()
+    if incident:
+        _require_success(("history",), session.setup_steps[: incident.trigger_index])
+    _require_success(("trigger" if incident else "setup",), session.setup_steps)
+    return session
+
+
+def _list_failures(steps: Iterable[Step]) -> list[str]:
+    return [
+        f"{step.input.action.line!r} fails: {(step.result.stderr or step.result.stdout).strip() or 'no output'}"
+        for step in steps
+        if step.result.exit and isinstance(step.input.action, RunAction)
+    ]
+
+
+def _require_success(path: KeyPath, steps: Iterable[Step]) -> None:
+    if failures := _list_failures(steps):
+        raise TableError(path, failures[0])
+
+
+def _collect_names(worlds: Sequence[World]) -> dict[str, set[str]]:
+    primitives = {name for world in worlds for name in find_running(world)}
+    resources = primitives | {name for world in worlds for name in read_resources(world)}
+    return {
+        "node": {name for world in worlds for name in world.machines},
+        "primitive": primitives,
+        "resource": resources,
+    }
+
+
+def _verify_question(quiz: Question, before: Session) -> None:
+    with _locate_errors(("inputs",), quiz, before):
+        after = quiz.apply_inputs(before)
+    _require_success(("inputs",), after.history)
+    question, names = quiz.question, _collect_names([before.world, after.world])
+    subject = "resource" if question.kind == "downtime" else "primitive"
+    for kind, name in ((subject, question.resource), ("node", question.node)):
+        if name and name not in names[kind]:
+            raise TableError(("ask",), describe_unknown(kind, name, sorted(names[kind])))
+    truth, choices = question.solve(after, before), quiz.list_choices(before)
+    if not any(is_correct(choice, truth) for choice in choices):
+        raise TableError(("choices",), f"the correct answer {truth!r} is not among the choices: {', '.join(choices)}")
+    for mistake in quiz.misconceptions:
+        path = ("misconceptions", mistake.name, "answer")
+        if mistake.answer not in choices:
+            raise TableError(path, describe_unknown("choice", mistake.answer, choices))
+        if is_correct(mistake.answer, truth):
+            raise TableError(path, f"{mistake.answer!r} is the correct answer")
+
+
+def _apply_answer(task: Task, start: Session, path: KeyPath, answer: Solution, tools: str) -> Session:
+    with _locate_errors(path, task, start):
+        return simulate(start, *task.parse_inputs(answer, tools, start.nodes), settle=False)
+
+
+def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
+    solution = task.variant["solution"]
+    distinct = {repr(task.list_solution(tool, start.nodes)): tool for tool in tools}.values()
+    solved: list[tuple[KeyPath, Session]] = []
+    for tool in distinct:
+        path = ("solution", tool) if isinstance(solution, dict) and tool in solution else ("solution",)
+        solved.append((path, _apply_answer(task, start, path, solution, tool)))
+    steps = [step for _, session in solved for step in session.history]
+    try:
+        validate_names(task.variant, _collect_names([start.world, *(step.world for step in steps)]))
+    except TableError as error:  # A failed command may be the reason why a resource is missing.
+        raise TableError(error.path, "\n".join([error.reason, *_list_failures(steps)])) from None
+    if task.incident:
+        _require_success(("solution",), steps)
+        _verify_incident(task.incident, task.variant, tools)
+    # Letting the cluster settle can be the whole point of a step.
+    for session in [start] if task.is_step else [start, simulate(start, {"settle": True}, settle=False)]:
+        if all(goal.is_met(session) for goal in task.goals):
+            raise TableError(("trigger" if task.incident else "goals",), "the task is solved without any action")
+    for place, session in solved:
+        _require_pass(task, place, session)
+
+
+def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
+    if result := task.evaluate(session):
+        return
+    observed = [replace(goal, is_opaque=False).examine(session, "en").text for goal in task.goals]
+    notes = [*observed, "To allow this, list it under 'removes'."]
+    unmet = [
+        f"* {text.rstrip('.')}. {note}".rstrip()
+        for (text, met), note in zip(result.goals, notes, strict=False)
+        if not met
+    ]
+    raise TableError(
+        path, "\n".join(["this solution does not meet these goals:", *unmet, *_list_failures(session.history)])
+    )
+
+
+def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -> None:
+    checker = ConditionChecker(incident.start, "en")
+    if not (symptom := checker.evaluate(variant.get("symptom", {}))).met:
+        raise TableError(("symptom",), f"the symptom is absent: {symptom.text}")
+    if "repaired" in variant and checker.evaluate(variant["repaired"]).met:
+        raise TableError(("repaired",), "the condition is met before the repair")
+    for tool in tools:
+        for index, item in enumerate(incident.collect_evidence(tool)):
+            if not item.lines:
+                raise TableError(("evidence", index), f"no line of the output of {item.command!r} matches")
+
+
+def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
+    path: KeyPath
+    for name, answer in task.variant.get("alternatives", {}).items():
+        path = ("alternatives", name)
+        _require_pass(task, path, _apply_answer(task, start, path, answer, tools))
+    for name, answer in task.variant.get("wrong", {}).items():
+        if task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools)):
+            raise TableError(("wrong", name), "this answer meets every goal")
+    for mistake in task.misconceptions:
+        if "example" in mistake.table:
+            path = ("misconceptions", mistake.name, "example")
+            found = task.evaluate(_apply_answer(task, start, path, mistake.table["example"], tools)).misconception
+            if found != mistake.name:
+                raise TableError(
+                    path, f"this example is detected as {found!r}" if found else "this example is not detected"
+                )
