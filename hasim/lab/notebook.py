@@ -13,7 +13,7 @@ from IPython.core.getipython import get_ipython
 from hasim.export.markdown import render_markdown
 
 _ipython: Any = _display  # IPython.display is untyped.
-DELIVERY_SECONDS = 0.015
+DELIVERY_SECONDS = 0.02
 """Seconds that a message typically takes from the kernel to the screen."""
 
 

@@ -27,7 +27,6 @@ from tests.support.cib_strategies import make_settings
 from tests.support.scheduler_oracle import run_real
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*did not move", "ignore:.*another partition")
-RECHECK_SECONDS = 900
 SCORES = (-INFINITY, -70, 30, 200, INFINITY)
 
 
@@ -81,12 +80,15 @@ def compare_with_session(random: Random, log: Callable[[str], None] = note) -> N
     session = Session.from_config(cluster)
     log(f"{cluster} {cluster.nodes} {cluster.constraints}")
     assert cluster.running() == session.running()
-    for _ in range(8):
+    for turn in range(8):
         action = choose_action(random, cluster)
         log(f"{cluster} {action}")
         assert apply_action(cluster, *action) == apply_action(session, *action)
-        if cluster.running() != session.running():  # The result of a transition can change the scores.
-            session.wait(3 * RECHECK_SECONDS + 60)
+        for attempt in range(3):  # A transition can change the scores, which a session notices at its next event.
+            if cluster.running() != session.running():
+                for node in session.nodes:
+                    session.run(node, f"attrd_updater --name event --update {turn}.{attempt}")
+                session.settle()
         for node in session.nodes:
             view = session.view(node)
             assert view is not None

@@ -124,10 +124,16 @@ export function createRenderer(viewport: HTMLElement) {
       createDiagram,
     );
     for (const diagram of diagrams) diagram.classList.add("measuring");
+    const tryAll = (candidate: Scale) => applyScale(viewport, diagrams, candidate);
+    const largest = { density: 0, size: getMaxSize() };
+    scale ??= largest;
+    tryAll(scale);
     viewport.append(...diagrams);
-    const tryScale = (candidate: Scale) => applyScale(viewport, diagrams, candidate);
-    if (!scale || canEnlarge(tryScale, scale, getMaxSize())) scale = { density: 0, size: getMaxSize() };
-    scale = findScale(tryScale, scale, getMaxSize());
+    // Search with the tallest diagram, because each attempt lays out every diagram that takes part.
+    const tallest = diagrams.reduce((a, b) => (b.offsetHeight > a.offsetHeight ? b : a));
+    const tryTallest = (candidate: Scale) => applyScale(viewport, [tallest], candidate);
+    const limit = canEnlarge(tryTallest, scale, getMaxSize()) ? largest : scale;
+    scale = findScale(tryAll, findScale(tryTallest, limit, getMaxSize()), getMaxSize());
     shared = {
       scale,
       height: Math.min(
@@ -149,6 +155,7 @@ export function createRenderer(viewport: HTMLElement) {
     const key = getContentKey(context);
     const previous = viewport.querySelector<HTMLElement>(".hasim-diagram");
     const diagram = previous && key === contentKey ? previous : createDiagram(context);
+    const getResultKey = () => [viewportKey, viewport.clientHeight, key].join();
     if (diagram !== previous) {
       const [focused, expanded] = [":focus", "[aria-expanded]"].map(
         (selector) => viewport.querySelector<HTMLElement>(selector)?.dataset.hasimSelection,
@@ -160,6 +167,8 @@ export function createRenderer(viewport: HTMLElement) {
         diagram.style.cssText = previous.style.cssText;
         diagram.dataset.density = previous.dataset.density;
       }
+      const expected = context.isIncomplete ? scale : (shared?.scale ?? resultScales.get(getResultKey()));
+      if (expected) applyScale(viewport, [diagram], expected);
       diagram.style.setProperty("--hasim-animation-delay", `-${performance.now()}ms`); // CSS animations continue across frames
       viewport.replaceChildren(diagram);
       find(focused)?.focus({ preventScroll: true });
@@ -177,7 +186,7 @@ export function createRenderer(viewport: HTMLElement) {
     const common = fitsMoreDetail ? null : shared;
     if (isPreview && scale) applyScale(viewport, [diagram], scale);
     else {
-      const resultKey = [viewportKey, viewport.clientHeight, key].join();
+      const resultKey = getResultKey();
       const known = common?.scale ?? resultScales.get(resultKey);
       if (known) scale = known;
       else if (context.isResult) resetIfTooSmall(diagram);
