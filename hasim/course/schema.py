@@ -145,7 +145,9 @@ def _describe_input(command: Schema) -> Schema:
         "write": describe_table({"at": _NODES, "write": STRING, "text": STRING}, "text"),
         "run": describe_table({"at": _NODES, "run": command, "typed": {"type": "array"}}),
     }
-    schema = describe_table({key: {} for action in actions.values() for key in action["properties"]})
+    schema = describe_table(
+        {key: {} for group in (*(each["properties"] for each in actions.values()), TOOLS) for key in group}
+    )
     schema |= _forbid({}, f"an input needs one of the keys {', '.join(reversed(actions))}")
     for key, action in actions.items():
         schema = _branch({"required": [key]}, action, schema)

@@ -42,17 +42,29 @@ def verify_activity(
     for seed in seeds if table.keys() & {"values", "one_of"} else seeds[:1]:
         with _locate_errors(("setup",)):
             activity = build_activity(name, table, seed)
-        if start is not None and isinstance(activity, Task) and activity.is_step:
-            session = hide_history(start, len(start.history))
-        else:
-            session = _create_session(activity)
-        if isinstance(activity, Question):
-            _verify_question(activity, session)
-            continue
-        with _locate_errors(("goals",)):
-            _verify_task(activity, session, tools)
-            if thorough and seed == seeds[0]:
-                _verify_other_answers(activity, session, tools[0])
+        try:
+            _verify_variant(activity, tools, start, thorough and seed == seeds[0])
+        except TableError as error:
+            if "values" not in table:
+                raise
+            # A common cause is a literal name where the variant needs a placeholder.
+            values = activity.variant["values"]
+            keys = ("home", "peer", "group", "vip", "server") if "trigger" in table else values
+            names = ", ".join(f"{{{key}}} is {values[key]!r}" for key in keys)
+            raise TableError(error.path, f"{error.reason}\nIn variant {seed}, {names}.") from None
+
+
+def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool) -> None:
+    if isinstance(activity, Question):
+        _verify_question(activity, _create_session(activity))
+        return
+    session = (
+        hide_history(start, len(start.history)) if start is not None and activity.is_step else _create_session(activity)
+    )
+    with _locate_errors(("goals",)):
+        _verify_task(activity, session, tools)
+        if thorough:
+            _verify_other_answers(activity, session, tools[0])
 
 
 @contextmanager

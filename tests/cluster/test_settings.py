@@ -190,8 +190,7 @@ def test_ignored_setting_is_reported_once_as_import_gap() -> None:
 def test_lessons_use_no_unsupported_settings() -> None:
     names = "|".join(setting.name for scope, setting in ROWS if setting.support in WARNED and scope is not OPERATION)
     paths = [*(ROOT / "notebooks" / "source").rglob("*.md"), *(ROOT / "hasim" / "course").rglob("*.py")]
-    paths += [ROOT / "hasim" / "data" / name for name in ("exercises.toml", "lessons.toml", "incident_bases.toml")]
-    paths += [path for name in ("steps", "incidents") for path in (ROOT / "hasim" / "data" / name).iterdir()]
+    paths += [ROOT / "hasim" / "data" / "incident_bases.toml", *(ROOT / "notebooks" / "source").rglob("*.toml")]
     assert any(path.suffix == ".md" for path in paths)
     for path in paths:
         assert not re.findall(rf"(?<![\w-])(?:{names})[= ]", path.read_text(encoding="utf-8")), path

@@ -6,7 +6,8 @@ import pytest
 
 from hasim import Session
 from hasim.analysis import failover_trial
-from hasim.course import ExerciseResult, Task
+from hasim.course import ExerciseResult
+from hasim.course.activity import build_task
 from hasim.i18n import LANGUAGES
 
 FENCED = {"resources": ["web"], "faults": ["kill", "power-off", "partition"], "fencing": True}
@@ -32,7 +33,8 @@ def build_fenced_cluster() -> Session:
 
 
 def evaluate(session: Session, lang: str = "en", **options: object) -> ExerciseResult:
-    return Task("test/up", "", "", [build_availability_goal("up", **options)]).evaluate(session, lang=lang)
+    table = {"text": "up", "goals": {"failover": options}}
+    return build_task("test/up", table).evaluate(session, lang=lang)
 
 
 def test_fenced_cluster_passes_and_is_unchanged():

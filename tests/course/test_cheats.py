@@ -5,7 +5,9 @@ from collections.abc import Mapping
 import pytest
 
 from hasim.course import get_exercise
+from hasim.course.checks import AGENT
 
+SCRIPT = get_exercise("agents/monitor").table["solution"]["text"]
 OPEN_DOOR = "firewall-cmd --permanent --add-port=1-65535/udp --add-port=1-65535/tcp; firewall-cmd --reload"
 IN_A_COMMENT = (
     "sed -i -e 's/crypto_cipher: aes256/crypto_cipher: none/' -e 's/crypto_hash: sha1/crypto_hash: none/' "
@@ -66,9 +68,12 @@ def test_removed_resource_is_reported() -> None:
 @pytest.mark.parametrize(
     "script",
     [
-        format_agent(monitor="kill -0 $(cat $pidfile) || { sleep infinity & echo $! > $pidfile; }"),
-        format_agent().replace("exit $OCF_NOT_RUNNING", "exit $OCF_ERR_GENERIC"),
-        format_agent().replace('"$0" monitor && exit $OCF_SUCCESS', ""),
+        SCRIPT.replace(
+            'kill -0 "$(cat "$pidfile")" 2>/dev/null || exit $OCF_ERR_GENERIC',
+            "kill -0 $(cat $pidfile) || { sleep infinity & echo $! > $pidfile; }",
+        ),
+        SCRIPT.replace("exit $OCF_NOT_RUNNING", "exit $OCF_ERR_GENERIC"),
+        SCRIPT.replace('"$0" monitor && exit $OCF_SUCCESS', ""),
     ],
     ids=["monitor restarts the process", "monitor never returns 7", "start is not idempotent"],
 )

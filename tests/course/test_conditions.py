@@ -6,9 +6,10 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.course import ExerciseError, Task
+from hasim.course import ExerciseError
+from hasim.course.activity import build_task
 from hasim.course.conditions import ConditionChecker, Finding, matches_value
-from hasim.course.solutions import parse_solution
+from hasim.course.schema import compile_activity
 
 CONFIGURATION = """
 primitive a ocf:pacemaker:Dummy params fake=x op monitor interval=1min timeout=20 meta failure-timeout=3600
@@ -101,6 +102,10 @@ def build_session(name: str) -> Session:
     return session
 
 
+def validate_condition(condition: dict[str, object]) -> None:
+    compile_activity("test/step", {"text": "", "goals": condition, "solution": ""})
+
+
 def evaluate(session: Session, text: str, lang: str = "en") -> Finding:
     validate_condition(condition := tomllib.loads(text))
     return ConditionChecker(session, lang).evaluate(condition)
@@ -141,11 +146,6 @@ def test_invalid_condition_is_an_error(text: str) -> None:
         validate_condition(tomllib.loads(text))
 
 
-def test_unknown_key_in_solution_is_an_error() -> None:
-    with pytest.raises(ExerciseError, match="node"):
-        list(parse_solution([{"run": "true", "node": "node2"}], ["node1", "node2"]))
-
-
 def test_negation_is_unmet_without_a_cluster() -> None:
     finding = evaluate(Session("bare"), 'not.cli_constraint = "any"')
     assert not finding.met
@@ -153,6 +153,6 @@ def test_negation_is_unmet_without_a_cluster() -> None:
 
 
 def test_step_ignores_commands_before_it_began() -> None:
-    step, session = Task("Kill it.", [build_goal({"text": "killed", "ran": "pkill"})], ""), build_session("web")
+    step, session = build_task("test/kill", {"text": "Kill it.", "goals": {"ran": "pkill"}}), build_session("web")
     assert step.evaluate(session).done
-    assert not step.evaluate(session, since=1).done
+    assert not step.evaluate_since(session, since=1).done

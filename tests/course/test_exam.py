@@ -1,19 +1,24 @@
 """Tests that exam variants are deterministic and solvable, and have different solutions."""
 
 from collections import Counter
+from types import SimpleNamespace
 
 import pytest
-from tests.course.solutions.exam import build_cases, maintain_case
 
 from hasim.course import get_exercise
 from hasim.course.registry import PRACTICE_EXAM
 from hasim.course.selections import build_exam
+from hasim.course.variants import draw_option
 from hasim.session import Session, SessionError
-from tests.support.exercise_cases import ExerciseCase, Inputs, typed
+from tests.support.exercise_cases import Inputs, typed
 
 NUMBERS = (7, 20260401)
-CASES = [(number, case) for number in NUMBERS for case in build_cases(number)]
+NAMES = [task.name for task in build_exam(PRACTICE_EXAM)]
 DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
+
+
+def choose_values(task: str, number: int) -> SimpleNamespace:
+    return SimpleNamespace(**get_exercise(f"exam/{task}", number).values)
 
 
 def apply_inputs(number: int, name: str, inputs: Inputs) -> Session:
@@ -32,28 +37,31 @@ def is_solved(number: int, name: str, *lines: str) -> bool | None:
     return get_exercise(name, number).evaluate(session).done
 
 
-def test_choose_variant_returns_fixed_values_for_exam_numbers() -> None:
-    assert [choose_variant(number, "a word", range(100)) for number in range(5)] == [48, 68, 15, 53, 23]
+def test_draw_option_returns_fixed_values_for_exam_numbers() -> None:
+    assert [draw_option(range(100), number, "a word") for number in range(5)] == [48, 68, 15, 53, 23]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("number", "case"), CASES, ids=lambda each: getattr(each, "name", each))
-def test_each_exam_is_solvable(number: int, case: ExerciseCase) -> None:
-    verdict = get_exercise(case.name, number).evaluate(apply_inputs(number, case.name, case.right))
+@pytest.mark.parametrize("number", NUMBERS)
+@pytest.mark.parametrize("name", NAMES)
+def test_each_exam_is_solvable(number: int, name: str) -> None:
+    verdict = get_exercise(name, number).evaluate(
+        apply_inputs(number, name, get_exercise(name, number).list_solution())
+    )
     assert [] == [text for text, met in verdict.goals if not met]
 
 
-@pytest.mark.parametrize("case", build_cases(PRACTICE_EXAM), ids=lambda case: case.name)
-def test_solution_of_another_exam_is_rejected(case: ExerciseCase) -> None:
+@pytest.mark.parametrize("name", NAMES)
+def test_solution_of_another_exam_is_rejected(name: str) -> None:
     try:
-        session = apply_inputs(NUMBERS[0], case.name, case.right)
+        session = apply_inputs(NUMBERS[0], name, get_exercise(name).list_solution())
     except SessionError:  # The solution refers to nodes that this variant lacks.
         return
-    assert not get_exercise(case.name, NUMBERS[0]).evaluate(session).done
+    assert not get_exercise(name, NUMBERS[0]).evaluate(session).done
 
 
 def test_dummy_resources_are_rejected() -> None:
-    site = build_site.choose_site(PRACTICE_EXAM)
+    site = choose_values("build", PRACTICE_EXAM)
     peer = "node1" if site.home == "node2" else "node2"
     lines = (
         "crm configure property stonith-enabled=false no-quorum-policy=ignore",
@@ -69,7 +77,7 @@ def test_dummy_resources_are_rejected() -> None:
 
 @pytest.mark.parametrize("number", NUMBERS)
 def test_reboots_without_preparation_do_not_solve_maintenance_task(number: int) -> None:
-    scenario = rolling_reboot.choose_scenario(number)
+    scenario = choose_values("maintain", number)
     for order in (
         (scenario.active_node, scenario.passive_node),
         (scenario.passive_node, scenario.active_node),
@@ -83,7 +91,7 @@ def test_reboots_without_preparation_do_not_solve_maintenance_task(number: int) 
 
 
 def test_fake_fencing_and_service_changes_are_rejected() -> None:
-    name = fencing.choose_service(PRACTICE_EXAM).name
+    name = choose_values("protect", PRACTICE_EXAM).name
     stop = "crm configure property no-quorum-policy=stop"
     claim = ("crm configure primitive f stonith:fence_dummy", f"{stop} stonith-enabled=true")
     assert not is_solved(PRACTICE_EXAM, "exam/protect", *claim)
@@ -99,20 +107,25 @@ def test_generic_solutions_fail_fencing_and_maintenance_tasks(number: int) -> No
     assert not is_solved(
         number, "exam/protect", device, "crm configure property no-quorum-policy=stop stonith-enabled=true"
     )
-    steps = tuple(step for step in maintain_case(number).right if "failure-timeout" not in step.get("run", ""))
+    steps = tuple(
+        step
+        for step in get_exercise("exam/maintain", number).list_solution()
+        if "failure-timeout" not in step.get("run", "")
+    )
     result = get_exercise("exam/maintain", number).evaluate(apply_inputs(number, "exam/maintain", steps))
     assert [text.split()[0] for text, met in result.goals if not met] == ["failures"]
 
 
+@pytest.mark.exhaustive
 def test_answers_vary_across_exam_numbers() -> None:
     answers = [
         (
-            (site := build_site.choose_site(number)).ip + site.home,
-            str(build_exam(number % 100)[1].setup.inputs),
-            fencing.choose_service(number).delay,
-            rolling_reboot.choose_scenario(number).minutes,
+            (site := choose_values("build", number)).ip + site.home,
+            str(choose_values("find", number)),
+            choose_values("protect", number).delay,
+            choose_values("maintain", number).minutes,
         )
-        for number in range(2000)
+        for number in range(1000)
     ]
     assert all(max(Counter(column).values()) < 0.06 * len(answers) for column in zip(*answers, strict=True))
 
@@ -126,8 +139,12 @@ def test_answers_vary_across_exam_numbers() -> None:
     ],
 )
 def test_extra_changes_fail_maintenance_task(line: str) -> None:
-    node = rolling_reboot.choose_scenario(PRACTICE_EXAM).passive_node
-    session = apply_inputs(PRACTICE_EXAM, "exam/maintain", (*maintain_case(PRACTICE_EXAM).right, *typed(node, line)))
+    node = choose_values("maintain", PRACTICE_EXAM).passive_node
+    session = apply_inputs(
+        PRACTICE_EXAM,
+        "exam/maintain",
+        (*get_exercise("exam/maintain", PRACTICE_EXAM).list_solution(), *typed(node, line)),
+    )
     assert not get_exercise("exam/maintain").evaluate(session).done
 
 

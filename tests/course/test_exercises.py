@@ -7,12 +7,10 @@ import pytest
 from hasim.course import Question, Task, get_exercise, load_exercises
 from hasim.course.activity import Activity
 from hasim.course.predicates import find_tied_nodes
-from hasim.course.task import Task
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
-from tests.support.exercise_cases import SETTLE, Inputs, cases
+from tests.support.exercise_cases import SETTLE, Inputs, list_other_solutions
 
-CASES = cases()
 TASKS = [exercise for exercise in load_exercises().values() if isinstance(exercise, Task)]
 QUIZZES = [exercise for exercise in load_exercises().values() if isinstance(exercise, Question)]
 
@@ -33,7 +31,7 @@ def ids(exercise: Activity) -> str:
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 def test_solution_passes_and_initial_state_fails(task: Task) -> None:
     assert task.evaluate(task.setup.create_session()).done is False
-    verdict = task.evaluate(apply_inputs(task, CASES[task.name].right))
+    verdict = task.evaluate(apply_inputs(task, task.list_solution()))
     assert [] == [text for text, met in verdict.goals if not met]
     assert (True, "") == (verdict.done, verdict.hint)
 
@@ -53,7 +51,7 @@ def test_setup_is_hidden_from_history(exercise: Activity) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("task", TASKS, ids=ids)
 def test_alternative_solutions_are_accepted(task: Task) -> None:
-    solutions = CASES[task.name].also_right
+    solutions = list_other_solutions(task)
     assert len(solutions) >= 2 or task.name.startswith("exam/")
     assert {name: (True, []) for name in solutions} == {
         name: evaluate_inputs(task, inputs) for name, inputs in solutions.items()
@@ -93,13 +91,12 @@ def test_broken_cluster_can_be_evaluated(task: Task, disaster: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("task", [task for task in TASKS if not isinstance(task, Task)], ids=ids)
+@pytest.mark.parametrize("task", [task for task in TASKS if not task.incident], ids=ids)
 def test_each_misconception_is_detected(task: Task) -> None:
     mistakes = {mistake.name: mistake for mistake in task.misconceptions}
-    assert mistakes.keys() == CASES[task.name].wrong.keys()
     assert len(mistakes) >= 2
-    for name, inputs in CASES[task.name].wrong.items():
-        session = apply_inputs(task, inputs)
+    for name, mistake in mistakes.items():
+        session = apply_inputs(task, task.parse_inputs(mistake.table["example"]))
         for lang in LANGUAGES:
             result = task.evaluate(session, "", lang)
             assert (result.misconception, result.hint) == (name, mistakes[name].hint.render(lang))
@@ -146,28 +143,23 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
 def test_each_distractor_is_detected(quiz: Question) -> None:
     before = quiz.setup.create_session()
-    after = quiz.apply_inputs(before)
-    answers = {distractor.name: distractor.answer(before, after) for distractor in quiz.distractors}
+    answers = {distractor.name: distractor.answer for distractor in quiz.misconceptions}
     assert len(set(answers.values())) == len(answers) >= 2
     assert set(answers.values()) <= set(quiz.list_choices(before)) - {quiz.solve()}
-    for distractor in quiz.distractors:
+    for distractor in quiz.misconceptions:
         for lang in LANGUAGES:
             result = quiz.evaluate(before, answers[distractor.name], lang)
             assert result.misconception == distractor.name
             assert result.hint.endswith(distractor.hint.render(lang))
 
 
-def test_every_task_has_test_case() -> None:
-    assert {task.name for task in TASKS} == set(CASES)
-
-
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_texts_do_not_reveal_solution(exercise: Task | Question, lang: str) -> None:
-    mistakes = exercise.misconceptions if isinstance(exercise, Task) else exercise.distractors
+    mistakes = exercise.misconceptions
     texts = [exercise.text, *(mistake.hint for mistake in mistakes)]
     texts += [goal.text for goal in exercise.goals] if isinstance(exercise, Task) else []
-    solution = CASES[exercise.name].right if exercise.name in CASES else ()
+    solution = exercise.list_solution() if isinstance(exercise, Task) else ()
     lines = [
         line for entry in solution if " " in (line := str(entry.get("run", "")))
     ]  # A one-word command may appear in the task itself.

@@ -43,7 +43,7 @@ def test_mistake_is_rejected_with_a_hint(cell: str, command: str, hint: str) -> 
     since = len(session.history)
     assert session.run("node1", command).exit == 0
     session.settle()
-    result = load_step(f"fencing/{cell}").evaluate(session, since)
+    result = load_step(f"fencing/{cell}").evaluate_since(session, since)
     assert not result.done
     assert hint in result.hint
 

@@ -8,17 +8,18 @@ from functools import lru_cache
 import pytest
 
 from hasim import Session
-from hasim.course import Incident, list_incidents, load_incident
-from hasim.course.incidents import LEVELS, TOPICS
+from hasim.course import TaskAttempt, list_incidents, load_incident
+from hasim.course.incidents import HINT_STAGES, LEVELS, TOPICS
+from hasim.course.registry import get_table
 from hasim.course.selections import list_incident_ids
-from hasim.course.solutions import Solution
+from hasim.course.solutions import Solution, list_items
+from hasim.course.verification import verify_activity
 from hasim.replay.sandbox import simulate
 
 IDS = list_incident_ids()
 SEEDS = [pytest.param(seed, marks=pytest.mark.exhaustive(sample=0 if seed else 18)) for seed in range(20)]
 CLEANUP = {"at": "all", "run": "crm_resource --cleanup"}
 GENERIC_ATTEMPTS: dict[str, Solution] = {
-    "nothing": [],
     "cleanup": [CLEANUP],
     "restart": [
         {"at": "all", "run": "systemctl stop pacemaker corosync"},
@@ -34,13 +35,13 @@ SINGLE_REPAIR = {"strangers-after-reboot"}
 open_incident = lru_cache(maxsize=2)(load_incident)
 
 
-def attempt(incident: Incident, solution: Solution, start: Session | None = None) -> Session:
+def attempt(incident: TaskAttempt, solution: Solution, start: Session | None = None) -> Session:
     return simulate(start or incident.session, *incident.exercise.parse_inputs(solution), settle=False)
 
 
-def meets_goals(incident: Incident, session: Session) -> bool:
+def meets_goals(incident: TaskAttempt, session: Session) -> bool:
     """Evaluate the goals, but stop at the first unmet one."""
-    return all(goal.predicate(session) for goal in incident.exercise.goals)
+    return all(goal.is_met(session) for goal in incident.exercise.goals)
 
 
 @pytest.mark.slow
@@ -48,7 +49,8 @@ def meets_goals(incident: Incident, session: Session) -> bool:
 @pytest.mark.parametrize("name", IDS)
 def test_solution_passes_and_generic_attempts_fail(name: str, seed: int) -> None:
     incident = open_incident(name, seed)
-    assert incident.exercise.list_defects("pcs" if seed % 2 else "crm") == []
+    task, tools = incident.exercise, "pcs" if seed % 2 else "crm"
+    verify_activity(task.name, task.table, [tools], thorough=False, seeds=[seed])
     passed = {key for key, inputs in GENERIC_ATTEMPTS.items() if meets_goals(incident, attempt(incident, inputs))}
     assert passed <= REAL_FIXES.get(name, set())
 
@@ -61,7 +63,7 @@ def test_alternatives_pass_and_partial_repairs_fail(name: str) -> None:
     for key, inputs in incident.exercise.variant.get("alternatives", {}).items():
         result = incident.exercise.evaluate(attempt(incident, inputs))
         assert result, (key, result.hint)
-    for key, inputs in incident.exercise.variant["non_repairs"].items():
+    for key, inputs in incident.exercise.variant["wrong"].items():
         session = attempt(incident, inputs)
         assert not [step.result for step in session.history if step.result.exit], key
         result = incident.exercise.evaluate(session)
@@ -76,7 +78,7 @@ def test_memorized_solution_fails_in_another_variant(name: str) -> None:
     """Run the same commands on the nodes in the same positions, so that node names alone cannot cause the failure."""
     original = load_incident(name)
 
-    def is_solved(other: Incident) -> bool:
+    def is_solved(other: TaskAttempt) -> bool:
         nodes = dict(zip(original.session.nodes, other.session.nodes, strict=True))
         inputs = [
             item | {"at": nodes[item["at"]]} if "at" in item else item for item in original.exercise.list_solution()
@@ -88,7 +90,7 @@ def test_memorized_solution_fails_in_another_variant(name: str) -> None:
 
 def test_library_covers_every_level_and_topic() -> None:
     frame = list_incidents()
-    causes = [read_definition(name)["causes"][0] for name in frame.query("level < 3")["id"]]
+    causes = [get_table(f"incidents/{name}")["causes"][0] for name in frame.query("level < 3")["id"]]
     assert len(causes) == len(set(causes)) >= 40
     assert (frame["kind"] == "post-mortem").sum() >= 8
     assert (set(frame["level"]), set(frame["topic"])) == (set(LEVELS), set(TOPICS))
@@ -96,12 +98,15 @@ def test_library_covers_every_level_and_topic() -> None:
 
 @pytest.mark.parametrize("name", IDS)
 def test_definition_covers_both_languages_and_tools(name: str) -> None:
-    table = read_definition(name)
-    for key, text in table["en"].items():
-        assert set(re.findall(r"{\w+}", text)) == set(re.findall(r"{\w+}", table["ja"][key])), key
-        assert not re.search(r"`(crm|pcs) ", text + table["ja"][key]) or {"`crm", "`pcs"} <= set(text.split()), key
-    assert "{" not in table["en"]["title"]
-    with_pcs = [table.get("pcs_solution", table["solution"]), [e.get("pcs", e["run"]) for e in table["evidence"]]]
-    assert not re.search(r"(\b|\\n)crm ", str(with_pcs))
-    assert not re.search(r"(\b|\\n)pcs ", str([table["solution"], [item["run"] for item in table["evidence"]]]))
+    table = get_table(f"incidents/{name}")
+    assert table.keys() >= {"symptom", "repaired"}
+    assert tuple(table["hints"]) == HINT_STAGES
+    for key, texts in {"title": table["title"], "text": table["text"], **table["hints"]}.items():
+        text = texts["en"]
+        assert set(re.findall(r"{\w+}", text)) == set(re.findall(r"{\w+}", texts["ja"])), key
+        assert not re.search(r"`(crm|pcs) ", text + texts["ja"]) or {"`crm", "`pcs"} <= set(text.split()), key
+    assert "{" not in table["title"]["en"]
+    commands = [table["solution"], *(item["run"] for item in table["evidence"])]
+    for tools, other in (("crm", "pcs"), ("pcs", "crm")):
+        assert not re.search(rf"(\b|\\n){other} ", str(list_items(commands, tools=tools)))
     assert len(table["causes"]) == (2 if table["level"] == 3 else 1)

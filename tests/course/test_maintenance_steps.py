@@ -46,5 +46,5 @@ def test_step_checks_the_result(step: str, commands: list[str], is_solved: bool)
     for command in commands:
         session.apply({"at": "node1" if command.startswith("httpd") else "node2", "run": command})
         session.apply({"settle": True})
-    result = load_step(f"maintenance/{step}").evaluate(session, since)
+    result = load_step(f"maintenance/{step}").evaluate_since(session, since)
     assert result.done == is_solved, result.hint

@@ -57,10 +57,10 @@ def replay_lesson(topic: str) -> dict[str, Session]:
 def test_step_judges_attempt(step_id: str, attempt: Solution, is_accepted: bool) -> None:
     step, session = load_step(step_id), replay_lesson(step_id.partition("/")[0])[step_id].fork("attempt")
     since = len(session.history)
-    assert not step.evaluate(session, since).done
+    assert not step.evaluate_since(session, since).done
     for data in parse_solution(attempt, session.nodes):
         assert session.apply(data).result.exit == 0
         session.settle()
-    result = step.evaluate(session, since)
+    result = step.evaluate_since(session, since)
     assert result.done == is_accepted, result.hint
     assert is_accepted or result.hint

@@ -15,4 +15,5 @@ def test_answers_differ_between_phases(pair: tuple) -> None:  # type: ignore[typ
 
 
 def test_each_question_names_its_lesson() -> None:
-    assert len(LESSONS) == len(PAIRS)
+    assert len(PAIRS) == 8
+    assert all(before.table["lesson"] == after.table["lesson"] for before, after in PAIRS)

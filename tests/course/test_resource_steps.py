@@ -60,7 +60,7 @@ def test_step_judges_attempt(step_id: str, command: str, is_accepted: bool) -> N
     since = len(session.history)
     session.run("node1", command)
     session.settle()
-    result = load_step(step_id).evaluate(session, since)
+    result = load_step(step_id).evaluate_since(session, since)
     assert result.done is is_accepted
     assert is_accepted or result.hint
 

@@ -11,11 +11,11 @@ from hasim.cluster.primitive_lookup import list_primitives, read_parameters
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.service_availability import Service, find_services
 from hasim.course import Task, get_exercise, load_exercises, load_incident
+from hasim.course.activity import build_task
 from hasim.course.conditions import is_met
 from hasim.course.selections import list_incident_ids
-from tests.support.exercise_cases import Inputs, cases
+from tests.support.exercise_cases import Inputs, list_other_solutions, list_solution
 
-CASES = cases()
 TASKS = [name for name, exercise in load_exercises().items() if isinstance(exercise, Task)]
 
 
@@ -129,7 +129,7 @@ def apply_inputs(name: str, inputs: Inputs) -> Session:
 
 @cache
 def solve(name: str) -> Session:
-    return apply_inputs(name, CASES[name].right)
+    return apply_inputs(name, list_solution(name))
 
 
 def list_programs(inputs: Inputs) -> set[str]:
@@ -140,7 +140,7 @@ def list_programs(inputs: Inputs) -> set[str]:
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("name", TASKS)
 def test_check_accepts_crmsh_and_pcs_solutions(name: str) -> None:
-    solutions = [CASES[name].right, *CASES[name].also_right.values()]
+    solutions = [list_solution(name), *list_other_solutions(get_exercise(name)).values()]
     for tool in ("crm", "pcs"):
         # A solution that needs neither tool, such as an edited file, serves for both.
         usable = [inputs for inputs in solutions if list_programs(inputs) <= {tool}]
@@ -179,7 +179,7 @@ def test_incident_rejects_sabotages(name: str) -> None:
             session = incident.session.fork()
             assert session.run(session.nodes[0], " && ".join(commands)).exit == 0, commands
             session.settle()
-            assert not all(goal.predicate(session) for goal in incident.exercise.goals), label
+            assert not all(goal.is_met(session) for goal in incident.exercise.goals), label
 
 
 def test_exemptions_name_existing_tasks() -> None:
@@ -208,7 +208,7 @@ def test_values_are_compared_by_meaning(name: str, command: str, is_accepted: bo
 
 
 def test_goal_without_explanation_has_a_hint() -> None:
-    task = Task("test/move", "", "", [TaskGoal("httpd runs on node2", lambda session: False)])
+    task = build_task("test/move", {"text": "httpd runs on node2", "goals": {"not": {"check": "one-cluster"}}})
     hint = task.evaluate(Session("tutorial")).hint
     assert "httpd runs on node2" in hint
     assert "httpd (node1)" in hint

@@ -56,7 +56,7 @@ STEP_MISTAKES = [
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(("name", "command", "goal"), STEP_MISTAKES)
 def test_step_rejects_mistake(name: str, command: str, goal: str) -> None:
-    result = load_step(name).evaluate(*attempt(name, command))
+    result = load_step(name).evaluate_since(*attempt(name, command))
     assert goal in next(text for text, met in result.goals if not met)
     assert result.hint
 

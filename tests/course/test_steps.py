@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.checkpoints import FOLDER, SUFFIX, RecordedCell, parse_cells
-from hasim.course.registry import load_step
+from hasim.course.registry import list_ids, load_step
 
 RECORDINGS = {
     path.name.removesuffix(SUFFIX): parse_cells(path.read_text("utf-8")) for path in FOLDER.glob(f"*{SUFFIX}")
@@ -23,8 +23,8 @@ EDITIONS = sorted(name for name, cells in RECORDINGS.items() if any(map(find_ste
 
 def test_every_step_is_valid_and_used_by_a_lesson() -> None:
     used = {find_step_id(cell) for cells in RECORDINGS.values() for cell in cells} - {""}
-    assert used == set(list_step_ids())
-    assert all(load_step(step_id).hints for step_id in used)
+    assert used == set(list_ids("step"))
+    assert all(load_step(step_id).list_hints("en") for step_id in used)
 
 
 @pytest.mark.exhaustive(sample=4)
@@ -52,9 +52,9 @@ def test_step_is_unsolved_before_its_solution_and_solved_after_it(edition: str) 
         if cell.header:
             session = Session.from_header(cell.header)
         step_id, since = find_step_id(cell), len(session.history)
-        assert not (step_id and load_step(step_id).evaluate(session, since).done), step_id
+        assert not (step_id and load_step(step_id).evaluate_since(session, since).done), step_id
         for data in cell.inputs:
             session.apply(data)
         if step_id:
-            result = load_step(step_id).evaluate(session, since)
+            result = load_step(step_id).evaluate_since(session, since)
             assert result.done, (step_id, result.hint)

@@ -3,17 +3,14 @@
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import replace
 from html import escape
 from html.parser import HTMLParser
-from pathlib import Path
-from typing import Any
 
 import ipywidgets as widgets
 import pytest
 
 from hasim import Session
-from hasim.course import Task, get_exercise
+from hasim.course.registry import get_table
 from hasim.export.markdown import render_markdown
 from hasim.export.report import render_report
 from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn
@@ -22,6 +19,7 @@ from hasim.lab.panels.area import PANELS
 from hasim.lab.widgets.base import ClickableHtml
 from hasim.lab.widgets.card import Card
 from tests.support import ROOT
+from tests.support.exercise_cases import define_activity
 from tests.support.lesson_kernel import open_kernel, read_code_cells
 
 TAG = '"><img src=//planted onerror=planted()>'
@@ -87,11 +85,10 @@ def test_no_module_leaves_markdown_to_the_front_end() -> None:
     assert [path for path in (ROOT / "hasim").rglob("*.py") if pattern.search(path.read_bytes())] == []
 
 
-def test_incident(pages: list[str], tmp_path: Path) -> None:
-    head, texts = (ROOT / "hasim/data/incidents/no-failover.toml").read_text(encoding="utf-8").split("[en]")
-    path = tmp_path / "planted.toml"
-    path.write_text(head + "[en]" + re.sub('".*"', lambda _: json.dumps(PAYLOAD), texts))
-    panel = incident(path, seed=0, lang="en")
+def test_incident(pages: list[str]) -> None:
+    table = get_table("incidents/no-failover")
+    texts = {"title": PAYLOAD, "text": PAYLOAD, "hints": dict.fromkeys(table["hints"], PAYLOAD)}
+    panel = incident(define_activity("own/incident", **{**table, **texts, "base": "web"}), seed=0, lang="en")
     panel._ipython_display_()
     for _ in range(4):
         panel.show_hint()
@@ -101,19 +98,17 @@ def test_incident(pages: list[str], tmp_path: Path) -> None:
 
 
 def test_exercise_and_its_recorded_attempt(pages: list[str]) -> None:
-    goal = TaskGoal(PAYLOAD, lambda session: len(session.history) > 1)
-    mistake = Misconception(PAYLOAD, lambda session: bool(session.history), PAYLOAD)
-    panel = exercise(Task("own/planted", PAYLOAD, PAYLOAD, [goal], misconceptions=[mistake]), lang="en")
+    table = {"goals": {"ran": "True"}, "misconceptions": {PAYLOAD: {"hint": PAYLOAD, "ran": "echo"}}, "solution": ""}
+    panel = exercise(define_activity("own/planted", title=PAYLOAD, text=PAYLOAD, setup="tutorial", **table), lang="en")
     panel._ipython_display_()
     for is_done in (False, True):
-        panel.session.apply({"at": "node1", "run": f"echo '{TAG}'"})
+        panel.session.apply({"at": "node1", "run": f"echo '{TAG}' {is_done}"})
         assert panel.check().done is is_done
 
 
 def test_quiz(pages: list[str]) -> None:
-    quiz: Any = get_exercise("failover/one-more")
-    distractors = [replace(each, hint=PAYLOAD) for each in quiz.distractors]
-    panel = exercise(replace(quiz, name="own/quiz", title=PAYLOAD, text=PAYLOAD, distractors=distractors), lang="en")
+    texts = {"title": PAYLOAD, "text": PAYLOAD, "misconceptions": {"a": {"answer": "node2", "hint": PAYLOAD}}}
+    panel = exercise(define_activity("own/quiz", **{**get_table("failover/one-more"), **texts}), lang="en")
     panel._ipython_display_()
     for answer in ("node2", PAYLOAD):
         panel.session.set_metadata("answer", answer)
@@ -126,7 +121,9 @@ def test_step(pages: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
     with open_kernel(read_code_cells("en", "01-failover")) as lesson, monkeypatch.context() as patch:
         lesson.run("start")
         patch.setenv("HASIM_PREDICT", "on")
-        your_turn(Task(PAYLOAD, [TaskGoal(PAYLOAD, lambda _: False)], f"echo '{TAG}'", [PAYLOAD]))
+        your_turn(
+            define_activity("own/step", text=PAYLOAD, goals={"ran": "never"}, solution=f"echo '{TAG}'", hints=PAYLOAD)
+        )
         panels[0].show_hint()
         panels[0].show_solution()
         panels[0]._check()

@@ -6,6 +6,7 @@ from typing import Any
 from hasim.course.activity import build_task
 from hasim.course.registry import PRACTICE_EXAM, get_table, register_activities
 from hasim.course.schema import compile_activity
+from hasim.course.task import Task
 
 Inputs = tuple[Mapping[str, Any], ...]
 SETTLE: Mapping[str, Any] = {"settle": True}
@@ -19,6 +20,12 @@ def typed(node: str, *lines: str) -> Inputs:
 def list_solution(name: str) -> Inputs:
     """Return the crmsh solution of a built-in task."""
     return build_task(name, get_table(name), PRACTICE_EXAM).list_solution()
+
+
+def list_other_solutions(task: Task) -> dict[str, Inputs]:
+    """Return the alternative solutions of a task by name, and the pcs solution if it differs."""
+    others = {name: task.parse_inputs(answer) for name, answer in task.table.get("alternatives", {}).items()}
+    return others if task.list_solution("pcs") == task.list_solution() else others | {"pcs": task.list_solution("pcs")}
 
 
 def define_activity(name: str, **table: Any) -> str:

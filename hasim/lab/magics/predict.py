@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+from contextlib import suppress
 from functools import partial
 from html import escape
 from typing import Any
@@ -14,6 +15,8 @@ from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
 from hasim.core.errors import UnknownNameError, check_name
+from hasim.course import quiz
+from hasim.course.errors import TableError
 from hasim.course.feedback import explain_answer
 from hasim.course.predictions import GradedPrediction, Prediction
 from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, is_correct, list_choices
@@ -129,15 +132,10 @@ def _run(cell: str) -> None:
 
 def parse_question(line: str, lang: str) -> ClusterQuestion:
     """Parse the first line of a ``%%predict`` cell, or raise UsageError."""
-    name, *values = line.split() or [""]
-    name = name.replace("-", "_")
-    arguments = KINDS[name].arguments.split() if name in KINDS else []
-    required = [argument for argument in arguments if not argument.startswith("[")]
-    if name not in KINDS or not len(required) <= len(values) <= len(arguments):
-        raise UsageError(translate("magic.usage", lang, usage=USAGE))
-    return ClusterQuestion(
-        name, **{key.strip("[]").lower(): value for key, value in zip(arguments, values, strict=False)}
-    )
+    with suppress(TableError):
+        if (question := quiz.parse_question(line)).kind in KINDS:
+            return question
+    raise UsageError(translate("magic.usage", lang, usage=USAGE))
 
 
 def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:

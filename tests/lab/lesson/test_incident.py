@@ -2,14 +2,13 @@
 
 from collections.abc import Callable
 from datetime import date, timedelta
-from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from hasim.course import grade_session
-from hasim.course.incidents import HINT_STAGES, Incident
+from hasim.course import TaskAttempt, grade_session
+from hasim.course.incidents import HINT_STAGES
 from hasim.course.selections import list_incident_ids
 from hasim.course.spaced_repetition import PracticeAttempt, read_attempts, recommend_exercise, record_attempt
 from hasim.export.markdown import render_markdown
@@ -25,6 +24,7 @@ from hasim.replay.steps import _clear_shell_histories
 from tests.lab.board_inspection import get_widget_states
 from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import PaneDriver
+from tests.support.exercise_cases import define_activity
 
 NAME = "incidents/no-failover"
 
@@ -45,7 +45,7 @@ def run_cell(function: Callable[..., object], *args: Any, **options: Any) -> Inc
 
 
 def solve(panel: IncidentPanel) -> None:
-    Incident(panel.exercise, panel.session).solve()
+    TaskAttempt(panel.exercise, panel.session).solve()
     assert panel.check()
 
 
@@ -111,7 +111,7 @@ def test_watch_is_offered_only_after_repair() -> None:
     panel.board.cleanup(panel.exercise.values["server"])
     assert panel.exercise.evaluate(panel.session).trial
     assert not panel.check().trial
-    Incident(panel.exercise, panel.session).solve()
+    TaskAttempt(panel.exercise, panel.session).solve()
     values = panel.exercise.values
     panel.session.run(values["home"], f"crm resource param {values['fence']} set password wrong")
     assert panel.check().trial
@@ -134,10 +134,9 @@ def test_rerun_resumes_variant_and_hints(is_restoring: bool, folder: Path, monke
 
 def test_edited_file_starts_new_attempt(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_PREDICT", "off")
-    path, text = folder / "own.toml", (files("hasim.data") / f"{NAME}.toml").read_text(encoding="utf-8")
     for signal in ("-9", "-KILL"):
-        path.write_text(text.replace("-9", signal), encoding="utf-8")
-        panel = run_cell(incident, path)
+        name = define_activity("mine/night", title="Night", text="Down.", trigger=f"pkill {signal} httpd", solution="")
+        panel = run_cell(incident, name)
         assert (panel.exercise.seed, panel.hint_count) == (0, 0)
         panel.show_hint()
 
@@ -210,7 +209,7 @@ def test_repair_in_terminal_leads_to_debrief(lab_page: LabPage) -> None:
     page.click(".hasim-exercise-next_hint")
     lab_page.wait_for_text(".jp-OutputArea", "Where to look:")
     terminal.focus()
-    for entry in incident(NAME, seed=0).exercise.variant["solution"]:
+    for entry in incident(NAME, seed=0).exercise.variant["solution"]["crm"]:
         terminal.run(entry)
     assert page.locator(".hasim-diagram, .hasim-plot").count() == 0
     page.click(".hasim-exercise-check")

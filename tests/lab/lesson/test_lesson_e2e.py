@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from hasim.course import Question, Task, get_exercise
+from hasim.course import get_exercise
 from hasim.i18n import translate
 from tests.lab.lab_page import LabPage
 from tests.support.lesson_runner import NOTEBOOKS
@@ -21,9 +21,7 @@ def cells(lang: str) -> dict[str, str]:
 
 def hint(exercise: str, name: str, lang: str) -> str:
     """Return the hint for a misconception or distractor."""
-    definition = get_exercise(exercise)
-    assert isinstance(definition, Task | Question)
-    mistakes = definition.misconceptions if isinstance(definition, Task) else definition.distractors
+    mistakes = get_exercise(exercise).misconceptions
     return next(mistake.hint.render(lang) for mistake in mistakes if mistake.name == name)
 
 

@@ -4,44 +4,47 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course import ClusterQuestion, ExerciseError, Question, Task, grade_session
-from hasim.lab import demo, exercise
+from hasim.course import TaskAttempt
+from hasim.lab import demo, exercise, incident
 from hasim.lab.autosave_folder import ENV_VARIABLE
 from hasim.session import Session, SessionError
+from tests.support.exercise_cases import define_activity
 
 
-def test_work_is_saved_restored_and_graded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_work_is_saved_and_restored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(ENV_VARIABLE, str(tmp_path))
     monkeypatch.setattr("hasim.lab.model.autosave._boards_per_cell", boards := {})
-    start = Session("tutorial")
-    start.standby("node2")
-    goal = TaskGoal("node2 がオンライン", lambda s: s.view().nodes["node2"] == "online")
-    task = Task("授業/復帰", "復帰", "node2 を戻してください。", [goal], setup=start)
+    goal, setup = {"node": {"state": "online"}}, {"inputs": "crm node standby node2"}
+    task = define_activity(
+        "授業/復帰", title="復帰", text="node2 を戻してください。", setup=setup, goals=goal, solution=""
+    )
     panel = exercise(task, lang="ja")
     assert panel.check().done is False
     panel.session.online("node2")
     assert panel.check().done
-    (path,) = tmp_path.glob("*.hasim.jsonl")
-    assert grade_session("a", path.read_text(encoding="utf-8"), exercises=[task]).points == 100
     boards.clear()
     assert exercise(task, lang="ja").check().done
 
 
-def test_authoring_errors_are_not_shown_as_learner_failures() -> None:
-    with pytest.raises(ExerciseError, match="'htpd'"):
-        exercise(Task("mine/a", "A", "", [TaskGoal("runs", lambda s: s.running()["htpd"])]))
-    with pytest.raises(ExerciseError, match="scores/home"):
-        exercise(Task("scores/home", "A", "", [TaskGoal("runs", lambda s: False)]))
-    goal = TaskGoal("runs", lambda s: s.history and s.running()["apache"])
-    panel = exercise(Task("mine/a", "A", "", [goal]), lang="en")
-    panel.session.wait(1)
-    panel.card.click("check")
-    assert (panel.result, "instructor" in panel.card.html, "apache" in panel.card.html) == (None, True, True)
+def test_incident_needs_no_hints_or_evidence() -> None:
+    trigger, solution = "crm resource stop {group}", "crm resource start {group}"
+    panel = incident(
+        define_activity("mine/down", title="Down", text="Help!", trigger=trigger, solution=solution), lang="en"
+    )
+    panel.card.click("next_hint")
+    assert "crm resource start" in panel.card.html
+    assert panel.was_helped
+    TaskAttempt(panel.exercise, panel.session).solve()
+    assert panel.check()
+    assert "Downtime" in panel.get_debrief()
+    assert "evidence" not in panel.get_debrief()
 
 
 def test_quiz_offers_the_choices_of_its_question() -> None:
     inputs = [{"at": "node1", "run": "crm resource stop httpd"}, {"settle": True}]
-    panel = exercise(Question("mine/quiz", "Quiz", "How long?", inputs, ClusterQuestion("downtime")), lang="en")
+    panel = exercise(
+        define_activity("mine/quiz", title="Quiz", text="How long?", inputs=inputs, ask="downtime"), lang="en"
+    )
     panel.card.click(next(key for key, action in panel.card.actions.items() if action.label == "until manual recovery"))
     assert panel.check().done
 

@@ -7,7 +7,7 @@ import pytest
 
 from hasim.course.grading.autograde import grade_session
 from hasim.course.grading.gradebook import LearnerGrades, summarize_learning_gain
-from hasim.course.selections import AFTER, BEFORE, PHASES
+from hasim.course.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.course.spaced_repetition import (
     INTERVAL_DAYS,
     LOG_FILE,
@@ -96,7 +96,7 @@ def test_new_task_is_logged_when_nothing_is_due(folder: Path) -> None:
 def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> None:
     for phase in PHASES:
         test = short_test(phase, lang=lang)
-        for number, quiz in enumerate(questions(phase)):
+        for number, quiz in enumerate(build_test(phase)):
             start = quiz.setup.create_session(lang)
             truth = quiz.solve()
             wrong = next(item for item in quiz.list_choices(start) if item != truth)
@@ -106,7 +106,7 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
         assert page.count("✔") == (8 if phase == AFTER else 3)
     assert {"en": "Before the course, you answered 3 correctly.", "ja": "受講前の正解数は 3 問でした。"}[lang] in page
     grades = [
-        grade_session("", RECORD.get_attempt(identify_attempt(quiz))) for phase in PHASES for quiz in questions(phase)
+        grade_session("", RECORD.get_attempt(identify_attempt(quiz))) for phase in PHASES for quiz in build_test(phase)
     ]
     assert sum(item.done for item in grades) == 11
     assert {item.exercise.partition("/")[0] for item in grades} == {BEFORE, AFTER}

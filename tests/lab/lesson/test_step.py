@@ -8,12 +8,13 @@ from unittest.mock import patch
 
 import pytest
 
-from hasim.course import ExerciseError, Task
+from hasim.course import ExerciseError
 from hasim.lab import Board, your_turn
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.magics import predict
 from hasim.lab.page import skip_card
 from hasim.lab.panels.terminal import TerminalPane
+from tests.support.exercise_cases import define_activity
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
 NOTICE = "reset for this cell"
@@ -200,7 +201,9 @@ def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None
     ("line", "output"), [("crm_mon -Af", "Migration Summary"), ("uname", "Linux"), ("journalctl -f", "pacemaker")]
 )
 def test_finished_card_keeps_last_output(lesson: LessonKernel, line: str, output: str) -> None:
-    lesson.shell.user_ns["step"] = Task("Look.", [TaskGoal("ran", lambda session: bool(session.history))], line)
+    lesson.shell.user_ns["step"] = define_activity(
+        "mine/look", text="Look.", goals={"ran": {"status": {}}}, solution=line
+    )
     lesson.cells["added"] = "your_turn(step)"
     for _ in range(2):  # The second card must not start inside the first one's program.
         panel, _output = open_step(lesson, "added")
@@ -245,7 +248,7 @@ def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> N
 @pytest.mark.usefixtures("lesson")
 def test_unattended_step_rejects_solution_that_misses_its_goal() -> None:
     with pytest.raises(ExerciseError, match="does not meet the goals"):
-        your_turn(Task("Do it.", [TaskGoal("never", lambda session: False)], "true"))
+        your_turn(define_activity("mine/never", text="Do it.", goals={"fenced": "node2"}, solution="true"))
 
 
 @pytest.mark.parametrize("uses_button", [False, True])
@@ -286,7 +289,7 @@ def test_solution_can_write_files_inject_faults_and_wait(
         {"fault": "power-off", "node": "node2"},
         {"wait": 900},
     ]
-    your_turn(Task("Do it.", [TaskGoal("later", lambda session: session.time > 900)], solution))
+    your_turn(define_activity("mine/off", text="Do it.", goals={"not": {"powered": "node2"}}, solution=solution))
     assert "(save /etc/motd on node2)\nHi\n(power off node2)\n(wait 900 s)\n" in capsys.readouterr().out
     assert lesson.session.run("node1", "cat /etc/motd").stdout == "Hi"
     assert not lesson.session.world.machines["node2"].on
