@@ -267,7 +267,7 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
     removes, lesson = _describe_list(_PRIMITIVE), _INTEGER | {"minimum": 1}
     step = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
     exercise = {"goals": goals, "live": BOOLEAN, "removes": removes, "misconceptions": _describe_mapping(mistake)}
-    incident = {
+    incident: dict[str, Schema] = {
         "base": {},
         "setup": describe_table(_HEADER_KEYS),
         "history": INPUTS,
