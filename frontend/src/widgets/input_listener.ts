@@ -188,6 +188,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     const target = getTarget(event);
     if (target && findView()?.contains(target))
       focused = target.closest<HTMLElement>(SELECTABLE)?.dataset.hasimSelection || "";
+    else if (target?.matches(".hasim-page") && root.contains(target))
+      focused = ""; // a step closes the panel
     else if (target && target !== document.body && !target.closest(".hasim-menu")) focused = null;
   }
 

@@ -54,9 +54,10 @@ def check_live_status(page: Any) -> None:
     pane.select("node2")  # Some lessons end with node1 powered off.
     pane.run("crm_mon -Af")
     pane.wait_for_text("Migration Summary")
+    check_board(page)
     columns, rows, font_size, first_row, lines = pane.root.locator(".hasim-terminal-screen").evaluate(READ_TERMINAL)
     assert columns >= 80
-    assert rows >= 18
+    assert rows >= 20
     assert font_size >= 12
     assert first_row == 0
     resource_rows = [row for row, line in enumerate(lines) if re.search("Started|romoted|No active resources", line)]

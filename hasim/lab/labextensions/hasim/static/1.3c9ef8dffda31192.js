@@ -31,6 +31,8 @@
 /* Containment keeps a new frame from causing a layout of the whole page. */
 .hasim-controls > .hasim-pictures > * { grid-area: plots; width: 100%; height: 100%; margin: 0; contain: strict; }
 .hasim-controls > .hasim-pictures > .hasim-diagram-pane, .hasim-terminal-open > .hasim-pictures > .hasim-panels { grid-area: diagram; }
+/* Live crm_mon needs 20 rows to reach the end of the resource list. */
+.hasim-terminal-open > :where(.hasim-pictures):has(.hasim-terminal-full) { grid-template-rows: minmax(min(338px, 65%), 55fr) minmax(0, 45fr); }
 .hasim-dock-top:not(.hasim-fullscreen) .hasim-pictures { grid-template: "diagram plots" minmax(0, 1fr) / minmax(0, 42fr) minmax(0, 58fr); }
 .hasim-dock-top:not(.hasim-fullscreen) .hasim-clock { display: none; } /* It would overlap the title of the timeline. */
 .hasim-why-link { padding: 0; border: 0; color: var(--hasim-accent); background: none; font: inherit; text-decoration: underline; cursor: pointer; }
