@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from hasim.course.lessons import LESSONS
 from hasim.course.navigation import format_lesson_table
 from scripts import ROOT, browser
 
@@ -19,7 +20,7 @@ IMAGES = ROOT / "docs" / "images"
 
 def render_lessons(is_core: bool, lang: str) -> Iterator[str]:
     """Yield the lines of the table of core or optional lessons."""
-    yield from format_lesson_table(is_core, lang).replace("](", f"](notebooks/{lang}/").splitlines()
+    yield from format_lesson_table(LESSONS, is_core, lang).replace("](", f"](notebooks/{lang}/").splitlines()
 
 
 def save_example_plot(lang: str) -> None:

@@ -30,7 +30,8 @@ COMMANDS = {
     "report": ("report", "Write an HTML report of a saved session."),
     "grade": ("grade", "Grade the notebooks of a class and write a CSV gradebook."),
     "class": ("class_progress", "Show each learner's progress based on their autosaved sessions."),
-    "record": ("record", "Record the checkpoints of your own lesson notebook."),
+    "new": ("new", "Create the source file of your own lesson."),
+    "build": ("build", "Verify a lesson source and build its notebook."),
     "link": ("link", "Print links that open a lesson without installing hasim."),
 }
 """The module and the summary of each subcommand."""

@@ -47,13 +47,14 @@ EXAMPLES = (
     "hasim lab fencing --lang ja --tools pcs",
     "hasim lab sandbox",
     "hasim lab demo",
+    "hasim lab week3.ipynb",
     "hasim lab --cib cib.xml",
 )
 
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
-    parser.add_argument("lesson", metavar="LESSON", nargs="?", default="", help=LESSON_HELP)
+    parser.add_argument("lesson", metavar="LESSON", nargs="?", default="", help=f"{LESSON_HELP}, or a notebook file")
     parser.add_argument("--tools", choices=(CRM, PCS), default=CRM, help="cluster shell (default: %(default)s)")
     source = parser.add_mutually_exclusive_group()
     source.add_argument("--cib", metavar="FILE", help="open this CIB instead of a lesson")
@@ -63,8 +64,12 @@ def add_arguments(parser: CommandParser) -> None:
 
 
 def run(args: Namespace) -> ExitStatus:
-    """Copy or refresh the lessons in the learner's folder and run JupyterLab there."""
+    """Copy or refresh the lessons in the learner's folder and run JupyterLab there, or open a notebook in place."""
     lang = args.lang or detect_system_language()
+    if args.lesson.endswith(".ipynb") and os.path.isfile(args.lesson) and not (args.cib or args.configure):
+        path = Path(args.lesson).resolve()
+        open_lab(path.parent, Path(path.name), lang, verbose=args.verbose)
+        return ExitStatus.OK
     lesson = resolve_lesson(args.lesson, lang)
     folder = get_learner_folder()
     report = notebooks.copy_lessons(folder)

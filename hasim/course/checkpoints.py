@@ -22,7 +22,7 @@ from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
 
 FOLDER: Final = Path(__file__).with_name("recordings")
-"""The checkpoint files of the built-in lessons, which ``notebooks/build.py`` writes."""
+"""The checkpoint files of the built-in lessons, which ``hasim build`` writes."""
 SUFFIX: Final = ".checkpoints.jsonl"
 _VOLATILE_FOLDERS: Final = ("/var/log/", "/var/lib/pacemaker/", "/var/lib/corosync/", "/run/", "/proc/")
 

@@ -1,77 +1,170 @@
-"""The lessons of the course: their order, durations, prerequisites and initial clusters."""
+"""Lessons as ``hasim build`` compiles them: their settings, initial clusters, activities, and demos."""
 
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
+from hasim.course.checkpoints import SUFFIX as CHECKPOINTS_SUFFIX
+from hasim.course.checkpoints import get_builtin_path
+from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseSetup
-from hasim.data import load_toml
-from hasim.i18n import Message
+from hasim.course.variants import Text
+from hasim.host_files import read_text
+from hasim.tools.equivalents.verbs import CRM
+
+COMPILED_FOLDER: Final = Path(__file__).with_name("compiled")
+COMPILED_SUFFIX: Final = ".lesson.json"
+COMPILED_FORMAT: Final = 1
+CELL_FUNCTIONS: Final = ("exercise", "import_cluster", "incident", "on_call", "your_turn")
+"""The functions of `hasim.lab` that the cells of a lesson can call without importing them."""
+
+
+class Edition(NamedTuple):
+    """The language and the tool of one of a lesson's notebooks."""
+
+    lang: str
+    tools: str
+
+    def __str__(self) -> str:
+        return self.lang if self.tools == CRM else f"{self.lang}-{self.tools}"
 
 
 @dataclass(frozen=True, slots=True)
 class Lesson:
-    """An entry of the course index.
+    """A lesson of the course, another notebook of the course, or an instructor's own lesson.
 
     Attributes
     ----------
     name : str
-        The notebook's name without its extension, such as ``"05-scores-and-constraints"``.
-    title : Message
+        The source's name without its extension, such as ``"05-scores-and-constraints"``.
+    folder : pathlib.Path or None
+        The folder of an instructor's lesson, or None for a built-in one.
+    title : Text
         The title, without the lesson number.
+    languages, tools : sequence of str
+        The languages and the tools for which there are notebooks.
+    topics : sequence of str
+        The prefixes of the lesson's activity ids, such as ``"scores"`` for ``"scores/home"``.
+    setups : mapping of str to ExerciseSetup
+        The initial cluster for each tool. It is empty if the lesson creates its clusters later.
+    activities, demos : mapping of str to dict
+        The tables that the lesson defines, by id.
+    incidents : sequence of str
+        The ids of the library's incidents in the lesson.
     minutes : int
-        The expected duration, including the exercises.
-    topics : tuple of str
-        The prefixes of the lesson's exercise ids, such as ``"scores"`` for ``"scores/home"``.
+        The expected duration, including the exercises. The course index lists the notebooks that have one.
     prerequisite : int or None
         The number of the lesson to take first.
-    setup : ExerciseSetup or None
-        The initial cluster, or None if the lesson creates its clusters later.
     is_core : bool
         Whether the lesson is on the core path. The other lessons are optional.
-    pcs_setup : ExerciseSetup or None
-        The initial cluster of the pcs edition, if it differs from `setup`.
     pause_seconds : float
         The simulated time that passes before each cell or click while the cluster is healthy. It can change when a
         monitor operation detects a failure, so check the lesson's text after changing it.
-    incidents : tuple of str
-        The ids of the incidents in the lesson.
     plots_votes : bool
         Whether the timeline has a strip for the votes.
     """
 
     name: str
-    title: Message
-    minutes: int
-    topics: tuple[str, ...]
+    folder: Path | None
+    title: Text
+    languages: Sequence[str]
+    tools: Sequence[str]
+    topics: Sequence[str]
+    setups: Mapping[str, ExerciseSetup]
+    activities: Mapping[str, Any] = field(repr=False)
+    demos: Mapping[str, Any] = field(repr=False)
+    incidents: Sequence[str] = ()
+    minutes: int = 0
     prerequisite: int | None = None
-    setup: ExerciseSetup | None = None
     is_core: bool = False
-    pcs_setup: ExerciseSetup | None = None
     pause_seconds: float = 60
-    incidents: tuple[str, ...] = ()
     plots_votes: bool = False
+
+    @classmethod
+    def from_compiled(cls, name: str, compiled: Mapping[str, Any], folder: Path | None = None) -> Lesson:
+        """Return the lesson for the content of a compiled file."""
+        settings = compiled["lesson"]
+        setups = {tools: ExerciseSetup.from_table(table) for tools, table in settings["setups"].items()}
+        fields = settings | {"title": Text(settings["title"]), "setups": setups}
+        return cls(name, folder, activities=compiled["activities"], demos=compiled["demos"], **fields)
 
     @property
     def number(self) -> int:
-        """The lesson number, starting at 1."""
+        """The number of a built-in lesson, starting at 1."""
         return int(self.name.partition("-")[0])
 
+    @property
+    def editions(self) -> list[Edition]:
+        """Every combination of a language and a tool, starting with the original."""
+        return [Edition(lang, tools) for tools in self.tools for lang in self.languages]
 
-def _build_lesson(name: str, table: dict[str, Any]) -> Lesson:
-    fields: dict[str, Any] = table | {"title": Message(table["title"])}
-    fields |= {key: tuple(table.get(key, ())) for key in ("topics", "incidents")}
-    for key in table.keys() & {"setup", "pcs_setup"}:
-        fields[key] = ExerciseSetup.from_table(table[key])
-    return Lesson(name, **fields)
+    def get_notebook_name(self, edition: Edition) -> str:
+        """Return a notebook's name without its extension. The built-in editions differ by their folders instead."""
+        tags = [tag for tag in edition if self.folder and tag not in self.editions[0]]
+        return "-".join([self.name, *tags])
+
+    def get_checkpoints_path(self, tools: str) -> Path:
+        """Return the checkpoint file for "crm" or "pcs"."""
+        if self.folder is None:
+            return get_builtin_path(self.name, tools)
+        return self.folder / f"{self.name}.{tools}{CHECKPOINTS_SUFFIX}"
+
+    def format_setup_cell(self, edition: Edition, functions: Iterable[str]) -> str:
+        """Return the cell that imports `functions` and starts the lesson, in the form that the front end recognizes."""
+        if not self.setups:
+            return f"from hasim.lab import {', '.join(sorted(functions))}"
+        arguments = [json.dumps(self.name), f"lang={json.dumps(edition.lang)}"] if self.folder else [str(self.number)]
+        if self.folder or edition.tools != CRM:
+            arguments.append(f"tools={json.dumps(edition.tools)}")
+        names = ", ".join(sorted({*functions, "start_lesson"}))
+        return f"from hasim.lab import {names}; session, board = start_lesson({', '.join(arguments)})"
 
 
-LESSONS: Final = tuple(_build_lesson(name, table) for name, table in load_toml("lessons").items())
-"""All lessons, in order."""
+def read_compiled(path: Path) -> dict[str, Any]:
+    """Return the content of a compiled file. Raise OSError, or ExerciseError if it is not such a file."""
+    with suppress(ValueError, RecursionError):
+        match compiled := json.loads(read_text(str(path))):
+            case {"format": version, "lesson": dict(), "activities": dict(), "demos": dict()}:
+                if version == COMPILED_FORMAT:
+                    return dict(compiled)
+    raise ExerciseError(f"{path.name} is damaged, or was built with an incompatible version of hasim")
+
+
+@cache
+def load_builtin() -> dict[str, dict[str, Any]]:
+    """Return the content of the course's compiled files by name, in order. The result must not be modified."""
+    paths = sorted(COMPILED_FOLDER.glob(f"*{COMPILED_SUFFIX}"))
+    return {path.name.removesuffix(COMPILED_SUFFIX): json.loads(path.read_bytes()) for path in paths}
+
+
+def read_lesson(folder: Path, name: str) -> Lesson:
+    """Return an instructor's lesson. Raise OSError or ExerciseError."""
+    path = folder / f"{name}{COMPILED_SUFFIX}"
+    try:
+        return Lesson.from_compiled(name, read_compiled(path), folder)
+    except (AttributeError, KeyError, TypeError) as error:
+        raise ExerciseError(f"{path.name} is damaged") from error
+
+
+def list_own_lessons(folder: Path) -> list[Lesson]:
+    """List the instructor's lessons in a folder, except for unreadable ones."""
+    lessons = []
+    for path in sorted(folder.glob(f"*{COMPILED_SUFFIX}")):
+        with suppress(OSError, ExerciseError):
+            lessons.append(read_lesson(folder, path.name.removesuffix(COMPILED_SUFFIX)))
+    return lessons
+
+
+LESSONS: Final = tuple(
+    Lesson.from_compiled(name, compiled) for name, compiled in load_builtin().items() if "minutes" in compiled["lesson"]
+)
+"""The lessons of the course, in order."""
 
 
 def get_lesson(number: int) -> Lesson:
@@ -80,10 +173,3 @@ def get_lesson(number: int) -> Lesson:
         if lesson.number == number:
             return lesson
     raise ValueError(f"There is no lesson {number!r}. Give a number from 1 to {len(LESSONS)}.")
-
-
-@cache
-def load_builtin() -> dict[str, Any]:
-    """Return the compiled built-in sources by name."""
-    paths = sorted(Path(__file__).with_name("compiled").glob("*.lesson.json"))
-    return {path.name.partition(".")[0]: json.loads(path.read_bytes()) for path in paths}

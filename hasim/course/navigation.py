@@ -7,7 +7,7 @@ from typing import Final
 
 from hasim.course.activity import Activity
 from hasim.course.incidents import INCIDENT_PREFIX
-from hasim.course.lessons import LESSONS, Lesson, get_lesson
+from hasim.course.lessons import LESSONS, Lesson
 from hasim.course.quiz import Question
 from hasim.course.spaced_repetition import PracticeAttempt
 from hasim.i18n import translate
@@ -21,20 +21,20 @@ def format_title(lesson: Lesson, lang: str) -> str:
     return translate("course.lesson", lang, number=lesson.number, title=lesson.title.render(lang))
 
 
-def format_header(lesson: Lesson, lang: str) -> str:
+def format_header(course: Sequence[Lesson], lesson: Lesson, lang: str) -> str:
     """Return the line below a lesson's title, with its duration, its prerequisite and a link to the index."""
     parts = [
         translate("course.core" if lesson.is_core else "course.optional", lang),
         translate("course.minutes", lang, count=lesson.minutes),
     ]
     if lesson.prerequisite:
-        parts.append(translate("course.prerequisite", lang, lesson=_link_prerequisite(lesson, lang)))
+        parts.append(translate("course.prerequisite", lang, lesson=_link_prerequisite(course, lesson, lang)))
     return " · ".join([*parts, f"[{translate('course.index', lang)}]({INDEX_NOTEBOOK})"])
 
 
-def format_next_steps(lesson: Lesson, lang: str) -> str:
+def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> str:
     """Return the last section of a lesson, which links to the next core lesson and the next optional one."""
-    later = LESSONS[LESSONS.index(lesson) + 1 :]
+    later = [other for other in course if other.number > lesson.number]
     items = []
     if core := next((other for other in later if other.is_core), None):
         items.append(translate("course.next.core", lang, lesson=_link(core, lang)))
@@ -48,11 +48,15 @@ def format_next_steps(lesson: Lesson, lang: str) -> str:
     return "\n".join([f"## {translate('course.next', lang)}", "", *(f"* {item}" for item in items)])
 
 
-def format_lesson_table(is_core: bool, lang: str) -> str:
+def format_lesson_table(course: Sequence[Lesson], is_core: bool, lang: str) -> str:
     """Return a table of the core or the optional lessons, with their durations and prerequisites."""
     rows = [
-        (_link(lesson, lang), translate("course.minutes", lang, count=lesson.minutes), _link_prerequisite(lesson, lang))
-        for lesson in LESSONS
+        (
+            _link(lesson, lang),
+            translate("course.minutes", lang, count=lesson.minutes),
+            _link_prerequisite(course, lesson, lang),
+        )
+        for lesson in course
         if lesson.is_core == is_core
     ]
     return _format_table(("lesson", "duration", "prerequisite"), rows, lang)
@@ -102,11 +106,11 @@ def _link(lesson: Lesson, lang: str) -> str:
     return f"[{format_title(lesson, lang)}]({lesson.name}.ipynb)"
 
 
-def _link_prerequisite(lesson: Lesson, lang: str) -> str:
-    if lesson.prerequisite is None:
-        return ""
-    label = translate("course.number", lang, number=lesson.prerequisite)
-    return f"[{label}]({get_lesson(lesson.prerequisite).name}.ipynb)"
+def _link_prerequisite(course: Sequence[Lesson], lesson: Lesson, lang: str) -> str:
+    for other in course:
+        if other.number == lesson.prerequisite:
+            return f"[{translate('course.number', lang, number=other.number)}]({other.name}.ipynb)"
+    return ""
 
 
 def _format_table(columns: Sequence[str], rows: Iterable[Sequence[str]], lang: str) -> str:

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import hasim
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons import LESSONS, Edition
 from hasim.course.record import METADATA_KEY
 from hasim.host_files import write_bytes, write_text
 from hasim.i18n import LANGUAGES
@@ -21,6 +21,16 @@ COPY_KEY = "hasim_lesson"
 BACKUP_FOLDER = Path(".hasim", "replaced")
 
 
+@dataclass(slots=True)
+class OpenNotebook:
+    """The edition of the instructor's lesson that this kernel runs, if any. It overrides the name of the folder."""
+
+    edition: Edition | None = None
+
+
+OPEN_NOTEBOOK = OpenNotebook()
+
+
 def find_lessons_folder() -> Path:
     """Return the lessons folder of the installation or checkout, or raise FileNotFoundError."""
     package = Path(hasim.__file__).resolve().parent
@@ -28,6 +38,11 @@ def find_lessons_folder() -> Path:
         if folder.is_dir():
             return folder
     raise FileNotFoundError(f"the lessons are missing beside {package}")
+
+
+def find_sources_folder() -> Path:
+    """Return the folder with the sources of the built-in lessons."""
+    return find_lessons_folder() / "source"
 
 
 def resolve_lesson_language(lang: str) -> str:
@@ -169,7 +184,7 @@ def language() -> str:
     str
         The first supported language found in the name of the notebook's folder (such as ``ja`` or ``ja-pcs``),
         the name of the working directory, the ``HASIM_LANG`` environment variable, or the system locale. Defaults
-        to ``"en"``.
+        to ``"en"``. In your own lesson, it is the language with which `start_lesson` was called.
 
     Examples
     --------
@@ -178,7 +193,7 @@ def language() -> str:
     ...     language()
     'ja'
     """
-    for name in (*_get_folder_names(), os.environ.get("HASIM_LANG", "")):
+    for name in (*_list_edition_names(), os.environ.get("HASIM_LANG", "")):
         if name.partition("-")[0] in LANGUAGES:
             return name.partition("-")[0]
     return detect_system_language()
@@ -186,14 +201,16 @@ def language() -> str:
 
 def detect_command_language() -> str:
     """Return "crm" or "pcs", from the notebook's folder name (``en-pcs``) or HASIM_TOOLS."""
-    for name in _get_folder_names():
+    for name in _list_edition_names():
         if name.partition("-")[0] in LANGUAGES:
             return PCS if name.endswith(f"-{PCS}") else CRM
     return PCS if os.environ.get("HASIM_TOOLS", "") == PCS else CRM
 
 
-def _get_folder_names() -> tuple[str, str]:
-    """Return the names of the notebook's folder and the working directory."""
+def _list_edition_names() -> tuple[str, ...]:
+    """Return the edition of an instructor's lesson, or the names of the notebook's folder and the working directory."""
+    if OPEN_NOTEBOOK.edition:
+        return (str(OPEN_NOTEBOOK.edition),)
     return Path(os.environ.get("JPY_SESSION_NAME", "") or ".").parent.name, Path.cwd().name
 
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from functools import cache
 from typing import Final
 
@@ -23,6 +24,17 @@ _registered: dict[str, Table] = {}
 def register_activities(tables: Mapping[str, Table]) -> None:
     """Make the compiled activities of an instructor's lesson available by id."""
     _registered.update(tables)
+
+
+@contextmanager
+def isolate_registry() -> Iterator[None]:
+    """Forget the activities that are registered during the block."""
+    previous = dict(_registered)
+    try:
+        yield
+    finally:
+        _registered.clear()
+        _registered.update(previous)
 
 
 def list_tables() -> dict[str, Table]:

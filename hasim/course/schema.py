@@ -124,7 +124,7 @@ _TYPE_NAMES: Final = {
 }
 
 
-def _describe_input(command: Schema) -> Schema:
+def _describe_input(command: Schema, **extras: Schema) -> Schema:
     faults = {
         inputs.NODE_FAULTS: ["node"],
         inputs.PATH_FAULTS: ["between"],
@@ -150,7 +150,7 @@ def _describe_input(command: Schema) -> Schema:
     )
     schema |= _forbid({}, f"an input needs one of the keys {', '.join(reversed(actions))}")
     for key, action in actions.items():
-        schema = _branch({"required": [key]}, action, schema)
+        schema = _branch({"required": [key]}, action | {"properties": action["properties"] | extras}, schema)
     return _branch({"type": "object"}, schema, STRING)
 
 
@@ -301,6 +301,30 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
         "quiz": describe_table(graded | own_cluster | quiz, "title", "text", "ask", "inputs"),
         "one_of": describe_table({"title": TEXT, "exam": BOOLEAN, "one_of": candidates}, "title"),
     }
+
+
+def describe_lesson() -> Schema:
+    """Return the schema of a lesson's settings. With ``setup.exercise``, the lesson's cluster is graded as that task."""
+    setup, nonempty_set = _build_definitions()["setup"], {"minItems": 1, "uniqueItems": True}
+    keys = {
+        "languages": _describe_list(_describe_choice("language", LANGUAGES)) | nonempty_set,
+        "tools": _describe_list(_describe_choice("tool", TOOLS)) | nonempty_set,
+        "topics": _describe_list(STRING | {"pattern": "^[A-Za-z0-9_-]+$"}) | nonempty_set,
+        "setup": setup | {"then": describe_table(setup["then"]["properties"] | {"exercise": STRING})},
+        "pause_seconds": _NUMBER,
+        **dict.fromkeys(("plots_votes", "is_core"), BOOLEAN),
+        **dict.fromkeys(("minutes", "prerequisite"), _INTEGER),
+    }
+    return describe_table(keys)
+
+
+def describe_demo() -> Schema:
+    """Return the schema of a demo. ``running``, ``prints``, and ``fails`` state the results that its notes rely on."""
+    running = _describe_mapping(_STRINGS)
+    script = _allow_list(_describe_input(STRING, running=running, prints=_PATTERN, fails=BOOLEAN))
+    scene = describe_table({"note": TEXT, "hide": BOOLEAN, "inputs": script, "running": running}, "note")
+    keys = {"setup": SETUP, "inputs": script, "scenes": _describe_list(scene) | {"minItems": 1}}
+    return describe_table(keys, "scenes")
 
 
 _FORM_NAMES: Final = {

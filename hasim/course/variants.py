@@ -29,6 +29,17 @@ def select_variant(value: Any, lang: str = "en", tools: str = "crm") -> Any:
     return value
 
 
+def resolve_tools(value: Any, tools: str) -> Any:
+    """Resolve every table of tools inside a value, and keep the tables of languages."""
+    if isinstance(value, list):
+        return [resolve_tools(item, tools) for item in value]
+    if not isinstance(value, Mapping):
+        return value
+    if value and value.keys() <= {*TOOLS}:
+        return resolve_tools(next(value[key] for key in (tools, *value) if key in value), tools)
+    return {key: resolve_tools(item, tools) for key, item in value.items()}
+
+
 @dataclass(frozen=True, slots=True)
 class Text:
     """A text of a lesson. `value` is a string, a table of variants, or a function of the language."""

@@ -53,7 +53,7 @@ def test_lesson_has_setup_visualization_and_exercises(lesson: Lesson) -> None:
     cells = read_cells("en", lesson.name, "code")
     code = "\n".join(cells)
     assert len(cells[0].splitlines()) == 1
-    assert (f"start_lesson({lesson.number})" in cells[0]) == (lesson.setup is not None)
+    assert (f"start_lesson({lesson.number})" in cells[0]) == bool(lesson.setups)
     assert re.search(r"\.(plot\b|(downtime|failcounts|scores|events|placement)\()", code)
     expected = {name for name in load_exercises() if name.partition("/")[0] in lesson.topics}
     assert expected or lesson.incidents

@@ -1,13 +1,13 @@
 """Tests for the high-level actions of Session, such as kill, move, and cleanup."""
 
 from collections.abc import Callable
-from importlib.resources import files
 
 import pytest
 
 from hasim import Session
+from hasim.course.demos import build_demo
+from hasim.course.lessons import LESSONS
 from hasim.replay.admin_node import read_resources
-from hasim.replay.inputs import parse_session_file
 from hasim.session import SessionError, VerbError
 from tests.support.client_outages import find_client_outages
 
@@ -24,7 +24,7 @@ pcs property set stonith-enabled=false
 pcs resource bundle create box container podman image=web replicas=2 network ip-range-start=192.168.0.50
 pcs resource create app ocf:pacemaker:Dummy op monitor interval=5 bundle box
 """
-DEMOS = files("hasim.course") / "demos"
+DEMOS = {name: table for lesson in LESSONS for name, table in lesson.demos.items()}
 
 
 def get_failcounts(session: Session) -> dict[str, dict[str, int]]:
@@ -70,11 +70,11 @@ def test_kill_in_bundle_affects_one_replica(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("demo", sorted(path.name for path in DEMOS.iterdir()))
+@pytest.mark.parametrize("demo", DEMOS)
 def test_kill_stops_every_demo_resource(demo: str) -> None:
-    header, rows = parse_session_file((DEMOS / demo).read_text(encoding="utf-8"))
-    session, tested = Session.from_header(header), set()
-    for row in (row for _, row in rows if row.keys() & {"at", "fault", "wait", "settle"}):
+    session, rows = build_demo(DEMOS[demo], "en", "crm")
+    tested = set()
+    for row in (row for row in rows if row.keys() & {"at", "fault", "wait", "settle"}):
         session.apply(row)
         for name, nodes in session.running().items():
             for node in (node for node in nodes if (name, node) not in tested):

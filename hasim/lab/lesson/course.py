@@ -6,32 +6,28 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from hasim.course.checkpoints import RecordedCell, get_builtin_path, parse_cells
-from hasim.course.lessons import get_lesson
+from IPython.core.error import UsageError
+
+from hasim.course.checkpoints import RecordedCell, parse_cells
+from hasim.course.errors import ExerciseError
+from hasim.course.lessons import COMPILED_SUFFIX, Edition, Lesson, get_lesson, read_lesson
 from hasim.course.navigation import format_progress
-from hasim.course.notebooks import detect_command_language, language
+from hasim.course.notebooks import OPEN_NOTEBOOK, detect_command_language, language
+from hasim.course.registry import register_activities
 from hasim.course.spaced_repetition import read_attempts
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab import kernel
-from hasim.lab.autosave_folder import get_autosave_folder
+from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.model.score_subject import follow_constraints
 from hasim.lab.notebook import display_markdown, find_variable_name
 from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
-from hasim.tools.equivalents.verbs import CRM, PCS
 
 
-def start_lesson(
-    lesson: int | Session,
-    *,
-    lang: str | None = None,
-    tools: str | None = None,
-    checkpoints: str | Path | None = None,
-    pause_seconds: float = 0,
-) -> tuple[Session, Board]:
+def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | None = None) -> tuple[Session, Board]:
     """Display the cluster of a lesson on a Board, and continue where the learner left off.
 
     Assign the result to ``session, board``. From then on, each unedited cell of the lesson starts from its checkpoint,
@@ -40,18 +36,13 @@ def start_lesson(
 
     Parameters
     ----------
-    lesson : int or Session
-        The lesson number, as shown in the course index, or the initial cluster of your own lesson.
+    lesson : int or str
+        The lesson number, as shown in the course index, or the name of your own lesson. The files that ``hasim build``
+        writes for your lesson must be in the notebook's folder.
     lang : str, optional
-        The interface language of a built-in lesson. Defaults to the notebook's language.
+        The interface language. Defaults to the notebook's language.
     tools : {"crm", "pcs"}, optional
         The commands that the lesson and the buttons use. Defaults to the edition that the notebook's folder names.
-    checkpoints : str or pathlib.Path, optional
-        For your own lesson, the file that ``hasim record`` writes. If it is missing or out of date, a warning is
-        printed and every cell runs on the cluster as it is.
-    pause_seconds : float, default 0
-        For your own lesson, the simulated time that passes before each click, typed command, or cell magic while every
-        resource runs. It separates the outages in the plots. Methods of `session` do not pause.
 
     Returns
     -------
@@ -64,6 +55,8 @@ def start_lesson(
     ------
     ValueError
         If there is no such lesson, if the lesson has no initial cluster, or if `tools` is invalid.
+    IPython.core.error.UsageError
+        If the compiled file of your own lesson is missing or damaged.
 
     Examples
     --------
@@ -72,26 +65,35 @@ def start_lesson(
     >>> session.running()["httpd"]
     ['node1']
     """
-    tools = tools or detect_command_language()
-    if tools not in (CRM, PCS):
-        raise ValueError(f"tools must be {CRM!r} or {PCS!r}, not {tools!r}")
-    if isinstance(lesson, Session):
-        session = lesson
-    else:
-        entry = get_lesson(lesson)
-        setup = (entry.pcs_setup if tools == PCS else None) or entry.setup
-        if setup is None:
-            raise ValueError(f"Lesson {lesson} has no initial cluster. Open it with `hasim lab {lesson}`.")
-        session, checkpoints = setup.create_session(lang or language()), get_builtin_path(entry.name, tools)
-        pause_seconds = entry.pause_seconds
+    edition = Edition(lang or language(), tools or detect_command_language())
+    entry = _read_own_lesson(lesson, edition.lang) if isinstance(lesson, str) else get_lesson(lesson)
+    if edition.tools not in entry.tools:
+        raise ValueError(f"tools must be {' or '.join(map(repr, entry.tools))}, not {edition.tools!r}")
+    if not entry.setups:
+        raise ValueError(f"Lesson {lesson} has no initial cluster. Open it with `hasim lab {lesson}`.")
+    if entry.folder:
+        register_activities(entry.activities)
+    return _display(open_lesson(entry, edition, entry.get_checkpoints_path(edition.tools)))
+
+
+def open_lesson(lesson: Lesson, edition: Edition, checkpoints: Path | None = None) -> Board:
+    """Make a lesson the kernel's current one, and return the Board of its initial cluster."""
+    OPEN_NOTEBOOK.edition = edition if lesson.folder else None
+    session = lesson.setups[edition.tools].create_session(edition.lang)
     cells = _read_checkpoints(checkpoints, session) if checkpoints else []
-    kernel.CURRENT.lesson = follower = LessonFollower(cells, session.lang, tools, pause_seconds)
-    follower.plots_votes = not isinstance(lesson, Session) and get_lesson(lesson).plots_votes
+    kernel.CURRENT.lesson = follower = LessonFollower(lesson, cells, session.lang, edition.tools)
     register_cell_hook()
     board = follower.open_board(session, "session")
-    if not isinstance(lesson, Session) and "scores" in get_lesson(lesson).topics:
+    if "scores" in lesson.topics:
         follow_constraints(board.controller)
-    return _display(board)
+    return board
+
+
+def _read_own_lesson(name: str, lang: str) -> Lesson:
+    try:
+        return read_lesson(get_notebook_folder(), name)
+    except (OSError, ExerciseError) as error:
+        raise UsageError(translate("lesson.not_built", lang, file=name + COMPILED_SUFFIX)) from error
 
 
 def switch_cluster(session: Session) -> tuple[Session, Board]:
@@ -137,13 +139,13 @@ def _display(board: Board) -> tuple[Session, Board]:
     return board.session, board
 
 
-def _read_checkpoints(path: str | Path, session: Session) -> list[RecordedCell]:
+def _read_checkpoints(path: Path, session: Session) -> list[RecordedCell]:
     """Read a checkpoint file, or print a warning if it does not belong to a lesson that starts with this session."""
     with suppress(OSError, SessionError):
         cells = parse_cells(read_text(str(path)))
         if has_same_start(cells[0].header, session.header):
             return cells
-    print(translate("lesson.no_checkpoints", session.lang, file=Path(path).name), file=sys.stderr)
+    print(translate("lesson.no_checkpoints", session.lang, file=path.name), file=sys.stderr)
     return []
 
 

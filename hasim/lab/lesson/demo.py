@@ -1,40 +1,34 @@
-"""`demo`: the scripted lecture of a lesson, or an instructor's own.
-
-The built-in scripts are ``hasim/course/demos/NN-name.jsonl``. Inputs before the first note are applied before the
-lecture starts. Only the tests read the keys ``running`` (expected placement), ``fails`` (expected command failure)
-and ``prints`` (a pattern for the output that the note refers to).
-"""
+"""`demo`: the scripted lecture of a lesson, or an instructor's own."""
 
 from __future__ import annotations
 
 import json
 import os
 from collections.abc import Mapping, Sequence
-from importlib.resources import files
 from os import PathLike
 from typing import Any
 
 import ipywidgets as widgets
 from IPython.display import display
 
+from hasim.course.demos import build_demo
 from hasim.course.exercise import convert_items
-from hasim.course.lessons import get_lesson
+from hasim.course.lessons import LESSONS, list_own_lessons
 from hasim.course.navigation import format_title
-from hasim.course.notebooks import language
+from hasim.course.notebooks import detect_command_language, language
 from hasim.host_files import read_text
 from hasim.i18n import translate
+from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.model.lecture import ScriptRows, parse_scenes
 from hasim.lab.widgets.base import create_button
 from hasim.replay.inputs import parse_session_file
 from hasim.session import Session
 
-_FOLDER = files("hasim.course") / "demos"
-
 
 def list_demos() -> list[str]:
-    """List the lecture names in lesson order."""
-    return sorted(file.name.removesuffix(".jsonl") for file in _FOLDER.iterdir() if file.name.endswith(".jsonl"))
+    """List the names of the built-in demos in lesson order."""
+    return [name for lesson in LESSONS for name in lesson.demos]
 
 
 def demo(
@@ -49,6 +43,7 @@ def demo(
         session input such as ``{"at": "node1", "run": "crm_mon -1"}``. The key ``note`` starts a new scene with that
         text, and ``"hide": True`` conceals its outcome until you reveal it. In a list, the cluster settles after each
         step unless the next one is a ``wait``. By default, start the first demo and display a list of the others.
+        A name can also refer to your own lesson, if it has been built in the notebook's folder.
     session : Session, optional
         The initial cluster for a list of steps. It is not modified. Defaults to the tutorial scenario.
     lang : str, optional
@@ -88,11 +83,10 @@ def demo(
 def _create_chooser(board: Board) -> widgets.HBox:
     """Create a list of the built-in demos, and a button that starts the selected one on the Board."""
     lang, options = board.lang, []
-    for name in list_demos():
-        lesson = get_lesson(int(name.partition("-")[0]))
-        title, is_second = format_title(lesson, lang), name != lesson.name
-        options.append((translate("lecture.second_part", lang, title=title) if is_second else title, name))
-    options.sort(key=lambda option: (option[1].partition("-")[0], option[0]))
+    for lesson in LESSONS:
+        title = format_title(lesson, lang)
+        second_title = translate("lecture.second_part", lang, title=title)
+        options += [(title if name == lesson.name else second_title, name) for name in lesson.demos]
     choice = widgets.Dropdown(
         options=options,
         description=translate("lecture.choose", lang),
@@ -121,8 +115,10 @@ def _load_demo(
         script = _add_settle_steps(convert_items(source, dict, "source"), start)
     elif session is not None:
         raise ValueError("session applies only to a list of steps; a lesson or a file has its own initial cluster")
+    elif not os.path.splitext(source)[1]:
+        start, script = _build_lesson_demo(os.fspath(source), lang)
     else:
-        header, rows = parse_session_file(_read_script(os.fspath(source), lang))
+        header, rows = parse_session_file(read_text(os.fspath(source)))
         start = Session.loads(json.dumps({**header, "lang": lang}) + "\n")
         script = [row for _, row in rows]
         parse_scenes(script, start.nodes)
@@ -132,12 +128,11 @@ def _load_demo(
     return start, script
 
 
-def _read_script(name: str, lang: str) -> str:
-    if name in list_demos():
-        return (_FOLDER / f"{name}.jsonl").read_text(encoding="utf-8")
-    if not os.path.splitext(name)[1]:
-        raise KeyError(translate("lecture.no_demo", lang, name=name, names=", ".join(list_demos())))
-    return read_text(name)
+def _build_lesson_demo(name: str, lang: str) -> tuple[Session, list[Any]]:
+    lessons = {key: lesson for lesson in (*LESSONS, *list_own_lessons(get_notebook_folder())) for key in lesson.demos}
+    if name not in lessons:
+        raise KeyError(translate("lecture.no_demo", lang, name=name, names=", ".join(lessons)))
+    return build_demo(lessons[name].demos[name], lang, detect_command_language())
 
 
 def _add_settle_steps(steps: Sequence[Mapping[str, Any]], session: Session) -> list[Any]:

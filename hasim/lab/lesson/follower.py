@@ -6,7 +6,7 @@ import asyncio
 import builtins
 import os
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from copy import copy
 from functools import cache, partial
@@ -30,10 +30,12 @@ from hasim.course.checkpoints import (
     parse_cells,
     summarize_status,
 )
+from hasim.course.lessons import CELL_FUNCTIONS, Lesson, list_own_lessons
 from hasim.course.notebooks import detect_command_language
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab import kernel
+from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
@@ -44,7 +46,7 @@ from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.lab.widgets.toolbar import NOTE_STYLE
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.autosave_journal import ACCEPTED_KEY, OPEN_STEP_KEY, has_same_start
-from hasim.session import Session
+from hasim.session import Session, SessionError
 
 IDLE_DELAY_SECONDS: Final = 1.5
 """The time after a cell at which the remaining checkpoints start to be computed."""
@@ -58,11 +60,8 @@ class LessonFollower:
     runs on the cluster as it is. So does every cell of a project, whose cluster is the learner's solution to a task.
     """
 
-    plots_votes = False
-    """Whether the timelines of the Boards have a strip for the votes."""
-
-    def __init__(self, cells: Sequence[RecordedCell], lang: str, tools: str, pause_seconds: float) -> None:
-        self._lang, self._tools, self._pause_seconds = lang, tools, pause_seconds
+    def __init__(self, lesson: Lesson, cells: Sequence[RecordedCell], lang: str, tools: str) -> None:
+        self._lesson, self._lang, self._tools = lesson, lang, tools
         self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
         inputs = getattr(getattr(get_ipython(), "history_manager", None), "input_hist_raw", [""])
         # Another notebook can borrow a lesson's cluster, and its cells may look like the lesson's.
@@ -98,8 +97,8 @@ class LessonFollower:
     def _create_board(self, session: Session, title: str) -> Board:
         board = Board(session, title=title)
         controller = board.controller
-        controller.tools, controller.pause_seconds = self._tools, self._pause_seconds
-        controller.plots_votes = self.plots_votes
+        controller.tools, controller.pause_seconds = self._tools, self._lesson.pause_seconds
+        controller.plots_votes = self._lesson.plots_votes
         controller.observe(lambda change: rebind_variables(change["old"], change["new"]), "session")
         if autosave := controller.autosave:
             autosave.resume_quietly()
@@ -116,7 +115,8 @@ class LessonFollower:
             if is_unedited:
                 self.leave_step()
             self._last_index = index
-            self.define_names(index)
+            if self._lesson.folder is None:  # Never run code from a file that came with a notebook.
+                self.define_names(index)
             self._prepare(index, is_unedited and not self.is_project, may_ask=True)
             session = kernel.CURRENT.session
             if is_unedited and index and session and self.find_step_start(session, index) is None:
@@ -361,12 +361,25 @@ def _on_cell_start(info: Any) -> None:
 
 
 def _resume_lesson(source: str) -> None:
-    """Run the set-up cell of the built-in lesson that the running cell belongs to, if there is one."""
-    cell_id = get_cell_id()
-    lessons = _index_builtin_cells(detect_command_language()).get((cell_id, source.strip()), {}) if cell_id else {}
+    """Run the set-up cell of the lesson that the running cell belongs to, if there is one."""
+    if not (cell_id := get_cell_id()):
+        return
+    key = cell_id, source.strip()
+    lessons = _index_builtin_cells(detect_command_language()).get(key, {}) | dict(_find_own_setup_cells(key))
     notebook = Path(os.environ.get("JPY_SESSION_NAME", "")).stem
     if notebook in lessons or len(lessons) == 1:
         _run_quietly(lessons.get(notebook) or next(iter(lessons.values())))
+
+
+def _find_own_setup_cells(key: tuple[str, str]) -> Iterator[tuple[str, RecordedCell]]:
+    """Yield the name and the set-up cell of each instructor's notebook that has a cell with this id and source."""
+    for lesson in list_own_lessons(get_notebook_folder()):
+        with suppress(OSError, SessionError):
+            for edition in lesson.editions:
+                setup, *cells = parse_cells(read_text(str(lesson.get_checkpoints_path(edition.tools))))
+                if any((cell.id, cell.source.strip()) == key for cell in cells):
+                    source = lesson.format_setup_cell(edition, CELL_FUNCTIONS)  # The recorded code is untrusted.
+                    yield lesson.get_notebook_name(edition), RecordedCell(setup.id, source)
 
 
 @cache

@@ -6,23 +6,30 @@ import atexit
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Generator, Iterator, Sequence
+from contextlib import chdir, contextmanager
 from typing import Any
 from unittest.mock import patch
 
+from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from traitlets.config import Config
 
 from hasim.course.checkpoints import RecordedCell
+from hasim.course.errors import ExerciseError
+from hasim.course.lessons import Edition, Lesson
+from hasim.course.notebooks import OPEN_NOTEBOOK
+from hasim.course.registry import isolate_registry, register_activities
 from hasim.lab import kernel
-from hasim.session import Session
+from hasim.lab.lesson.course import open_lesson
+from hasim.lab.magics.predict import check_names, parse_question
+from hasim.session import Session, SessionError
 
 
-class RecordingError(ValueError):
-    """A notebook cannot be recorded. The message says what to change."""
+class RecordingError(ExerciseError):
+    """A cell cannot be recorded. The message says what to change."""
 
 
 class _HeadlessShell(InteractiveShell):
@@ -34,10 +41,15 @@ class _HeadlessShell(InteractiveShell):
 def open_shell() -> Iterator[Any]:
     """Yield a temporary IPython shell in which lessons run unattended and save nothing."""
     if get_ipython() is not None:
-        raise RecordingError("a notebook cannot be recorded from IPython; run the command in a terminal")
+        raise RecordingError("a lesson cannot be built from IPython; run the command in a terminal")
     settings = {"HASIM_PREDICT": "off", "HASIM_AUTOSAVE": "off", "MPLBACKEND": "agg"}
     main = sys.modules["__main__"]  # IPython replaces it with the namespace of the cells.
-    with patch.dict(os.environ, settings), patch.multiple(kernel.CURRENT, session=None, view=None, lesson=None):
+    with (
+        patch.dict(os.environ, settings),
+        patch.multiple(kernel.CURRENT, session=None, view=None, lesson=None),
+        patch.object(OPEN_NOTEBOOK, "edition", None),
+        isolate_registry(),
+    ):
         shell: Any = _HeadlessShell.instance(config=Config(HistoryManager={"enabled": False}))
         try:
             yield shell
@@ -48,35 +60,50 @@ def open_shell() -> Iterator[Any]:
             sys.modules["__main__"] = main
 
 
-def record_cells(cells: Iterable[tuple[str, str]]) -> list[RecordedCell]:
-    """Run (id, source) pairs in order, and return the cells from the one that defines ``session`` onward."""
-    recorded: list[RecordedCell] = []
-    previous: Session | None = None
-    lesson_view = None
-    with open_shell() as shell:
-        for cell_id, source in cells:
-            before = previous.history if previous else ()
-            if lesson_view is not None:
-                kernel.activate(lesson_view)
-            with capture_output():
-                result = shell.run_cell(re.sub(r"\A\s*%%predict.*\n", "", source), silent=True)
-            if error := result.error_before_exec or result.error_in_exec:
-                raise RecordingError(f"cell {cell_id} raises {type(error).__name__}: {error}\n{source}")
-            session, view = shell.user_ns.get("session"), kernel.CURRENT.view
-            if not isinstance(session, Session) or kernel.CURRENT.lesson is None or view is None:
-                continue
-            if session is not previous:
-                if view.controller.session is not session:
-                    raise RecordingError(f"cell {cell_id} assigns `session`; use switch_cluster() to change clusters")
-                header = {key: value for key, value in session.header.items() if key != "lang"}
-                inputs = [step.input.to_json() for step in session.history]
-                recorded.append(RecordedCell(cell_id, source, [*inputs], header, view.title))
-                previous, lesson_view = session, view
+def record_cells(
+    lesson: Lesson, edition: Edition, cells: Sequence[tuple[str, str]]
+) -> Generator[tuple[RecordedCell, Session], None, None]:
+    """Run (id, source) pairs, starting with the set-up cell. Yield the recording and the cluster after each."""
+    with chdir(lesson.folder or "."), open_shell() as shell:
+        register_activities(lesson.activities)
+        # `start_lesson` would read the files that are being built, so run only the imports of the set-up cell.
+        with capture_output():
+            board = open_lesson(lesson, edition)
+        session, view = board.session, board.view
+        shell.push({"session": session, "board": board})
+        _run_cell(shell, cells[0][1].partition(";")[0], session)
+        yield _record_opening(*cells[0], session, view.title), session
+        for cell_id, source in cells[1:]:
+            before = session.history
+            kernel.activate(view)
+            _run_cell(shell, source, session)
+            active = kernel.CURRENT.view or view
+            if shell.user_ns.get("session") is not session:
+                session, view = active.controller.session, active
+                if shell.user_ns.get("session") is not session:
+                    raise RecordingError("this cell assigns `session`; use switch_cluster() to change clusters")
+                yield _record_opening(cell_id, source, session, view.title), session
             elif session.history[: len(before)] != before:
-                raise RecordingError(f"cell {cell_id} undoes an earlier cell; use session.fork() to try something out")
+                raise RecordingError("this cell undoes an earlier cell; use session.fork() to try something out")
             else:
                 inputs = [step.input.to_json() for step in session.history[len(before) :]]
-                recorded.append(RecordedCell(cell_id, source, [*inputs], has_own_board=view is not lesson_view))
-    if not recorded:
-        raise RecordingError("no cell starts a lesson; add `session, board = start_lesson(...)` to the first cell")
-    return recorded
+                yield RecordedCell(cell_id, source, [*inputs], has_own_board=active is not view), session
+
+
+def _record_opening(cell_id: str, source: str, session: Session, title: str) -> RecordedCell:
+    header = {key: value for key, value in session.header.items() if key != "lang"}
+    return RecordedCell(cell_id, source, [step.input.to_json() for step in session.history], header, title)
+
+
+def _run_cell(shell: Any, source: str, session: Session) -> None:
+    try:
+        # The magic would only print the errors of the code below it.
+        if question := re.match(r"\s*%%predict(.*)\n", source):
+            source = source[question.end() :]
+            check_names(parse_question(question[1], session.lang), session, source)
+        with capture_output():
+            shell.run_cell(source, silent=True).raise_error()
+    except (ExerciseError, SessionError, UsageError) as error:
+        raise RecordingError(str(error).replace("%%predict", ":predict:")) from error
+    except Exception as error:
+        raise RecordingError(f"this cell raises {type(error).__name__}: {error}") from error

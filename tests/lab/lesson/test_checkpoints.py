@@ -1,25 +1,18 @@
 """Lesson cells start from their checkpoints, whatever the learner has done in between."""
 
-import json
 import os
 import random
-import shlex
-import subprocess
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 from unittest.mock import patch
 
-import nbformat
 import pytest
 
-from hasim.cli import main
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import LESSONS
-from hasim.course.record import METADATA_KEY, NotebookRecord
+from hasim.course.lessons import LESSONS, Edition
 from hasim.lab import kernel
-from hasim.lab.lesson.recorder import RecordingError, record_cells
+from hasim.lab.lesson.recorder import record_cells
 from hasim.lab.magics import predict
 from hasim.session import Session, SessionError
 from tests import support
@@ -166,63 +159,11 @@ def test_session_is_the_cluster_of_the_last_cell() -> None:
 
 
 def test_skipped_cell_still_defines_its_variables() -> None:
-    cells = {"start": OWN_LESSON["start"], "a": "name = 'httpd'", "b": "names = [name]", "third": "board.kill(*names)"}
-    recorded = record_cells(cells.items())
+    cells = {"start": FAILOVER["start"], "a": "name = 'httpd'", "b": "names = [name]", "third": "board.kill(*names)"}
+    recorded = [cell for cell, _ in record_cells(LESSONS[0], Edition("en", "crm"), list(cells.items()))]
     with patch("hasim.lab.lesson.course._read_checkpoints", return_value=recorded), open_kernel(cells) as lesson:
         lesson.run("start", "third")
         assert get_fail_counts(lesson.session) == {"node1": 1}
-
-
-OWN_LESSON = {
-    "start": "from hasim import Session\nfrom hasim.lab import start_lesson\n"
-    "session, board = start_lesson(Session('tutorial'), checkpoints='own.checkpoints.jsonl')",
-    "twice": "for _ in range(2):\n    session.kill('httpd')",
-    "third": "%%predict where httpd\n%%on node1\npkill -9 httpd",
-}
-
-
-def test_own_notebook_has_checkpoints_once_recorded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-    cells = [nbformat.v4.new_code_cell(source, id=cell_id) for cell_id, source in OWN_LESSON.items()]
-    nbformat.write(nbformat.v4.new_notebook(cells=cells), "own.ipynb")
-    with open_kernel(OWN_LESSON) as lesson:
-        assert "hasim record" in lesson.run("start", "third")
-        assert lesson.session.running()["httpd"] == ["node1"]
-    assert main(["record", "own.ipynb"]) == 0
-    with open_kernel(OWN_LESSON) as lesson:
-        assert NOTICE in lesson.run("start", "third")
-        assert lesson.session.running()["httpd"] == ["node2"]
-
-
-@pytest.mark.parametrize(
-    ("source", "message"),
-    [("1 / 0", "ZeroDivisionError"), ("session.undo()", "undoes"), ("session = session.fork()", "switch_cluster")],
-)
-def test_recording_names_the_cell_that_it_rejects(source: str, message: str) -> None:
-    with pytest.raises(RecordingError, match=f"cell bad .*{message}"):
-        record_cells([("start", OWN_LESSON["start"]), ("wait", "session.wait(1)"), ("bad", source)])
-
-
-@pytest.mark.slow
-def test_record_command_says_how_to_remove_the_authors_answers(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    path, kernelspec = tmp_path / "own lesson.ipynb", {"name": "python3", "display_name": "Python 3"}
-    metadata = {"kernelspec": kernelspec, METADATA_KEY: NotebookRecord(attempts={"a": ""}).to_json()}
-    cells = [nbformat.v4.new_code_cell(OWN_LESSON["start"])]
-    nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=metadata), path)
-    assert main(["record", str(path)]) == 0
-    _, *command = shlex.split(capsys.readouterr().err.splitlines()[-1])
-    subprocess.run([sys.executable, "-m", *command], check=True)
-    assert nbformat.read(path, 4).metadata == {"kernelspec": kernelspec}
-    assert main(["record", str(path)]) == 0
-    assert capsys.readouterr().err == ""
-
-
-def test_record_command_rejects_other_files(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    (tmp_path / "x.ipynb").write_text(json.dumps([1]), encoding="utf-8")
-    assert main(["record", str(tmp_path / "x.ipynb")]) == 65
-    assert "not a Jupyter notebook" in capsys.readouterr().err
 
 
 def find_active(session: Session) -> tuple[str, str]:
@@ -250,14 +191,14 @@ def describe(session: Session) -> object:
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
-@pytest.mark.parametrize("name", [lesson.name for lesson in LESSONS if lesson.setup])
+@pytest.mark.parametrize("name", [lesson.name for lesson in LESSONS if lesson.setups])
 def test_every_cell_has_its_recorded_effect_after_a_disturbance(name: str, edition: str) -> None:
     """The other two editions have the same code cells."""
     recorded = parse_cells(get_builtin_path(name, "crm" if edition == "en" else "pcs").read_text(encoding="utf-8"))
     steps, expected = [cell.id for cell in recorded[1:] if cell.inputs or cell.header], {}
     with open_kernel(read_code_cells(edition, name)) as lesson:
         lesson.run("start")
-        for cell_id in steps:  # A notice here means that the recording is out of date: run `build.py --record`.
+        for cell_id in steps:  # A notice here means that the recording is out of date: run `hasim build --force`.
             assert NOTICE not in lesson.run(cell_id), cell_id
             expected[cell_id] = describe(lesson.session)
         generator = random.Random(f"{support.SEED} {name} {edition}")

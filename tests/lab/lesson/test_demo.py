@@ -94,7 +94,7 @@ def test_demo_notebook_starts_first_demo_and_offers_all(monkeypatch: pytest.Monk
     board = demo(lang="en")
     choice, button = shown[0].children
     assert (choice.value, board.controller.lecture.position) == ("01-failover", 1)
-    assert sorted(dict(choice.options).values()) == ALL
+    assert list(dict(choice.options).values()) == ALL
     board.controller.lecture.next_scene()
     board.large, choice.value = False, "07-quorum"
     button.click()

@@ -1,14 +1,13 @@
 """Tests for headlines. `check_narration` also asserts that they are short, accurate, and in order."""
 
 import json
-from importlib.resources import files
 from itertools import pairwise
 
 import pytest
 
+from hasim.course.demos import build_demo
+from hasim.course.lessons import LESSONS
 from hasim.i18n import LANGUAGES
-from hasim.lab.lesson.demo import list_demos
-from hasim.replay.inputs import parse_session_file
 from hasim.session import Session
 from hasim.views.animation import build_headline
 from tests.support.caption_oracle import check_narration
@@ -18,16 +17,17 @@ from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import create_session
 
 SETTLE: Data = {"settle": True}
+DEMOS = {name: table for lesson in LESSONS for name, table in lesson.demos.items()}
 ACTION_KEYS = {"run", "write", "wait", "settle", "fault"}
 
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=7)
-@pytest.mark.parametrize("name", list_demos())
+@pytest.mark.parametrize("name", DEMOS)
 def test_narration_is_valid_for_every_demo_scene(name: str) -> None:
-    header, rows = parse_session_file((files("hasim.course") / "demos" / f"{name}.jsonl").read_text(encoding="utf-8"))
-    session, starts = Session.loads(json.dumps(header) + "\n"), [0]
-    for _, row in rows:
+    session, rows = build_demo(DEMOS[name], "en", "crm")
+    starts = [0]
+    for row in rows:
         if "note" in row:
             starts.append(len(session.history))
         if ACTION_KEYS & row.keys():

@@ -1,0 +1,1 @@
+"""Read lesson sources and build their notebooks. Only ``hasim build`` and ``hasim new`` import this package."""

@@ -1,0 +1,180 @@
+"""Compute the files that are generated from lesson sources, and verify the parts that have changed."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
+from contextlib import closing, suppress
+from pathlib import Path
+from typing import Any
+
+from hasim.course.activity import classify_table
+from hasim.course.authoring.compiler import COURSE_DEFAULTS, NAME_PATTERN, NAME_RULE, EditionCell, LessonSource
+from hasim.course.authoring.notebook import LANGUAGE_KEY, format_notebook
+from hasim.course.authoring.source import Block, SourceError
+from hasim.course.authoring.stamps import check_stamps, write_stamps
+from hasim.course.checkpoints import RecordedCell, format_cells, parse_cells
+from hasim.course.demos import verify_demo
+from hasim.course.errors import ExerciseError
+from hasim.course.incidents import INCIDENT_PREFIX
+from hasim.course.lessons import (
+    COMPILED_FOLDER,
+    COMPILED_FORMAT,
+    COMPILED_SUFFIX,
+    LESSONS,
+    Edition,
+    Lesson,
+    read_compiled,
+)
+from hasim.course.notebooks import find_lessons_folder, find_sources_folder
+from hasim.course.registry import register_activities
+from hasim.course.revisions import update_archive
+from hasim.course.schema import compile_activity
+from hasim.course.verification import verify_activity
+from hasim.host_files import read_text
+from hasim.replay.inputs import RunAction
+from hasim.session import Session, SessionError
+
+Recorder = Callable[[Lesson, Edition, Sequence[tuple[str, str]]], Generator[tuple[RecordedCell, Session], None, None]]
+"""A function that runs (id, source) pairs, and yields the recording and the lesson's cluster after each."""
+Reporter = Callable[[str], None]
+"""A function that shows a line of progress, or a warning."""
+
+
+class Build:
+    """The build of one compiled file, `target`. It writes nothing, and raises SourceError for a mistake in `path`.
+
+    `blocks` has the source of each activity. With `force`, the unchanged parts are verified and recorded too.
+    """
+
+    def __init__(
+        self, path: Path, target: Path, compiled: dict[str, Any], blocks: Mapping[str, Block], *, force: bool
+    ) -> None:
+        self.path, self._target, self._compiled, self._blocks = path, target, compiled, blocks
+        try:
+            self._previous = read_compiled(target) if target.exists() else {}
+        except ExerciseError as error:
+            raise SourceError(1, f"{error}; restore it, or delete it if no learner has used the lesson") from None
+        self._verified = {} if force else self._previous
+
+    def render(self, course: Sequence[Lesson]) -> dict[Path, str]:
+        """Return the files that need no simulation. The compiled file is the last."""
+        compiled = self._compiled | {"revisions": update_archive(self._previous, self._compiled["activities"])}
+        return {self._target: json.dumps(compiled, ensure_ascii=False, indent=1) + "\n"}
+
+    def simulate(self, recorder: Recorder, report: Reporter) -> dict[Path, str]:
+        """Verify the parts that have changed, and return the new checkpoint files."""
+        for name, table in self._compiled["activities"].items():
+            if classify_table(table) != "step" and self._has_changed(("activities", name), ("lesson", "tools")):
+                report(f"{self.path}: verifying {name}")
+                with self._blocks[name].locate_errors():
+                    verify_activity(name, table, self._compiled["lesson"]["tools"])
+        return {}
+
+    def _has_changed(self, *keys: tuple[str, str]) -> bool:
+        return any(self._compiled[part].get(key) != self._verified.get(part, {}).get(key) for part, key in keys)
+
+
+class LibraryBuild(Build):
+    """The build of the built-in incidents. Each file in `folder` is the body of a task."""
+
+    def __init__(self, folder: Path, *, force: bool = False) -> None:
+        blocks, tables = {}, {}
+        for path in sorted(folder.glob("*.toml"), key=lambda path: path.stem):
+            name = INCIDENT_PREFIX + path.stem
+            block = blocks[name] = Block("task", read_text(str(path)), file=path.name)
+            with block.locate_errors():
+                tables[name] = compile_activity(name, block.parse_table(), block.kind)
+        register_activities(tables)  # The exam copies incidents.
+        compiled = {"format": COMPILED_FORMAT, "lesson": COURSE_DEFAULTS, "activities": tables, "demos": {}}
+        super().__init__(folder, COMPILED_FOLDER / f"{folder.name}{COMPILED_SUFFIX}", compiled, blocks, force=force)
+
+
+class LessonBuild(Build):
+    """The build of a lesson source. With `stamp`, its translations are marked as up to date."""
+
+    def __init__(self, path: Path, *, stamp: bool = False, force: bool = False) -> None:
+        if path.suffix != ".md" or not NAME_PATTERN.fullmatch(path.stem):
+            raise SourceError(1, NAME_RULE)
+        folder = None if path.resolve().parent == find_sources_folder() else path.parent
+        source = LessonSource(path.stem, read_text(str(path)), folder)
+        self._source, self.lesson, self._stamp = source, source.lesson, stamp
+        if not stamp:
+            check_stamps(source.cells, self.lesson.languages[0])
+        target = (folder or COMPILED_FOLDER) / f"{path.stem}{COMPILED_SUFFIX}"
+        super().__init__(path, target, source.compiled, source.activity_blocks, force=force)
+
+    def render(self, course: Sequence[Lesson]) -> dict[Path, str]:
+        """Return the notebooks, the stamped source, and the compiled file."""
+        source, lesson = self._source, self.lesson
+        files = {self._get_notebook_path(each): format_notebook(source, each, course) for each in lesson.editions}
+        if self._stamp:
+            files[self.path] = write_stamps(source.text, source.cells, lesson.languages[0])
+        return files | super().render(course)
+
+    def _get_notebook_path(self, edition: Edition) -> Path:
+        folder = self.lesson.folder or find_lessons_folder() / str(edition)
+        path = folder / f"{self.lesson.get_notebook_name(edition)}.ipynb"
+        if self.lesson.folder and path.exists() and f'"{LANGUAGE_KEY}"' not in read_text(str(path)):
+            raise SourceError(1, f"{path} was not built from a lesson source; rename it, so that it is not replaced")
+        return path
+
+    def simulate(self, recorder: Recorder, report: Reporter) -> dict[Path, str]:
+        """Verify the activities, demos, and cells that have changed, and return the new checkpoint files."""
+        lesson, files = self.lesson, super().simulate(recorder, report)
+        for name, table in lesson.demos.items():
+            if self._has_changed(("demos", name), ("lesson", "tools")):
+                report(f"{self.path}: playing the demo {name}")
+                with self._source.demo_blocks[name].locate_errors():
+                    verify_demo(table, lesson.tools)
+        steps = [("activities", name) for name, table in lesson.activities.items() if classify_table(table) == "step"]
+        has_changed = self._has_changed(("lesson", "setups"), ("lesson", "pause_seconds"), *steps)
+        for tools in lesson.setups:
+            if has_changed or not self._has_recorded_cells(tools):
+                report(f"{self.path}: running the cells and steps with {tools}")
+                files[lesson.get_checkpoints_path(tools)] = self._record(tools, recorder, report)
+        return files
+
+    def _list_code_cells(self, tools: str) -> list[EditionCell]:
+        return [cell for cell in self._source.list_cells(Edition(self.lesson.languages[0], tools)) if cell.is_code]
+
+    def _has_recorded_cells(self, tools: str) -> bool:
+        with suppress(OSError, SessionError):
+            recorded = parse_cells(read_text(str(self.lesson.get_checkpoints_path(tools))))
+            return _list_sources(recorded) == _list_sources(self._list_code_cells(tools))
+        return False
+
+    def _record(self, tools: str, recorder: Recorder, report: Reporter) -> str:
+        """Run the lesson, verify each step on the cluster that the learner gets, and return the checkpoint file."""
+        source, cells = self._source, self._list_code_cells(tools)
+        recorded, session = [], None
+        with closing(recorder(self.lesson, Edition(self.lesson.languages[0], tools), _list_sources(cells))) as results:
+            for block in (cell.block for cell in cells):
+                with block.locate_errors():
+                    if source.is_step(block):
+                        verify_activity(source.get_activity_id(block), source.get_table(block), [tools], session)
+                    result, session = next(results)
+                recorded.append(result)
+                if block.kind == "run" and self.lesson.folder:  # The tests check the output of the built-in lessons.
+                    for failure in _describe_failures(session, len(result.inputs)):
+                        report(f"{self.path}:{block.line}: warning: {failure}")
+        return format_cells(recorded)
+
+
+def _describe_failures(session: Session, input_count: int) -> Iterator[str]:
+    """Describe the failed commands among the last inputs. They are not errors, because a lesson may intend them."""
+    for step in session.history[len(session.history) - input_count :]:
+        if isinstance(action := step.input.action, RunAction) and step.result.exit:
+            reason = step.result.stderr.strip().partition("\n")[0] or f"exit status {step.result.exit}"
+            yield f"{action.line!r} fails on {action.node}: {reason}"
+
+
+def list_course(builds: Iterable[Build]) -> list[Lesson]:
+    """Return the lessons that the course will have after the builds."""
+    built = [build.lesson for build in builds if isinstance(build, LessonBuild) and build.lesson.folder is None]
+    lessons = {lesson.name: lesson for lesson in (*LESSONS, *built)}
+    return [lesson for _, lesson in sorted(lessons.items()) if lesson.minutes]
+
+
+def _list_sources(cells: Iterable[RecordedCell | EditionCell]) -> list[tuple[str, str]]:
+    return [(cell.id, cell.source) for cell in cells]

@@ -1,0 +1,236 @@
+"""Validate a lesson source, and convert it to the content of its compiled file and to the cells of its editions."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import chain, count
+from pathlib import Path
+from typing import Any, Final
+
+from hasim.course.activity import classify_table
+from hasim.course.authoring.source import (
+    ACTIVITY_KINDS,
+    TEXT,
+    Block,
+    SourceCell,
+    SourceError,
+    Tags,
+    parse_source,
+    select_spans,
+)
+from hasim.course.authoring.stamps import compute_stamp
+from hasim.course.errors import describe_unknown
+from hasim.course.incidents import INCIDENT_PREFIX
+from hasim.course.lessons import CELL_FUNCTIONS, COMPILED_FORMAT, Edition, Lesson
+from hasim.course.registry import STEP_SUFFIX, expand_id, get_table, list_tables
+from hasim.course.schema import compile_activity, describe_demo, describe_lesson, validate_table
+from hasim.course.variants import TOOLS, resolve_tools
+from hasim.tools.equivalents.verbs import CRM
+
+NAME_PATTERN: Final = re.compile(r"[\w-]+", re.ASCII)
+NAME_RULE: Final = "the name of a lesson consists of ASCII letters, digits, hyphens, and underscores, and ends in .md"
+COURSE_DEFAULTS: Final = {"languages": ["en", "ja"], "tools": list(TOOLS)}
+OWN_DEFAULTS: Final = {"languages": ["en"], "tools": [CRM], "setup": {"scenario": "tutorial"}}
+SETUP_ID: Final = "start"
+_LAB_CALL = re.compile(rf"(?<![\w.])({'|'.join(CELL_FUNCTIONS)})\(")
+_CRM_COMMAND = re.compile(r"(?<![\w/-])crm (?:-\w+ )*(?:cib|cluster|configure|corosync|node|ra|resource|status)\b")
+
+
+@dataclass(frozen=True, slots=True)
+class EditionCell:
+    """A cell of one notebook, and the block that it comes from."""
+
+    id: str
+    source: str
+    block: Block
+
+    @property
+    def is_code(self) -> bool:
+        """Whether it is a code cell."""
+        return self.block.kind != TEXT
+
+
+class LessonSource:
+    """A parsed and validated lesson source. `folder` is None for a built-in one. Mistakes raise SourceError."""
+
+    def __init__(self, name: str, text: str, folder: Path | None) -> None:
+        self.name, self.text, self.folder = name, text, folder
+        self.cells = parse_source(text)
+        self.settings_block, *others = self._list_blocks("lesson") or [Block("lesson", "")]
+        if others:
+            raise SourceError(others[0].line, "a lesson has only one {lesson} block")
+        self._settings = self._read_settings()
+        self.activity_blocks: dict[str, Block] = {}
+        self.demo_blocks: dict[str, Block] = {}
+        self._activities = dict(self._compile_activities())
+        self._shown = [cell for cell in self.cells if is_shown(cell.original)]
+        if not self._shown:
+            raise SourceError(1, "the lesson has no text and no cells")
+        self.compiled: dict[str, Any] = {
+            "format": COMPILED_FORMAT,
+            "lesson": self._compile_settings(),
+            "activities": self._activities,
+            "demos": dict(self._compile_demos()),
+        }
+        with self.settings_block.locate_errors("setup"):
+            self.lesson = Lesson.from_compiled(name, self.compiled, folder)
+
+    def _list_blocks(self, *kinds: str) -> list[Block]:
+        return [block for cell in self.cells for block in cell.versions if block.kind in kinds]
+
+    def _read_settings(self) -> dict[str, Any]:
+        table = self.settings_block.parse_table()
+        with self.settings_block.locate_errors():
+            for tools in TOOLS:
+                validate_table(table | {"setup": resolve_tools(table.get("setup", {}), tools)}, describe_lesson())
+        topic = choose_topic(self.name) if self.folder else self.name
+        settings: dict[str, Any] = {"topics": [topic], **(OWN_DEFAULTS if self.folder else COURSE_DEFAULTS), **table}
+        for tags in (block.tags for cell in self.cells for block in cell.versions):
+            for key, tag in (("languages", tags.lang), ("tools", tags.tools)):
+                if tag == settings[key][0]:
+                    raise SourceError(tags.line, f"remove {tag!r}: the first of the lesson's {key} needs no tag")
+                if tag and tag not in settings[key]:
+                    setting = f"{key} = {json.dumps([*settings[key], tag])}"
+                    raise SourceError(tags.line, f"to use {tag!r}, add {setting} to the {{lesson}} block")
+        return settings
+
+    def _compile_settings(self) -> dict[str, Any]:
+        settings = dict(self._settings)
+        setup, tools = settings.pop("setup", None), settings["tools"]
+        code = "\n".join(self._format_code(block) for block in self._list_blocks("task", "code-cell"))
+        return {
+            "title": {lang: self._find_title(Edition(lang, tools[0])) for lang in settings["languages"]},
+            **settings,
+            "setups": {name: resolve_tools(setup, name) for name in tools if setup is not None},
+            "incidents": re.findall(r'\bincident\("([\w-]+)"', code),
+        }
+
+    def _find_title(self, edition: Edition) -> str:
+        heading = re.match(r"# (?:\S+ \d+: )?(.+)", self.select_version(self._shown[0], edition).body)
+        return heading[1] if heading else self.name
+
+    def _compile_activities(self) -> Iterator[tuple[str, Any]]:
+        for block in self._list_blocks(*ACTIVITY_KINDS):
+            if not block.body:
+                continue
+            name = self.get_activity_id(block)
+            _add_block(self.activity_blocks, name, block)
+            if self.folder and name in list_tables():
+                raise SourceError(block.line, f"{name} is the ID of a built-in activity; choose another name")
+            with block.locate_errors():
+                table = compile_activity(name, block.parse_table(), block.kind)
+            yield name, table
+
+    def _compile_demos(self) -> Iterator[tuple[str, Any]]:
+        for block in self._list_blocks("demo"):
+            name, table = block.argument or self.name, block.parse_table()
+            _add_block(self.demo_blocks, name, block)
+            with block.locate_errors():
+                for tools in self._settings["tools"]:
+                    validate_table(resolve_tools(table, tools), describe_demo())
+            yield name, {"setup": self._settings.get("setup", "tutorial"), **table}
+
+    def get_activity_id(self, block: Block) -> str:
+        """Return the full id of the activity that a block defines or refers to."""
+        return block.argument if "/" in block.argument else f"{self._settings['topics'][0]}/{block.argument}"
+
+    def get_table(self, block: Block, name: str = "") -> Any:
+        """Return the table of the activity that a block defines or refers to, or that its code calls by `name`."""
+        name = name or self.get_activity_id(block)
+        with suppress(KeyError):
+            return self._activities.get(name) or get_table(expand_id(name))
+        raise SourceError(block.line, describe_unknown("activity", name, [*self._activities, *list_tables()]))
+
+    def is_step(self, block: Block) -> bool:
+        """Return whether a block is a task on the lesson's cluster."""
+        return block.kind in ACTIVITY_KINDS and classify_table(self.get_table(block)) == "step"
+
+    def select_version(self, cell: SourceCell, edition: Edition) -> Block:
+        """Return the version of a cell for an edition."""
+        lang = "" if edition.lang == self._settings["languages"][0] else edition.lang
+        return cell.select_version(Tags(lang, edition.tools))
+
+    def list_cells(self, edition: Edition) -> list[EditionCell]:
+        """Return the cells of an edition. A lesson gets a set-up cell below its introduction."""
+        cells = []
+        for cell_id, cell in zip(self._assign_ids(), self._shown, strict=True):
+            block = self.select_version(cell, edition)
+            source = select_spans(block.body, edition.tools) if block.kind == TEXT else self._format_code(block)
+            if edition.tools != CRM and CRM in self.lesson.tools and not block.tags.tools:
+                _reject_crm_commands(source, block)
+            cells.append(EditionCell(cell_id, source, block))
+        if self.lesson.setups or self.lesson.minutes:
+            functions = {name for cell in cells if cell.is_code for name in _LAB_CALL.findall(cell.source)}
+            setup = EditionCell(SETUP_ID, self.lesson.format_setup_cell(edition, functions), self.settings_block)
+            cells.insert(0 if cells[0].is_code else 1, setup)
+        return cells
+
+    def _assign_ids(self) -> list[str]:
+        """Name the cells after their content, so that saved work still finds its cell when others are inserted."""
+        used = {SETUP_ID} if self.lesson.setups else set()
+        for cell in self._shown:
+            if cell.label in used:
+                raise SourceError(cell.original.line, f"the cell ID {cell.label!r} is already in use")
+            used |= {cell.label} - {""}
+        stems = [cell.label or self._derive_id(cell.original) for cell in self._shown]
+        ids = []
+        for cell, stem, following in zip(self._shown, stems, [*stems[1:], ""], strict=True):
+            stem = (stem or f"about-{following or 'text' if ids else 'title'}")[:60]
+            names = chain([stem], (f"{stem}-{number}" for number in count(2)))
+            ids.append(cell.label or next(name for name in names if name not in used))
+            used.add(ids[-1])
+        return ids
+
+    def _derive_id(self, block: Block) -> str:
+        if block.kind in ACTIVITY_KINDS:
+            name = block.argument.rpartition("/")[2].removesuffix(STEP_SUFFIX)
+            return name if self.is_step(block) else f"exercise-{name}"
+        return "" if block.kind == TEXT else f"{block.kind}-{compute_stamp(self._format_code(block))}"
+
+    def _format_code(self, block: Block) -> str:
+        if block.kind in ACTIVITY_KINDS:
+            return self._format_call(block)
+        if block.kind == "fault":
+            arguments = (f", {key}={json.dumps(value, default=str)}" for key, value in block.parse_table().items())
+            code = f'board.fault("{block.argument}"{"".join(arguments)})'
+        elif block.kind == "code-cell":
+            code = block.body
+        else:
+            code = f"{'%%on' if block.kind == 'run' else '%%write'} {block.argument}\n{block.body}"
+        return f"%%predict {block.options['predict']}\n{code}" if "predict" in block.options else code
+
+    def _format_call(self, block: Block) -> str:
+        name = self.get_activity_id(block)
+        match classify_table(self.get_table(block)), self._settings.get("setup"):
+            case "step", _:
+                return f'your_turn("{name.removesuffix(STEP_SUFFIX)}")'
+            case "incident", _:
+                return f'incident("{name.removeprefix(INCIDENT_PREFIX)}")'
+            case _, {"exercise": project} if project == name:
+                return f'exercise("{name}", board=board)'
+        return f'exercise("{name}")'
+
+
+def is_shown(block: Block) -> bool:
+    """Return whether a block becomes a cell of the notebook."""
+    return block.kind not in ("lesson", "demo") and "hidden" not in block.options
+
+
+def choose_topic(name: str) -> str:
+    """Return the default prefix of the activity ids in an instructor's lesson, which the course does not use."""
+    return f"my-{name}" if any(known.startswith(f"{name}/") for known in list_tables()) else name
+
+
+def _add_block(blocks: dict[str, Block], name: str, block: Block) -> None:
+    if blocks.setdefault(name, block) is not block:
+        raise SourceError(block.line, f"{name} is already defined at line {blocks[name].line}")
+
+
+def _reject_crm_commands(source: str, block: Block) -> None:
+    if command := _CRM_COMMAND.search(source):
+        advice = "write `...`{.crm}`...`{.pcs}" if block.kind == TEXT else 'add a "+++ pcs" version'
+        raise SourceError(block.line, f"the pcs edition of this cell would contain {command[0]!r}; {advice}")

@@ -1,0 +1,76 @@
+"""Write the notebook of one edition of a lesson."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Any, Final
+
+import nbformat
+
+from hasim.course.authoring.compiler import EditionCell, LessonSource
+from hasim.course.lessons import Edition, Lesson
+from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
+from hasim.course.variants import select_variant
+from hasim.i18n import translate
+
+LANGUAGE_KEY: Final = "hasim_language"
+"""The metadata key for the language of an instructor's notebook, which has no folder that names it."""
+METADATA: Final = {
+    "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
+    "language_info": {"name": "python"},
+}
+
+
+def format_notebook(source: LessonSource, edition: Edition, course: Sequence[Lesson]) -> str:
+    """Return the content of a notebook file. A built-in notebook links to the lessons of `course`."""
+    cells = [nbformat.from_dict(_describe_cell(cell, source, edition)) for cell in source.list_cells(edition)]
+    _fold_explanations(cells, edition.lang)
+    if source.folder is None:
+        _add_navigation(cells, source.lesson, course, edition.lang)
+    metadata = {**METADATA, LANGUAGE_KEY: edition.lang} if source.folder else METADATA
+    return str(nbformat.v4.writes(nbformat.v4.new_notebook(cells=cells, metadata=metadata))) + "\n"
+
+
+def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) -> dict[str, Any]:
+    """Return the JSON of a cell. The constructors of nbformat are slow, because they validate every cell."""
+    data: dict[str, Any] = {"id": cell.id, "source": cell.source, "metadata": {}}
+    if not cell.is_code:
+        return data | {"cell_type": "markdown"}
+    if call := re.fullmatch(r'(?:exercise|incident)\("([\w/-]+)".*\)', cell.source):
+        title = select_variant(source.get_table(cell.block, call[1]).get("title", ""), *edition)
+        if "{" not in title:  # The page shows it on the cell's button, before a variant is chosen.
+            data["metadata"]["hasim_title"] = title
+    return data | {"cell_type": "code", "execution_count": None, "outputs": []}
+
+
+def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
+    """Fold the text after each prediction, and the next text up to its heading, which often reveals the result too."""
+    kinds = ""
+    for cell in cells:
+        kinds += "p" if cell.source.startswith("%%predict") else cell.cell_type[0]
+        if re.search("pc?m$", kinds):
+            cell.source = _fold(cell.source, lang, "hasim-explanation")
+        elif re.search("pc?mcc?m$", kinds) and not cell.source.startswith("#"):
+            follow_up, heading, section = cell.source.partition("\n\n#")
+            cell.source = _fold(follow_up, lang, "hasim-follow-up") + heading + section
+
+
+def _fold(text: str, lang: str, css_class: str) -> str:
+    """Wrap Markdown in an element that every notebook viewer shows collapsed, and that an answer unfolds."""
+    summary = translate("predict.folded", lang)
+    return f'<details class="{css_class}"><summary>{summary}</summary>\n\n{text}\n\n</details>'
+
+
+def _add_navigation(cells: list[Any], lesson: Lesson, course: Sequence[Lesson], lang: str) -> None:
+    """Expand ``{core lessons}`` and ``{optional lessons}``, and give a lesson its header and its closing links."""
+    for cell in cells:
+        cell.source = re.sub(
+            r"\{(core|optional) lessons\}",
+            lambda match: format_lesson_table(course, match[1] == "core", lang),
+            cell.source,
+        )
+    if lesson.minutes:
+        title, _, introduction = cells[0].source.partition("\n\n")
+        cells[0].source = "\n\n".join([title, format_header(course, lesson, lang), introduction])
+        cells.append(nbformat.v4.new_markdown_cell(format_next_steps(course, lesson, lang), id="next-steps"))

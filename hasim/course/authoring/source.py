@@ -1,0 +1,262 @@
+"""The syntax of a lesson source, which is MyST Markdown.
+
+Each directive is a cell, and so is the text between two directives or ``+++`` breaks. A target such as ``(kill)=``
+names the next cell. A break with tags, such as ``+++ ja`` or ``+++ pcs``, starts another version of the previous cell.
+"""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from typing import Any, Final
+
+from markdown_it import MarkdownIt
+from markdown_it.token import Token
+from mdit_py_plugins.myst_blocks import myst_block_plugin
+
+from hasim.cib import Unsupported
+from hasim.course.authoring.toml_lines import find_line_index
+from hasim.course.errors import ExerciseError, TableError, describe_unknown
+from hasim.course.variants import TOOLS
+from hasim.i18n import LANGUAGES
+from hasim.session import SessionError
+
+TEXT: Final = "text"
+ACTIVITY_KINDS: Final = ("task", "question")
+CODE_KINDS: Final = ("run", "write", "fault", "code-cell")
+DIRECTIVES: Final = {
+    "lesson": ("", "", ()),
+    "run": ("NODE...", r".+", ("predict",)),
+    "write": ("NODE... PATH", r".+ .+", ("predict",)),
+    "fault": ("KIND", r"[\w-]+", ("predict",)),
+    "code-cell": ("python", r"(i?python3?)?", ("predict",)),
+    "task": ("NAME", r"[\w-]+(/[\w-]+)?(#step)?", ("hidden", "stamp")),
+    "question": ("NAME", r"[\w-]+(/[\w-]+)?", ("hidden", "stamp")),
+    "demo": ("[NAME]", r"[\w-]*", ("stamp",)),
+}
+"""The usage of each directive's argument, its pattern, and the directive's options."""
+_DIRECTIVE = re.compile(r"\s*\{([^}]*)\}(.*)")
+_OPTION = re.compile(r":([\w-]+):(.*)")
+_SPAN = re.compile(r"(?:(`[^`\n]+`)|\[((?:[^\[\]]|\[[^\[\]]*\])*)\])\{\.(crm|pcs)\}")
+
+
+class SourceError(ValueError):
+    """A mistake at a line of a lesson source, or of the `file` in a folder of incidents."""
+
+    def __init__(self, line: int, reason: object, file: str = "") -> None:
+        super().__init__(str(reason))
+        self.line, self.file = line, file
+
+
+@dataclass(frozen=True, slots=True)
+class Tags:
+    """The words after the ``+++`` at `line`. An empty language or tool stands for the lesson's first."""
+
+    lang: str = ""
+    tools: str = ""
+    stamp: str = field(default="", compare=False)
+    line: int = field(default=0, compare=False)
+
+    def __str__(self) -> str:
+        return " ".join(filter(None, ["+++", self.lang, self.tools, self.stamp]))
+
+
+@dataclass(frozen=True, slots=True)
+class Block:
+    """One version of a cell: a text, or a directive. It starts at `line`."""
+
+    kind: str
+    body: str
+    argument: str = ""
+    options: dict[str, str] = field(default_factory=dict)
+    tags: Tags = field(default_factory=Tags)
+    line: int = field(default=1, compare=False)
+    body_line: int = field(default=1, compare=False)
+    file: str = ""
+
+    def parse_table(self) -> dict[str, Any]:
+        """Parse the body as TOML."""
+        try:
+            return tomllib.loads(self.body + "\n")
+        except tomllib.TOMLDecodeError as error:
+            reason, _, position = str(error).rpartition(" (at ")
+            number = re.search(r"\d+", position)
+            line = self.body_line + int(number[0]) - 1 if number else self.line
+            raise SourceError(line, f"invalid TOML: {reason}", self.file) from None
+
+    @contextmanager
+    def locate_errors(self, *prefix: str | int) -> Iterator[None]:
+        """Convert an error in the block's table, or in its part at `prefix`, to a `SourceError` at the key's line."""
+        try:
+            yield
+        except (ExerciseError, SessionError, Unsupported) as error:
+            index = find_line_index(self.body, (*prefix, *(error.path if isinstance(error, TableError) else ())))
+            raise SourceError(self.line if index is None else self.body_line + index, error, self.file) from None
+
+
+@dataclass(slots=True)
+class SourceCell:
+    """The versions of a cell, of which the first has no tags, and the ID that a target gives it, if any."""
+
+    versions: list[Block]
+    label: str = ""
+
+    @property
+    def original(self) -> Block:
+        """The version for the lesson's first language and tool."""
+        return self.versions[0]
+
+    def select_version(self, tags: Tags) -> Block:
+        """Return the version for a language and a tool. Only text needs a translation."""
+        tools = tags.tools if any(block.tags.tools == tags.tools for block in self.versions) else ""
+        by_lang = {block.tags.lang: block for block in self.versions if block.tags.tools == tools}
+        block = by_lang.get(tags.lang) or next(iter(by_lang.values()))
+        if block.kind == TEXT and block.tags.lang != tags.lang:
+            raise SourceError(block.line, f'this text is not translated; add a "{Tags(tags.lang, tools)}" version')
+        return block
+
+
+def select_spans(text: str, tools: str) -> str:
+    """Keep the spans of a text that are for one tool, and drop those for the other.
+
+    >>> select_spans("Run `crm status`{.crm}`pcs status`{.pcs}[ as root]{.pcs}.", "pcs")
+    'Run `pcs status` as root.'
+    """
+    return _SPAN.sub(lambda match: (match[1] or match[2]) if match[3] == tools else "", text).strip("\n")
+
+
+def parse_source(text: str) -> list[SourceCell]:
+    """Split a lesson source into cells, or raise SourceError."""
+    cells: list[SourceCell] = []
+    label, tags = "", Tags()
+    for part in (*_split_parts(text), Tags()):
+        if not isinstance(part, Block) and tags != Tags():
+            raise SourceError(tags.line, f'"{tags}" must be followed by text or a directive')
+        if isinstance(part, str):
+            label = part
+        elif isinstance(part, Tags):
+            tags = part
+        elif tags == Tags():
+            cells.append(SourceCell([part], label))
+            label = ""
+        elif not cells or _classify_block(part) != _classify_block(cells[-1].original):
+            raise SourceError(tags.line, f'"{tags}" must be between two texts, two code cells, or two activities')
+        elif any(block.tags == tags for block in cells[-1].versions):
+            raise SourceError(tags.line, f'this cell already has a "{tags}" version; start a new cell with "+++"')
+        else:
+            cells[-1].versions.append(replace(part, tags=tags))
+            tags = Tags()
+    return cells
+
+
+def _classify_block(block: Block) -> object:
+    """Return a value that is equal for blocks that can be versions of one cell."""
+    return next((kinds for kinds in ((TEXT,), CODE_KINDS, ACTIVITY_KINDS) if block.kind in kinds), block.line)
+
+
+def _split_parts(text: str) -> Iterator[Block | Tags | str]:
+    """Yield the blocks, breaks, and target names of a source in order."""
+    lines, start = text.split("\n"), 0
+    # An HTML block would swallow a break on the line below it.
+    for token in MarkdownIt().use(myst_block_plugin).disable(["inline", "html_block"]).parse(text):
+        if token.map is None:
+            continue
+        line = token.map[0] + 1
+        directive = _DIRECTIVE.match(token.info) if token.type == "fence" else None
+        if token.type == "fence":
+            _check_fence(token, line, lines[line : token.map[1]])
+        if directive and token.level:
+            raise SourceError(line, "a directive cannot be inside a list or a quotation")
+        if token.level or not (directive or token.type.startswith("myst_")):
+            continue
+        if token.type == "myst_line_comment":
+            lines[slice(*token.map)] = [""] * len(range(*token.map))
+            continue
+        yield from _parse_text(lines[start : line - 1], start + 1)
+        start = token.map[1]
+        if directive:
+            yield from _parse_directive(directive[1], directive[2].strip(), token.content, line)
+        elif token.type == "myst_block_break":
+            yield _parse_tags(token.content, line)
+        elif re.fullmatch(r"[\w-]{1,64}", token.content, re.ASCII):
+            yield token.content
+        else:
+            raise SourceError(line, "a cell ID consists of up to 64 ASCII letters, digits, hyphens, and underscores")
+    yield from _parse_text(lines[start:], start + 1)
+
+
+def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
+    """Reject the mistakes that would show a directive, and perhaps its solution, as text."""
+    if not rest or token.markup not in rest[-1] or any(text.startswith(token.markup + "{") for text in rest):
+        raise SourceError(line, f"this block has no closing {token.markup}")
+    if (name := token.info.strip().partition(" ")[0].strip("{}")) in DIRECTIVES and not _DIRECTIVE.match(token.info):
+        raise SourceError(line, f"a directive needs braces: {token.markup}{{{name}}}")
+
+
+def _parse_text(lines: Sequence[str], line: int) -> Iterator[Block]:
+    if filled := [index for index, text in enumerate(lines) if text.strip()]:
+        line += filled[0]
+        yield Block(TEXT, "\n".join(lines[filled[0] : filled[-1] + 1]), line=line, body_line=line)
+
+
+def _parse_tags(text: str, line: int) -> Tags:
+    tags = Tags(line=line)
+    for word in text.split():
+        if word in LANGUAGES:
+            tags = replace(tags, lang=word)
+        elif word in TOOLS:
+            tags = replace(tags, tools=word)
+        elif re.fullmatch("[0-9a-f]{8}", word):
+            tags = replace(tags, stamp=word)
+        else:
+            raise SourceError(line, describe_unknown("language or tool", word, [*LANGUAGES, *TOOLS]))
+    return tags
+
+
+def _parse_directive(kind: str, argument: str, content: str, line: int) -> Iterator[Block | Tags]:
+    if kind not in DIRECTIVES:
+        raise SourceError(line, describe_unknown("directive", kind, DIRECTIVES))
+    usage, pattern, valid_options = DIRECTIVES[kind]
+    if not re.fullmatch(pattern, argument, re.ASCII):
+        raise SourceError(line, f"expected ```{{{kind}}} {usage}".rstrip())
+    lines, body_line, options = content.split("\n"), line + 1, {}
+    while option := _OPTION.fullmatch(lines[0]):
+        if option[1] not in valid_options:
+            raise SourceError(body_line, describe_unknown("option", option[1], valid_options))
+        if option[1] in options:
+            raise SourceError(body_line, f"the option {option[1]!r} is given twice")
+        options[option[1]] = option[2].strip()
+        lines, body_line = lines[1:], body_line + 1
+    content = "\n".join(lines)
+    for part in re.split(r"(?m)^(\+\+\+ [\w ]+\n)", content) if kind in CODE_KINDS else [content]:
+        if re.fullmatch(r"\+\+\+ [\w ]+\n", part):
+            yield _parse_tags(part.lstrip("+"), body_line)
+        else:
+            blank_lines = len(part) - len(part.lstrip("\n"))
+            yield Block(kind, part.strip("\n"), argument, options, line=line, body_line=body_line + blank_lines)
+        body_line += part.count("\n")
+
+
+def format_source(cells: Sequence[SourceCell]) -> str:
+    """Return a source that parses to the given cells."""
+    paragraphs = []
+    for index, cell in enumerate(cells):
+        first, *others = cell.versions
+        if first.kind in CODE_KINDS and all(replace(block, body=first.body, tags=Tags()) == first for block in others):
+            body = "\n".join([first.body, *(f"{block.tags}\n{block.body}" for block in others)])
+            first, others = replace(first, body=body), []
+        follows_text = index and first.kind == cells[index - 1].original.kind == TEXT
+        head = f"({cell.label})=\n" if cell.label else "+++\n" * follows_text
+        paragraphs += [head + _format_block(first), *(f"{block.tags}\n{_format_block(block)}" for block in others)]
+    return "\n\n".join(paragraphs) + "\n"
+
+
+def _format_block(block: Block) -> str:
+    if block.kind == TEXT:
+        return block.body
+    fence = max(["``", *re.findall("`{3,}", block.body)]) + "`"
+    head = [f"{fence}{{{block.kind}}} {block.argument}", *(f":{key}: {value}" for key, value in block.options.items())]
+    return "\n".join(filter(None, [*map(str.rstrip, head), block.body, fence]))

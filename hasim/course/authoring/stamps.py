@@ -1,0 +1,58 @@
+"""Detect stale translations. A stamp is a hash of the original text at the time when its translation was reviewed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from hashlib import blake2b
+from typing import Any
+
+from hasim.course.authoring.source import DIRECTIVES, TEXT, Block, SourceCell, SourceError, Tags
+
+
+def compute_stamp(text: str) -> str:
+    """Hash a text, ignoring differences in whitespace."""
+    return blake2b(" ".join(text.split()).encode(), digest_size=4).hexdigest()
+
+
+def check_stamps(cells: Sequence[SourceCell], lang: str) -> None:
+    """Raise SourceError if a text in the original language `lang` has changed since its translation was stamped."""
+    lines = [
+        block.tags.line or block.line
+        for block, stamp in _compute_stamps(cells, lang)
+        if block.options.get("stamp", block.tags.stamp) not in ("", stamp)
+    ]
+    if lines:  # Name all of them, because --stamp accepts all of them.
+        others = f" (see also line {', '.join(map(str, lines[1:]))})" if lines[1:] else ""
+        raise SourceError(lines[0], f"the translation is out of date{others}; update it, then build with --stamp")
+
+
+def write_stamps(text: str, cells: Sequence[SourceCell], lang: str) -> str:
+    """Return the source of `cells` with a current stamp on every translation, and no other change."""
+    lines = text.split("\n")
+    for block, stamp in reversed(list(_compute_stamps(cells, lang))):
+        if block.kind == TEXT:
+            lines[block.tags.line - 1] = str(replace(block.tags, stamp=stamp))
+        elif "stamp" in block.options:
+            lines[block.line + list(block.options).index("stamp")] = f":stamp: {stamp}"
+        else:
+            lines.insert(block.line, f":stamp: {stamp}")
+    return "\n".join(lines)
+
+
+def _compute_stamps(cells: Sequence[SourceCell], lang: str) -> Iterator[tuple[Block, str]]:
+    for cell in cells:
+        for block in cell.versions:
+            if block.kind == TEXT:
+                if block.tags.lang:
+                    yield block, compute_stamp(cell.select_version(Tags(tools=block.tags.tools)).body)
+            elif "stamp" in DIRECTIVES[block.kind][2] and (texts := sorted(_list_originals(block.parse_table(), lang))):
+                yield block, compute_stamp(" ".join(texts))
+
+
+def _list_originals(value: Any, lang: str) -> Iterator[str]:
+    if isinstance(value, dict) and lang in value:
+        yield str(value[lang])
+    elif isinstance(value, dict | list):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _list_originals(item, lang)

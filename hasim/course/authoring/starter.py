@@ -1,0 +1,93 @@
+"""The source from which an instructor starts: the template, or a copy of a built-in lesson."""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import replace
+
+from hasim.course.authoring.compiler import OWN_DEFAULTS, LessonSource, choose_topic
+from hasim.course.authoring.source import (
+    ACTIVITY_KINDS,
+    CODE_KINDS,
+    TEXT,
+    Block,
+    SourceCell,
+    Tags,
+    format_source,
+    parse_source,
+    select_spans,
+)
+from hasim.course.authoring.stamps import write_stamps
+from hasim.course.authoring.toml_lines import split_statements
+from hasim.course.lessons import Edition
+from hasim.course.variants import TOOLS
+from hasim.i18n import LANGUAGES
+
+_REPLACED_SETTINGS = {"languages", "tools", "topics", "minutes", "prerequisite", "is_core"}
+
+
+def copy_source(source: LessonSource, name: str, edition: Edition | None) -> str:
+    """Return a source for a new lesson with ids of its own. It has one edition or, with None, all of them."""
+    languages, tools = ([edition.lang], [edition.tools]) if edition else (source.lesson.languages, source.lesson.tools)
+    names = _choose_names(source)
+    cells = []
+    for cell in source.cells:
+        versions = [_keep_edition(source.select_version(cell, edition), edition)] if edition else cell.versions
+        versions = [_detach_block(block, source, names, choose_topic(name)) for block in versions]
+        if cell.original.kind == "lesson":
+            versions = [_replace_settings(versions[0], languages=languages, tools=tools)]
+        cells.append(SourceCell(versions))
+    text = format_source(cells)
+    has_stamps = any(block.tags.stamp for cell in cells for block in cell.versions)
+    return write_stamps(text, parse_source(text), languages[0]) if has_stamps else text
+
+
+def _choose_names(source: LessonSource) -> dict[str, str]:
+    """Map the id of each activity to a unique name without a topic."""
+    names: dict[str, str] = {}
+    for old in source.activity_blocks:
+        short = old.partition("/")[2]
+        names[old] = old.replace("/", "-") if short in names.values() else short
+    return names
+
+
+def _detach_block(block: Block, source: LessonSource, names: dict[str, str], topic: str) -> Block:
+    """Remove the links to other notebooks of the course, and rename the activities and the demos."""
+    body, argument = re.sub(r"\[([^\[\]]+)\]\([\w-]+\.ipynb[^)]*\)", r"\1", block.body), block.argument
+    if block.kind in ACTIVITY_KINDS:
+        argument = names.get(old := source.get_activity_id(block), old)
+    elif block.kind == "demo":
+        argument = re.sub(r"^\d+", topic, argument)
+    elif block.kind in ("lesson", "code-cell"):
+        for old, new in names.items():
+            body = body.replace(f'"{old}"', f'"{topic}/{new}"')
+    return replace(block, body=body, argument=argument)
+
+
+def _replace_settings(block: Block, **settings: object) -> Block:
+    lines = [f"{key} = {json.dumps(value)}" for key, value in settings.items() if value != OWN_DEFAULTS[key]]
+    lines += [each.text for each in split_statements(block.body) if _REPLACED_SETTINGS.isdisjoint(each.path[:1])]
+    return replace(block, body="\n".join(lines))
+
+
+def _keep_edition(block: Block, edition: Edition) -> Block:
+    body = block.body
+    if block.kind == TEXT:
+        body = select_spans(body, edition.tools)
+    elif block.kind not in CODE_KINDS:
+        body = _keep_variant(_keep_variant(body, edition.tools, set(TOOLS)), edition.lang, set(LANGUAGES))
+    options = {key: value for key, value in block.options.items() if key != "stamp"}
+    return replace(block, body=body, options=options, tags=Tags())
+
+
+def _keep_variant(document: str, choice: str, variants: set[str]) -> str:
+    """Drop the TOML statements that have a counterpart for `choice`, and remove `choice` from dotted keys."""
+    statements = list(split_statements(document))
+    parents = {each.path[: each.path.index(choice)] for each in statements if choice in each.path}
+    others = variants - {choice}
+    return "\n".join(
+        re.sub(rf"\.{choice}(?![\w-])", "", key) + text.removeprefix(key)
+        for _, text, path, key in statements
+        if not any(name in others and path[:depth] in parents for depth, name in enumerate(path))
+    )

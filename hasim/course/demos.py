@@ -1,0 +1,56 @@
+"""Convert the ``{demo}`` table of a lesson to a cluster and a lecture script."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from hasim.course.errors import ExerciseError, TableError
+from hasim.course.exercise import ExerciseSetup
+from hasim.course.solutions import parse_script
+from hasim.course.variants import resolve_tools
+from hasim.session import Session, SessionError
+
+Row = dict[str, Any]
+
+
+def build_demo(table: Mapping[str, Any], lang: str, tools: str) -> tuple[Session, list[Row]]:
+    """Return a demo's initial cluster and its script, in which a row with a ``note`` starts a scene."""
+    table = resolve_tools(table, tools)
+    session = ExerciseSetup.from_table(table["setup"]).create_session(lang)
+    return session, [row for part in (table, *table["scenes"]) for row in _list_rows(part, session.nodes)]
+
+
+def _list_rows(scene: Mapping[str, Any], nodes: Sequence[str]) -> list[Row]:
+    rows = list(parse_script(scene.get("inputs", []), nodes))
+    if "note" in scene:
+        rows = rows or [{}]
+        rows[0] |= {key: scene[key] for key in ("note", "hide") if key in scene}
+        rows[-1] |= {"running": scene["running"]} if "running" in scene else {}
+    return rows
+
+
+def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
+    """Play a demo with each tool, and raise TableError if an input is invalid or has an unexpected result."""
+    versions = [resolve_tools(table, name) for name in tools]
+    for version in (each for index, each in enumerate(versions) if each not in versions[:index]):
+        session = ExerciseSetup.from_table(version["setup"]).create_session()
+        for index, scene in enumerate([version, *version["scenes"]], -1):
+            try:
+                for row in _list_rows(scene, session.nodes):
+                    _verify_row(row, session)
+            except (ExerciseError, SessionError) as error:
+                raise TableError(("inputs",) if scene is version else ("scenes", index), str(error)) from None
+
+
+def _verify_row(row: Row, session: Session) -> None:
+    if row.keys() - {"note", "hide", "running"}:
+        result = session.apply(row).result
+        if bool(result.exit) != row.get("fails", False):
+            raise ExerciseError(f"{row.get('run')!r} exits with {result.exit}; if that is intended, set `fails`")
+        if not re.search(row.get("prints", ""), result.stdout + result.stderr):
+            raise ExerciseError(f"{row.get('run')!r} does not print {row['prints']!r}")
+    for resource, expected in row.get("running", {}).items():
+        if (nodes := session.running().get(resource, [])) != expected:
+            raise ExerciseError(f"{resource} runs on {nodes}, not on {expected}")
