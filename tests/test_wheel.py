@@ -5,7 +5,6 @@ from __future__ import annotations
 import csv
 import json
 import os
-import re
 import subprocess
 import sys
 import time
@@ -23,6 +22,15 @@ from tests.support import ROOT
 
 pytestmark = pytest.mark.packaging
 
+SOLVE_EXERCISE = """
+import hasim
+from hasim.lab import exercise, start_lesson
+print(hasim.__file__)
+start_lesson("week3")
+panel = exercise("week3/move")
+panel.session.move("web", "node2", force=True)
+assert panel.check()
+"""
 LIST_LESSONS = """
 import hasim, sys
 from hasim.course.notebooks import find_lessons_folder
@@ -48,14 +56,7 @@ def install_wheel(wheel: Path, target: Path) -> None:
     subprocess.run([sys.executable, "-m", "pip", "install", *options, str(wheel)], check=True)
 
 
-@pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize("page", ["write-exercises.md", "write-exercises-ja.md"])
-def test_documented_exercise_is_solved_and_graded_from_wheel(wheel: Path, tmp_path: Path, page: str) -> None:
-    text = (ROOT / "docs" / "how-to" / page).read_text(encoding="utf-8")
-    definition, verify, show, submit = re.findall(r"```python\n(.*?)```", text, re.DOTALL)[:4]
-    (command,) = re.findall(r"```bash\n(hasim grade .*?)\n```", text, re.DOTALL)
-    assert len(definition.splitlines()) <= 20
-    (tmp_path / "exercises.py").write_text(definition, encoding="utf-8")
+def test_template_is_built_solved_and_graded_from_wheel(wheel: Path, tmp_path: Path) -> None:
     install_wheel(wheel, tmp_path / "site")
     environment = os.environ | {"PYTHONPATH": str(tmp_path / "site"), "HASIM_AUTOSAVE": "class/learner"}
 
@@ -64,13 +65,13 @@ def test_documented_exercise_is_solved_and_graded_from_wheel(wheel: Path, tmp_pa
         assert done.returncode == 0, done.stderr
         return done.stdout
 
-    assert run(sys.executable, "-c", f"{verify}{submit}import hasim; print(hasim.__file__)").startswith(str(tmp_path))
-    (tmp_path / "class" / "learner").mkdir()
-    learner = show.replace("\nexercise(", "\npanel = exercise(")
-    run(sys.executable, "-c", f"{learner}panel.session.standby('node1'); assert panel.check().goals_met == 1")
-    program, *arguments = command.split()
-    _, *rows = csv.reader(run(sys.executable, str(tmp_path / "site" / "bin" / program), *arguments).splitlines())
-    assert [row[1] for row in rows] == ["100", "50"]
+    hasim = sys.executable, str(tmp_path / "site" / "bin" / "hasim")
+    run(*hasim, "new", "week3.md")
+    run(*hasim, "build", "week3.md")
+    (tmp_path / "class" / "learner").mkdir(parents=True)
+    assert run(sys.executable, "-c", SOLVE_EXERCISE).startswith(str(tmp_path))
+    (row,) = csv.DictReader(run(*hasim, "grade", "class", "--exercises", "week3.md").splitlines())
+    assert row["week3/move"] == "100"
 
 
 def test_installed_wheel_includes_lessons(wheel: Path, tmp_path: Path) -> None:
@@ -93,8 +94,8 @@ def test_wheel_contains_only_package_files(wheel: Path) -> None:
     assert "hasim/py.typed" in names
     catalogs = {path.relative_to(ROOT).as_posix() for po in PO_FILES.values() for path in (po, get_mo_path(po))}
     assert catalogs == {name for name in names if name.startswith("hasim/i18n/locale/")}
-    lectures = {path.name for path in ROOT.glob("hasim/course/demos/*.jsonl")}
-    assert lectures == {Path(name).name for name in names if name.startswith("hasim/course/demos/")}
+    sources = {path.name for path in ROOT.glob("notebooks/source/**/*.*")}
+    assert sources == {Path(name).name for name in names if name.startswith("hasim/_notebooks/source/")}
 
 
 def test_wheel_includes_data_files(wheel: Path) -> None:

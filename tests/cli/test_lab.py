@@ -47,6 +47,12 @@ def test_lesson_is_selected_by_number_or_name(opened: list[tuple[Path, str]], na
     assert opened[0][1] == "ja/01-failover.ipynb"
 
 
+def test_own_notebook_is_opened_in_its_folder(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+    (tmp_path / "fencing.ipynb").touch()
+    assert main(["lab", str(tmp_path / "fencing.ipynb")]) == 0
+    assert opened == [(tmp_path, "fencing.ipynb")]
+
+
 def test_language_defaults_to_system_locale(opened: list[tuple[Path, str]], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LC_ALL", "ja_JP.UTF-8")
     assert main(["lab"]) == 0

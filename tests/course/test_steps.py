@@ -30,7 +30,7 @@ def test_every_step_is_valid_and_used_by_a_lesson() -> None:
 @pytest.mark.exhaustive(sample=4)
 @pytest.mark.parametrize("edition", EDITIONS)
 def test_recording_contains_current_solutions(edition: str) -> None:
-    """If this test fails, delete the lesson's recordings and run notebooks/build.py."""
+    """If this test fails, run ``hasim build --force`` on the lesson's source."""
     tools = edition.rpartition(".")[2]
     for cell in RECORDINGS[edition]:
         if cell.header:

@@ -17,6 +17,8 @@ HOST_MODULES = {
     "course/grading/submitted_files.py",  # Reads the folder or archive that the instructor names.
     "course/incidents/definition.py",  # Reads the incident file that the instructor names.
     "course/checkpoints.py",  # Only builds the paths of the package's own recordings.
+    "course/lessons.py",  # Reads compiled lessons, which are data.
+    *("course/authoring/build.py", "course/authoring/compiler.py"),  # Build the source that the instructor names.
     "data/__init__.py",  # Reads only the package's own data files, which the audit below verifies.
 }
 """The modules outside `UPPER_LAYERS` that are allowed to access the host."""

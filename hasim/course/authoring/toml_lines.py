@@ -67,5 +67,5 @@ def find_line_index(document: str, path: Sequence[str | int]) -> int | None:
         pairs = zip(filter(None, path), filter(None, statement.path), strict=False)
         return len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
 
-    closest = max(split_statements(document), key=count_shared_keys)
+    closest = max(split_statements(document), key=count_shared_keys, default=Statement(0, ""))
     return closest.line_index if count_shared_keys(closest) else None
