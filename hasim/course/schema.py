@@ -304,9 +304,9 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
 
 
 def describe_lesson() -> Schema:
-    """Return the schema of a lesson's settings. With ``setup.exercise``, the lesson's cluster is graded as that task."""
+    """Return the schema of a lesson's settings. With ``setup.exercise``, its cluster is graded as that task."""
     setup, nonempty_set = _build_definitions()["setup"], {"minItems": 1, "uniqueItems": True}
-    keys = {
+    keys: dict[str, Schema] = {
         "languages": _describe_list(_describe_choice("language", LANGUAGES)) | nonempty_set,
         "tools": _describe_list(_describe_choice("tool", TOOLS)) | nonempty_set,
         "topics": _describe_list(STRING | {"pattern": "^[A-Za-z0-9_-]+$"}) | nonempty_set,

@@ -33,6 +33,7 @@ from hasim.course.schema import compile_activity
 from hasim.course.verification import verify_activity
 from hasim.host_files import read_text
 from hasim.replay.inputs import RunAction
+from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
 
 Recorder = Callable[[Lesson, Edition, Sequence[tuple[str, str]]], Generator[tuple[RecordedCell, Session], None, None]]
@@ -108,8 +109,8 @@ class LessonBuild(Build):
         """Return the notebooks, the stamped source, and the compiled file."""
         source, lesson = self._source, self.lesson
         files = {self._get_notebook_path(each): format_notebook(source, each, course) for each in lesson.editions}
-        if self._stamp:
-            files[self.path] = write_stamps(source.text, source.cells, lesson.languages[0])
+        if self._stamp and (text := write_stamps(source.text, source.cells, lesson.languages[0])) != source.text:
+            files[self.path] = text
         return files | super().render(course)
 
     def _get_notebook_path(self, edition: Edition) -> Path:
@@ -155,15 +156,18 @@ class LessonBuild(Build):
                         verify_activity(source.get_activity_id(block), source.get_table(block), [tools], session)
                     result, session = next(results)
                 recorded.append(result)
-                if block.kind == "run" and self.lesson.folder:  # The tests check the output of the built-in lessons.
-                    for failure in _describe_failures(session, len(result.inputs)):
+                if block.kind in ("lesson", "run") and self.lesson.folder:  # Tests check the built-in lessons' output.
+                    start = len(session.history) - len(result.inputs)
+                    for failure in _describe_failures(
+                        session.setup_steps if result.header else session.history[start:]
+                    ):
                         report(f"{self.path}:{block.line}: warning: {failure}")
         return format_cells(recorded)
 
 
-def _describe_failures(session: Session, input_count: int) -> Iterator[str]:
-    """Describe the failed commands among the last inputs. They are not errors, because a lesson may intend them."""
-    for step in session.history[len(session.history) - input_count :]:
+def _describe_failures(steps: Iterable[Step]) -> Iterator[str]:
+    """Describe the failed commands. They are not errors, because a lesson may intend them."""
+    for step in steps:
         if isinstance(action := step.input.action, RunAction) and step.result.exit:
             reason = step.result.stderr.strip().partition("\n")[0] or f"exit status {step.result.exit}"
             yield f"{action.line!r} fails on {action.node}: {reason}"

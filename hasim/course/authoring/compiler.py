@@ -78,6 +78,9 @@ class LessonSource:
         }
         with self.settings_block.locate_errors("setup"):
             self.lesson = Lesson.from_compiled(name, self.compiled, folder)
+        for setup in self.lesson.setups.values():
+            if "exercise" in setup.settings:
+                self.get_table(self.settings_block, setup.settings["exercise"])
 
     def _list_blocks(self, *kinds: str) -> list[Block]:
         return [block for cell in self.cells for block in cell.versions if block.kind in kinds]
@@ -177,7 +180,7 @@ class LessonSource:
                 raise SourceError(cell.original.line, f"the cell ID {cell.label!r} is already in use")
             used |= {cell.label} - {""}
         stems = [cell.label or self._derive_id(cell.original) for cell in self._shown]
-        ids = []
+        ids: list[str] = []
         for cell, stem, following in zip(self._shown, stems, [*stems[1:], ""], strict=True):
             stem = (stem or f"about-{following or 'text' if ids else 'title'}")[:60]
             names = chain([stem], (f"{stem}-{number}" for number in count(2)))

@@ -29,7 +29,7 @@ def format_notebook(source: LessonSource, edition: Edition, course: Sequence[Les
     if source.folder is None:
         _add_navigation(cells, source.lesson, course, edition.lang)
     metadata = {**METADATA, LANGUAGE_KEY: edition.lang} if source.folder else METADATA
-    return str(nbformat.v4.writes(nbformat.v4.new_notebook(cells=cells, metadata=metadata))) + "\n"
+    return str(nbformat.v4.nbjson.JSONWriter().writes(nbformat.v4.new_notebook(cells=cells, metadata=metadata))) + "\n"
 
 
 def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) -> dict[str, Any]:

@@ -17,12 +17,11 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 from mdit_py_plugins.myst_blocks import myst_block_plugin
 
-from hasim.cib import Unsupported
+from hasim.cib import CibError, Unsupported
 from hasim.course.authoring.toml_lines import find_line_index
-from hasim.course.errors import ExerciseError, TableError, describe_unknown
+from hasim.course.errors import TableError, describe_unknown
 from hasim.course.variants import TOOLS
 from hasim.i18n import LANGUAGES
-from hasim.session import SessionError
 
 TEXT: Final = "text"
 ACTIVITY_KINDS: Final = ("task", "question")
@@ -43,7 +42,7 @@ _OPTION = re.compile(r":([\w-]+):(.*)")
 _SPAN = re.compile(r"(?:(`[^`\n]+`)|\[((?:[^\[\]]|\[[^\[\]]*\])*)\])\{\.(crm|pcs)\}")
 
 
-class SourceError(ValueError):
+class SourceError(Exception):
     """A mistake at a line of a lesson source, or of the `file` in a folder of incidents."""
 
     def __init__(self, line: int, reason: object, file: str = "") -> None:
@@ -92,7 +91,7 @@ class Block:
         """Convert an error in the block's table, or in its part at `prefix`, to a `SourceError` at the key's line."""
         try:
             yield
-        except (ExerciseError, SessionError, Unsupported) as error:
+        except (ValueError, CibError, Unsupported) as error:
             index = find_line_index(self.body, (*prefix, *(error.path if isinstance(error, TableError) else ())))
             raise SourceError(self.line if index is None else self.body_line + index, error, self.file) from None
 
@@ -130,6 +129,8 @@ def select_spans(text: str, tools: str) -> str:
 
 def parse_source(text: str) -> list[SourceCell]:
     """Split a lesson source into cells, or raise SourceError."""
+    if text.startswith("---\n"):
+        raise SourceError(1, "put the settings in a ```{lesson} block instead of front matter")
     cells: list[SourceCell] = []
     label, tags = "", Tags()
     for part in (*_split_parts(text), Tags()):
@@ -197,6 +198,9 @@ def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
 
 
 def _parse_text(lines: Sequence[str], line: int) -> Iterator[Block]:
+    for number, text in enumerate(lines, line):
+        if re.match(r"\s*(:::+|``)\{", text):
+            raise SourceError(number, "a directive starts with three backticks")
     if filled := [index for index, text in enumerate(lines) if text.strip()]:
         line += filled[0]
         yield Block(TEXT, "\n".join(lines[filled[0] : filled[-1] + 1]), line=line, body_line=line)
