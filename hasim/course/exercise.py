@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from hasim.cib import Cib
 from hasim.course.solutions import parse_script
@@ -15,17 +15,6 @@ from hasim.session import Session
 
 Inputs = tuple[Mapping[str, Any], ...]
 """Session inputs in file format, such as ``{"at": "node1", "run": "..."}`` or ``{"settle": True}``."""
-
-Item = TypeVar("Item")
-
-
-def convert_items(items: object, kind: type[Item], argument: str) -> tuple[Item, ...]:
-    """Return one item or a collection of items as a tuple. Raise TypeError if an item has another type."""
-    result: tuple[Any, ...] = tuple(items) if isinstance(items, Iterable) and not isinstance(items, kind) else (items,)
-    for item in result:
-        if not isinstance(item, kind):
-            raise TypeError(f"{argument} must be a list of {kind.__name__} objects, but contains {item!r}")
-    return result
 
 
 @dataclass(frozen=True, slots=True)

@@ -88,38 +88,3 @@ def join_sentences(sentences: Iterable[str], lang: str) -> str:
     """Join complete sentences with the spacing of the language, skipping empty ones."""
     parts = list(filter(None, sentences)) or [""]
     return reduce(lambda first, second: translate("sentence.pair", lang, first=first, second=second), parts)
-
-
-class Message:
-    """An English text that is translated when it is displayed.
-
-    Parameters
-    ----------
-    text : str
-        The English text, which is also the ``msgid``. It must be a string literal or a text in the course's
-        data files, so that Babel can extract it.
-    **fields
-        Values for the placeholders of the text.
-
-    Examples
-    --------
-    >>> Message("the site runs on {home}", home="node1").render("en")
-    'the site runs on node1'
-    """
-
-    def __init__(self, text: str, /, **fields: object) -> None:
-        self.text = text
-        self.fields = fields
-
-    def __repr__(self) -> str:
-        return f"Message({self.render('en')!r})"
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, Message) and (self.text, self.fields) == (other.text, other.fields)
-
-    def __hash__(self) -> int:
-        return hash(self.text)
-
-    def render(self, lang: str) -> str:
-        """Return the formatted text in `lang`, or in English if it is not translated."""
-        return _format(load_catalog(lang).gettext(self.text), self.fields, lang, lambda: self.text)

@@ -7,13 +7,11 @@ from pathlib import Path
 from string import Formatter
 
 import pytest
-from babel.messages.extract import extract_from_dir
 from babel.messages.pofile import read_po
 
 import hasim
-from hasim.i18n import LANGUAGES, Message, format_list, has_message, join_sentences, translate
+from hasim.i18n import LANGUAGES, format_list, has_message, join_sentences, translate
 from hasim.i18n.catalog import PO_FILES
-from hasim.i18n.extraction import extract_texts
 
 PACKAGE = Path(hasim.__file__).parent
 
@@ -48,11 +46,8 @@ def find_calls() -> Iterator[tuple[str, set[str | None]]]:
 
 @pytest.fixture(scope="module")
 def english() -> dict[str, tuple[str, ...]]:
-    """The English forms of all messages, including the texts of the exercises."""
-    inline = extract_from_dir(PACKAGE / "course", keywords={"Message": None})
-    patterns = ("exercises.toml", "lessons.toml", "steps/*.toml")
-    data = extract_from_dir(PACKAGE / "data", [(pattern, extract_texts) for pattern in patterns])
-    return read_entries("en") | {text: (text,) for _, _, text, _, _ in (*inline, *data)}
+    """The English forms of all messages."""
+    return read_entries("en")
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -124,10 +119,6 @@ def test_count_selects_the_plural_form() -> None:
 def test_messages_with_counted_nouns_have_plural_forms() -> None:
     entries = read_entries("en").items()
     assert [] == [key for key, forms in entries if len(forms) == 1 and re.search(r"\{count\} \w{2,}s\b", forms[0])]
-
-
-def test_inline_message_falls_back_to_english() -> None:
-    assert "only English on node1" == Message("only English on {node}", node="node1").render("ja")
 
 
 def test_format_list_uses_locale_separators() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from os import PathLike
 from typing import Any
 
@@ -12,7 +12,6 @@ import ipywidgets as widgets
 from IPython.display import display
 
 from hasim.course.demos import build_demo
-from hasim.course.exercise import convert_items
 from hasim.course.lessons import LESSONS, list_own_lessons
 from hasim.course.navigation import format_title
 from hasim.course.notebooks import detect_command_language, language
@@ -112,7 +111,10 @@ def _load_demo(
     """Return the cluster before the first scene, and the rest of the script."""
     if not isinstance(source, str | PathLike):
         start = session.fork() if session is not None else Session("tutorial", lang=lang)
-        script = _add_settle_steps(convert_items(source, dict, "source"), start)
+        entries = tuple(source) if isinstance(source, Iterable) and not isinstance(source, dict) else (source,)
+        if invalid := [entry for entry in entries if not isinstance(entry, dict)]:
+            raise TypeError(f"source must be a list of dict objects, but contains {invalid[0]!r}")
+        script = _add_settle_steps(entries, start)
     elif session is not None:
         raise ValueError("session applies only to a list of steps; a lesson or a file has its own initial cluster")
     elif not os.path.splitext(source)[1]:
