@@ -1,6 +1,7 @@
 """Tests for ``hasim new`` and ``hasim build``."""
 
 import json
+import re
 from pathlib import Path
 
 import nbformat
@@ -166,9 +167,9 @@ def test_mistake_names_its_line_and_writes_nothing(text: str, line: int, reason:
 
 
 def test_build_runs_only_what_has_changed(capsys: Capture) -> None:
-    text = "Hi\n```{run} node1\nlss\n```\n" + DEMO
+    text = "Hi\n```{run} node1\nlss\n```\n```{lesson}\nsetup.inputs = 'false'\n```\n" + DEMO
     assert build(text) == 0
-    assert f"{SOURCE}:2: warning: 'lss' fails" in capsys.readouterr().err
+    assert re.findall(r":(\d): warning: '(\w+)' fails", capsys.readouterr().err) == [("5", "false"), ("2", "lss")]
     assert demo(SOURCE.stem).controller.lecture.scenes[0].note == "node1 loses power."
     before = read_cells()
     assert build("Title\n+++\n" + text, "--check") == 1

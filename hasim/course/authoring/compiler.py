@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from difflib import get_close_matches
 from itertools import chain, count
 from pathlib import Path
 from typing import Any, Final
@@ -146,7 +147,8 @@ class LessonSource:
         name = name or self.get_activity_id(block)
         with suppress(KeyError):
             return self._activities.get(name) or get_table(expand_id(name))
-        raise SourceError(block.line, describe_unknown("activity", name, [*self._activities, *list_tables()]))
+        known = [*self._activities, *get_close_matches(name, list_tables())]
+        raise SourceError(block.line, describe_unknown("activity", name, known))
 
     def is_step(self, block: Block) -> bool:
         """Return whether a block is a task on the lesson's cluster."""
