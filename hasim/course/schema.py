@@ -262,17 +262,17 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
     )
     answers = _describe_mapping(SOLUTION)
     task = {"text": TEXT, "solution": SOLUTION, "alternatives": answers, "wrong": answers}
-    graded: dict[str, Schema] = {"title": TEXT, "text": TEXT, "values": _describe_values()}
+    graded = {"title": TEXT, "text": TEXT, "values": _describe_values()}
     own_cluster = {"setup": SETUP, "node": _NODE, "exam": BOOLEAN}
     removes, lesson = _describe_list(_PRIMITIVE), _INTEGER | {"minimum": 1}
-    step = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
-    exercise: dict[str, Schema] = {
+    step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
+    exercise = {
         "goals": goals,
         "live": BOOLEAN,
         "removes": removes,
         "misconceptions": _describe_mapping(mistake),
     }
-    incident: dict[str, Schema] = {
+    incident = {
         "base": {},
         "setup": describe_table(_HEADER_KEYS),
         "history": INPUTS,
@@ -289,7 +289,7 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
         "lesson": lesson,
         "causes": _STRINGS,
     }
-    quiz: dict[str, Schema] = {
+    quiz = {
         "ask": STRING,
         "inputs": INPUTS,
         "choices": _STRINGS,
