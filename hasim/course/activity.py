@@ -12,6 +12,7 @@ from typing import Literal
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.incidents import INCIDENT_PREFIX, Incident
 from hasim.course.quiz import Distractor, Question, parse_question
+from hasim.course.revisions import compute_revision
 from hasim.course.solutions import is_wait, list_items, parse_script
 from hasim.course.task import Goal, Misconception, Task, build_incident_goals
 from hasim.course.variants import Table, Text, build_variant, draw_option
@@ -91,4 +92,4 @@ def _build_setup(variant: Table) -> ExerciseSetup:
 def _identify_setup(setup: ExerciseSetup, table: Table, seed: int) -> ExerciseSetup:
     """Add the header keys from which grading rebuilds the variant."""
     metadata = {"seed": seed} if table.keys() & {"values", "one_of"} else {}
-    return replace(setup, metadata={"exam": seed} if table.get("exam") else metadata)
+    return replace(setup, metadata={"exam": seed} if table.get("exam") else metadata, revision=compute_revision(table))

@@ -6,9 +6,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from hasim._version import __version__
 from hasim.cib import Cib
 from hasim.course.solutions import parse_script
+from hasim.replay.autosave_journal import REVISION_KEY, VERSION_KEY, has_same_start
 from hasim.replay.inputs import FORMAT_VERSION
+from hasim.replay.masking import mask_header
 from hasim.replay.scenarios.header_validation import DEFAULT_NODES, list_members
 from hasim.replay.steps import SETUP_KEY
 from hasim.session import Session
@@ -33,6 +36,8 @@ class ExerciseSetup:
         Header keys that identify the variant of the exercise, such as ``exam``.
     alternatives : tuple of ExerciseSetup, optional
         Other initial states that grading accepts, such as the same servers with another distribution.
+    revision : str, optional
+        Identifies the definition of the exercise, so that an attempt can still be graded after it has changed.
 
     Examples
     --------
@@ -49,6 +54,7 @@ class ExerciseSetup:
     settings: Mapping[str, Any] = field(default_factory=dict)
     metadata: Mapping[str, Any] = field(default_factory=dict)
     alternatives: tuple[ExerciseSetup, ...] = ()
+    revision: str = field(default="", compare=False)
 
     @classmethod
     def from_table(cls, table: Mapping[str, Any] | str, node: str = "") -> ExerciseSetup:
@@ -72,6 +78,11 @@ class ExerciseSetup:
         members = list_members(Cib.parse(self.settings["cib"])) if "cib" in self.settings else None
         return tuple(self.settings.get("nodes") or members or DEFAULT_NODES)
 
+    @property
+    def stamp(self) -> dict[str, str]:
+        """The header keys that record the version of hasim and the revision."""
+        return {VERSION_KEY: __version__, REVISION_KEY: self.revision} if self.revision else {}
+
     def create_session(self, lang: str = "en", name: str = "") -> Session:
         """Create a session in the initial state.
 
@@ -80,20 +91,25 @@ class ExerciseSetup:
         lang : str, default "en"
             The session's language.
         name : str, optional
-            The exercise id. If given, it is stored in the header together with `metadata`, which allows grading.
+            The exercise id. If given, it is stored in the header with `metadata` and `stamp`, which allows grading.
 
         Returns
         -------
         Session
             A new session with an empty history.
         """
-        header = {"hasim": FORMAT_VERSION, "scenario": self.scenario, "lang": lang, **self.settings}
-        session = Session.from_header(
-            header | ({SETUP_KEY: [dict(entry) for entry in self.inputs]} if self.inputs else {})
-        )
+        session = Session.from_header(self._build_header(lang))
         if name:
-            session.header.update(self.metadata, exercise=name)
+            session.header.update(self.metadata, exercise=name, **self.stamp)
         return session
+
+    def _build_header(self, lang: str = "en") -> dict[str, Any]:
+        header = {"hasim": FORMAT_VERSION, "scenario": self.scenario, "lang": lang, **self.settings}
+        return header | ({SETUP_KEY: [dict(entry) for entry in self.inputs]} if self.inputs else {})
+
+    def matches_header(self, header: Mapping[str, Any], name: str) -> bool:
+        """Return whether `header` describes this setup for the exercise `name`, without simulating anything."""
+        return has_same_start(header, {**mask_header(self._build_header()), **self.metadata, "exercise": name})
 
     def is_origin_of(self, session: Session) -> bool:
         """Return whether `session` started from this setup or one of its alternatives.

@@ -11,6 +11,7 @@ from hasim.course.activity import Activity, build_activity, build_task, classify
 from hasim.course.errors import describe_unknown
 from hasim.course.incidents import INCIDENT_PREFIX
 from hasim.course.lessons import load_builtin
+from hasim.course.revisions import read_revisions
 from hasim.course.task import Task
 from hasim.course.variants import Table
 
@@ -19,11 +20,22 @@ PRACTICE_EXAM: Final = 1
 STEP_SUFFIX: Final = "#step"
 """Distinguishes the table of a step from that of an exercise with the same id."""
 _registered: dict[str, Table] = {}
+_registered_archives: dict[str, Table] = {}
 
 
-def register_activities(tables: Mapping[str, Table]) -> None:
-    """Make the compiled activities of an instructor's lesson available by id."""
+def register_activities(tables: Mapping[str, Table], archive: Table | None = None) -> None:
+    """Make the compiled activities of an instructor's lesson, and their earlier revisions, available by id."""
     _registered.update(tables)
+    _registered_archives.update(dict.fromkeys(tables, archive or {}))
+
+
+def find_revisions(name: str) -> dict[str, Table]:
+    """Return the tables of a graded activity by revision, oldest first, even if it has been removed."""
+    if name in _registered:
+        return read_revisions({"activities": _registered, "revisions": _registered_archives[name]}, name)
+    # An activity that has moved leaves its earlier revisions in another lesson.
+    lessons = sorted(load_builtin().values(), key=lambda lesson: name in lesson["activities"])
+    return {revision: table for lesson in lessons for revision, table in read_revisions(lesson, name).items()}
 
 
 @contextmanager

@@ -12,10 +12,10 @@ from collections.abc import Mapping
 from hashlib import blake2b
 from typing import Any, Final
 
-Table = Mapping[str, Any]
+from hasim.course.variants import Table
 
 _UNGRADED_KEYS: Final = {
-    *("title", "text", "hint", "hints", "notes", "labels", "misconceptions", "live", "node"),
+    *("title", "text", "hint", "hints", "notes", "labels", "misconceptions", "live"),
     *("solution", "alternatives", "wrong", "symptom", "evidence", "level", "topic", "kind", "lesson", "causes"),
 }
 """The keys of an activity that affect neither its initial cluster nor the points."""
@@ -38,7 +38,9 @@ def _select_graded_parts(table: Table) -> Table:
     if "base" in parts:
         parts["base"] = _select_graded_parts(parts["base"])
     if "one_of" in parts:
-        parts["one_of"] = list(map(_select_graded_parts, parts["one_of"]))
+        parts["one_of"] = [(name, _select_graded_parts(each)) for name, each in parts["one_of"].items()]
+    if "values" in parts:
+        parts["values"] = json.dumps(parts["values"])  # The order of these keys affects the variants.
     return parts
 
 
@@ -49,7 +51,7 @@ def list_graded_ids(compiled: Table) -> list[str]:
 
 
 def _is_graded(table: Table) -> bool:
-    return bool(table.keys() & {"setup", "trigger", "one_of"})
+    return bool(table.keys() & {"setup", "trigger", "one_of", "ask"})
 
 
 def read_revisions(compiled: Table, name: str) -> dict[str, Table]:

@@ -20,11 +20,15 @@ FIRST_ANSWER_KEY = "first_answer"
 """The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""
 ATTEMPT_KEY = "attempt"
 """The header key of the help that a learner has had: the number of hints, and whether the solution was shown."""
+RESULT_KEY = "verdict"
+"""The header key of the last result of Check. It never earns points."""
 OPEN_STEP_KEY = "open_step"
 """The session header key for the cell id of the unfinished step, and the number of inputs before that step."""
 ACCEPTED_KEY = "accepted"
 """The header key for hashes of the configurations that correct answers have led to, by lesson position."""
-LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, "verdict")
+VERSION_KEY, REVISION_KEY = "version", "revision"
+"""The header keys of the version of hasim, and the revision of the exercise, with which an attempt began."""
+LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, RESULT_KEY)
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
 
@@ -134,7 +138,7 @@ def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
 
 def has_same_start(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two headers describe the same initial world."""
-    ignored = ("lang", *LEARNER_KEYS, AUTOSAVE_KEY)
+    ignored = ("lang", VERSION_KEY, REVISION_KEY, *LEARNER_KEYS, AUTOSAVE_KEY)
     return {k: v for k, v in first.items() if k not in ignored} == {k: v for k, v in second.items() if k not in ignored}
 
 

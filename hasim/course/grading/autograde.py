@@ -3,20 +3,33 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum, auto
 from hashlib import blake2b
 from itertools import islice
+from os import PathLike
 
-from hasim.course.activity import Activity, build_activity, classify_table
+from hasim._version import __version__
+from hasim.course.activity import Activity, build_activity
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult
+from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.quiz import Question
-from hasim.course.registry import PRACTICE_EXAM, list_tables
+from hasim.course.registry import PRACTICE_EXAM, find_revisions
+from hasim.course.revisions import read_revisions
+from hasim.course.variants import Table
 from hasim.i18n import translate
-from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, drop_partial_line
+from hasim.replay.autosave_journal import (
+    ATTEMPT_KEY,
+    FIRST_ANSWER_KEY,
+    RESULT_KEY,
+    REVISION_KEY,
+    VERSION_KEY,
+    drop_partial_line,
+)
 from hasim.replay.inputs import (
+    CHECKSUM_KEY,
     SOLUTION_KEY,
     RunAction,
     SessionInput,
@@ -31,7 +44,7 @@ from hasim.session import Session, SessionError
 MAX_INPUTS = 5_000
 """The maximum number of inputs. Longer sessions are rejected without being replayed."""
 MAX_ID_CHARACTERS, MAX_ACTION_CHARACTERS, MAX_REMARK_CHARACTERS = 100, 200, 300
-MAX_ACTIONS, MAX_HINTS = 500, 99
+MAX_ACTIONS, MAX_HINTS, MAX_SEED_BITS = 500, 99, 63
 """The limits on what a grade repeats from a submission."""
 
 
@@ -95,7 +108,7 @@ class SessionGrade:
     version : str
         The version of hasim that saved the session, or ``""`` if it is unknown.
     revision : str
-        The revision of the exercise that was used for grading.
+        The revision of the exercise that was used for grading, or else the one that the session names.
     is_superseded : bool
         Whether the exercise has changed since that revision.
     """
@@ -137,7 +150,7 @@ def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeS
 
 
 def grade_session(
-    learner: str, text: str, *, exercises: Iterable[Activity] = (), exam: int = PRACTICE_EXAM, lang: str = "en"
+    learner: str, text: str, *, exercises: str | PathLike[str] = "", exam: int = PRACTICE_EXAM, lang: str = "en"
 ) -> SessionGrade:
     """Replay a saved session and grade its exercise.
 
@@ -149,8 +162,8 @@ def grade_session(
         The name to put in the result.
     text : str
         The content of a session file.
-    exercises : list of Activity, optional
-        Your own exercises, which are graded in addition to the built-in ones.
+    exercises : str or pathlib.Path, optional
+        Your own lesson, as its source or its compiled file. Its last build is used.
     exam : int, default 1
         The exam number chosen by the instructor. Exam sessions with another number are rejected.
     lang : str, default "en"
@@ -159,12 +172,14 @@ def grade_session(
     Returns
     -------
     SessionGrade
-        An invalid session gets 0 points and an explanation in `remark`.
+        If the session cannot be graded, `status` and `remark` say why.
 
     Raises
     ------
     ExerciseError
-        If the exercise is one of `exercises` and is defined incorrectly, or if an id is already in use.
+        If `exercises` is not a valid lesson.
+    OSError
+        If `exercises` cannot be read or has not been built.
     MemoryError
         If the replay runs out of memory. All other errors are reported in `remark`.
 
@@ -178,31 +193,104 @@ def grade_session(
     >>> grade.points, grade.misconception
     (50, 'cleanup-moves-back')
     """
-    grade, own = SessionGrade(learner), list(exercises)
-    by_name = list_tables() | {each.name: each.table for each in own}
+    grade, lesson = SessionGrade(learner), load_exercise_file(exercises) if exercises else {}
+    if text.count("\n") > MAX_INPUTS:
+        return mark_ungraded(grade, translate("grade.too-many-steps", lang, count=MAX_INPUTS))
     try:
-        if text.count("\n") > MAX_INPUTS:
-            return mark_ungraded(grade, translate("grade.too-many-steps", lang, count=MAX_INPUTS))
         text = drop_partial_line(text)
-        header, _ = parse_session_file(text)
-        grade = replace(grade, exercise=shorten(str(header.get("exercise", ""))))
-        table = by_name.get(grade.exercise)
-        if table is None or classify_table(table) == "step":
-            return mark_ungraded(grade, translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang))
-        exercise = build_activity(grade.exercise, table, exam if table.get("exam") else header.get("seed", 0))
-        if any(header.get(name) != value for name, value in exercise.setup.metadata.items()):
-            return mark_ungraded(grade, translate("grade.other-exam", lang, number=exam))
-        localized = format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2]
-        session = Session.loads(localized)
-        if not exercise.setup.is_origin_of(session):
-            return mark_ungraded(grade, translate("grade.wrong-initial-state", lang))
-        return _evaluate_session(grade, exercise, session, lang)
+        grade = _identify_attempt(grade, text)
+        if revisions := read_revisions(lesson, grade.exercise) or find_revisions(grade.exercise):
+            return _grade_attempt(grade, text, revisions, exam, lang)
+        problem = translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang)
     except SessionError as error:
-        return mark_ungraded(grade, translate("grade.no-session", lang, reason=error))
+        problem = translate("grade.no-session", lang, reason=error)
     except (MemoryError, ExerciseError):
         raise
     except Exception as error:  # Submitted files are untrusted.
-        return mark_ungraded(grade, translate("grade.error", lang, reason=f"{type(error).__name__}: {error}"))
+        problem = translate("grade.error", lang, reason=f"{type(error).__name__}: {error}")
+    return _mark_other_version(grade, lang, problem) if _has_other_version(grade) else mark_ungraded(grade, problem)
+
+
+def _identify_attempt(grade: SessionGrade, text: str) -> SessionGrade:
+    """Add what a session claims to be. This also works for a newer file format, which cannot be loaded."""
+    lines = text.strip().split("\n")
+    header, last_input = _parse_object(lines[0]), _parse_object(lines[-1])
+    if "exercise" not in header:
+        parse_session_file(text)  # Report a damaged file as such.
+    version = header.get(VERSION_KEY) or str(last_input.get(CHECKSUM_KEY, "")).rpartition(" ")[0]
+    return replace(
+        grade,
+        exercise=shorten(str(header.get("exercise", ""))),
+        version=shorten(str(version)),
+        revision=shorten(str(header.get(REVISION_KEY, ""))),
+    )
+
+
+def _parse_object(line: str) -> Table:
+    try:
+        return dict(json.loads(line))
+    except (ValueError, TypeError, RecursionError):
+        return {}
+
+
+def _has_other_version(grade: SessionGrade) -> bool:
+    return grade.version not in ("", __version__)
+
+
+def _mark_other_version(grade: SessionGrade, lang: str, problem: str = "") -> SessionGrade:
+    version, revision = (text or translate("grade.not-recorded", lang) for text in (grade.version, grade.revision))
+    remark = translate("grade.other-version", lang, version=version, revision=revision)
+    return mark_ungraded(grade, f"{remark}: {problem}" if problem else remark, GradeStatus.OTHER_VERSION)
+
+
+def _grade_attempt(
+    claim: SessionGrade, text: str, revisions: Mapping[str, Table], exam: int, lang: str
+) -> SessionGrade:
+    """Grade a session by the trusted `revisions`. Its header only selects among them and their variants."""
+    header, _ = parse_session_file(text)
+    seed = header.get("seed", 0)
+    if not isinstance(seed, int) or seed.bit_length() > MAX_SEED_BITS:
+        raise SessionError("seed must be a 64-bit integer")
+    names = list(revisions)
+    is_known = claim.revision in ("", *names)
+    if claim.revision:
+        names = names[names.index(claim.revision) if is_known else -1 :]
+    tables = (revisions[name] for name in names)
+    activities = [build_activity(claim.exercise, table, exam if table.get("exam") else seed) for table in tables]
+    if activities[0].table.get("exam") and header.get("exam") != exam:
+        return mark_ungraded(claim, translate("grade.other-exam", lang, number=exam))
+
+    session = Session.loads(format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2])
+    origins = activities[:1] if claim.revision else activities
+    origin = next((each for each in origins if each.setup.is_origin_of(session)), None)
+    if origin is None and claim.revision in revisions and not _has_other_version(claim):
+        return mark_ungraded(claim, translate("grade.wrong-initial-state", lang))
+    if origin is None or (isinstance(origin, Question) and not is_known):
+        return _mark_other_version(claim, lang)
+
+    grade = _evaluate_revisions(claim, origin, activities, session, lang)
+    if not grade.done and (not is_known or (_has_other_version(claim) and _has_diverged(session, grade))):
+        return _mark_other_version(claim, lang)
+    return replace(grade, is_superseded=grade.revision != activities[-1].setup.revision)
+
+
+def _evaluate_revisions(
+    claim: SessionGrade, origin: Activity, activities: Iterable[Activity], session: Session, lang: str
+) -> SessionGrade:
+    """Return the best grade among the revisions of a task with the same setup, whose goals may be corrections."""
+    best = _evaluate_session(claim, origin, session, lang)
+    for other in activities:
+        if not (best.done or best.is_quiz or other is origin) and other.setup == origin.setup:
+            best = max(best, _evaluate_session(claim, other, session, lang), key=lambda grade: grade.points)
+    return best
+
+
+def _has_diverged(session: Session, grade: SessionGrade) -> bool:
+    """Return whether the learner saw another cluster than the replay does, or saw the work pass Check."""
+    match session.header.get(RESULT_KEY):
+        case {"done": True} if not grade.is_quiz or grade.answer == session.header.get("answer"):
+            return True
+    return session.replay_mismatch is not None
 
 
 def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session, lang: str) -> SessionGrade:
@@ -220,6 +308,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         seconds=(session.world.time - session.initial_world.time) / 1000,
         uses_solution=SOLUTION_KEY in help_used or any(SOLUTION_KEY in step.input.metadata for step in session.history),
         hints=min(max(int(help_used.get("hints", 0)), 0), MAX_HINTS),
+        revision=exercise.setup.revision,
         seed=exercise.setup.metadata.get("seed"),
     )
     if isinstance(exercise, Question):

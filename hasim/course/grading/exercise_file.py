@@ -1,12 +1,15 @@
-"""Load an instructor's activities from a compiled lesson."""
+"""Find the compiled form of an instructor's lesson."""
 
-import json
+from __future__ import annotations
 
-from hasim.course.activity import Activity, build_activity, classify_table
-from hasim.host_files import read_text
+from os import PathLike
+from pathlib import Path
+
+from hasim.course.lessons import COMPILED_SUFFIX, read_compiled
+from hasim.course.variants import Table
 
 
-def load_exercise_file(path: str, lang: str = "en") -> list[Activity]:
-    """Return the graded activities of a compiled lesson."""
-    tables = json.loads(read_text(path))["activities"]
-    return [build_activity(name, table) for name, table in tables.items() if classify_table(table) != "step"]
+def load_exercise_file(path: str | PathLike[str]) -> Table:
+    """Read a compiled lesson, or the one beside a source or a notebook. Raise OSError or ExerciseError."""
+    file = Path(path)
+    return read_compiled(file.with_suffix(COMPILED_SUFFIX) if file.suffix in (".md", ".ipynb") else file)

@@ -10,16 +10,14 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import redirect_stdout, suppress
+from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from hashlib import sha256
 from pathlib import Path
 from threading import Event
 
-from hasim.course.activity import Activity
 from hasim.course.errors import ExerciseError
 from hasim.course.grading.autograde import (
     MAX_REMARK_CHARACTERS,
@@ -29,7 +27,6 @@ from hasim.course.grading.autograde import (
     mark_ungraded,
     shorten,
 )
-from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, read_exercise_name
 from hasim.i18n import translate
@@ -193,11 +190,9 @@ def main(options_json: str) -> None:
     """Print the grade of the session on standard input as JSON. This is the subprocess entry point."""
     text = sys.stdin.buffer.read().decode(errors="surrogatepass")
     options = GradingOptions(**json.loads(options_json))
+    _set_resource_limits(options.seconds)
     try:
-        with redirect_stdout(sys.stderr):  # An instructor's goals may print.
-            exercises = _load_own_exercises(options, read_exercise_name(text))
-            _set_resource_limits(options.seconds, exclude_current_usage=bool(options.exercise_file))
-            grade = grade_session("", text, exercises=exercises, exam=options.exam, lang=options.lang)
+        grade = grade_session("", text, exercises=options.exercise_file, exam=options.exam, lang=options.lang)
     except ExerciseError as error:
         grade = mark_ungraded(SessionGrade(""), str(error), GradeStatus.EXERCISE_ERROR)
     except MemoryError:
@@ -205,28 +200,13 @@ def main(options_json: str) -> None:
     print(json.dumps(asdict(grade)))
 
 
-def _load_own_exercises(options: GradingOptions, name: str | None) -> list[Activity]:
-    """Load the instructor's exercise with this id, and the libraries that its goals import."""
-    exercises = load_exercise_file(options.exercise_file, options.lang) if options.exercise_file else []
-    selected = [exercise for exercise in exercises if exercise.name == name]
-    for exercise in selected:
-        exercise.validate(options.lang)
-    return selected
-
-
-def _set_resource_limits(seconds: int, *, exclude_current_usage: bool) -> None:
-    """Set this process's resource limits. Usage by the instructor's file must not count against the learner."""
+def _set_resource_limits(seconds: int) -> None:
     if resource is None:
         return
-    memory = MEMORY_LIMIT_MB * 2**20
-    if exclude_current_usage:
-        seconds += int(time.process_time())
-        with suppress(OSError):  # Only Linux has this file.
-            memory += int(Path("/proc/self/statm").read_text().split()[0]) * resource.getpagesize()
     limits = {
         resource.RLIMIT_CORE: 0,
         resource.RLIMIT_CPU: seconds,
-        resource.RLIMIT_AS: memory,
+        resource.RLIMIT_AS: MEMORY_LIMIT_MB * 2**20,
     }
     for kind, limit in limits.items():
         with suppress(ValueError, OSError):  # The limit may be unsupported or already lower.

@@ -10,14 +10,14 @@ from datetime import date
 from enum import IntEnum
 from functools import partial
 from itertools import takewhile
-from typing import Any
+from typing import Any, TypeVar
 
 from hasim.core.errors import SessionError
 from hasim.course import ExerciseError, ExerciseResult, Question
 from hasim.course.activity import Activity, build_activity
 from hasim.course.exercise import Inputs
 from hasim.course.notebooks import detect_command_language, language
-from hasim.course.registry import PRACTICE_EXAM, get_table, list_ids
+from hasim.course.registry import PRACTICE_EXAM, find_revisions, get_table, list_ids
 from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
 from hasim.course.task import Task, list_observations
 from hasim.i18n import translate
@@ -34,12 +34,11 @@ from hasim.lab.widgets.card import (
     render_note,
     render_verdict,
 )
-from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, has_same_start
+from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
 from hasim.replay.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
 from hasim.session import Session
 
-RESULT_KEY = "verdict"
-"""The session header key that stores the last result for display. Grading ignores it."""
+ActivityT = TypeVar("ActivityT", bound=Activity)
 
 
 class FeedbackLevel(IntEnum):
@@ -101,6 +100,8 @@ def exercise(
     if name not in (known := list_ids("exercise", "quiz")):
         raise KeyError(translate("exercise.unknown", panel_lang, name=name, names=", ".join(known)))
     activity = build_activity(name, get_table(name), exam, detect_command_language())
+    if isinstance(activity, Question):
+        activity = find_answered_revision(activity)
     feedback = FeedbackLevel.ALL if hints else FeedbackLevel.GOALS
     if board is not None and board.session.header.get("exercise") != name:
         board = None
@@ -114,13 +115,38 @@ def identify_attempt(exercise: Activity) -> str:
     return f"{exercise.name}#{hash_text(start)}"
 
 
+def _list_revisions(activity: ActivityT) -> list[ActivityT]:
+    """Build the activity's variant in each of its revisions, oldest first."""
+    name, seed, tools = activity.name, activity.seed, detect_command_language()
+    tables = find_revisions(name).values()
+    built = (activity if table is activity.table else build_activity(name, table, seed, tools) for table in tables)
+    return [each for each in built if isinstance(each, type(activity))] or [activity]
+
+
+def find_saved_revision(activity: ActivityT, header: Mapping[str, Any]) -> ActivityT | None:
+    """Return the revision in which a saved session continues, or None. A task gets its latest goals."""
+    matches = [each for each in _list_revisions(activity) if each.setup.matches_header(header, each.name)]
+    if isinstance(activity, Question):
+        return next((each for each in matches if header.get(REVISION_KEY) in (None, each.setup.revision)), None)
+    return matches[-1] if matches else None
+
+
+def find_answered_revision(quiz: Question) -> Question:
+    """Return the revision of a quiz to which the first answer belongs, or else `quiz`."""
+    headers = filter(None, map(_read_frozen_header, _list_revisions(quiz)))
+    return next(filter(None, (find_saved_revision(quiz, header) for header in headers)), quiz)
+
+
+def _read_frozen_header(activity: Activity) -> Mapping[str, Any]:
+    try:
+        return parse_session_file(RECORD.get_attempt(identify_attempt(activity)))[0]
+    except SessionError:
+        return {}
+
+
 def get_first_answer(quiz: Activity) -> str:
     """Return the answer to a quiz that counts, or "" if there is none yet."""
-    try:
-        header, _ = parse_session_file(RECORD.get_attempt(identify_attempt(quiz)))
-    except SessionError:
-        return ""
-    return str(header.get(FIRST_ANSWER_KEY, ""))
+    return str(_read_frozen_header(quiz).get(FIRST_ANSWER_KEY, ""))
 
 
 def keep_first_answer(quiz: Activity, header: Mapping[str, Any], answer: str) -> None:
@@ -160,7 +186,9 @@ class ExercisePanel:
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
         if self._is_live and self.session.history and not (self.result or self._is_watching):
             self._update_result()
-        self._show(translate("exercise.restored", lang) if resumed else "")
+        self._show(
+            translate("exercise.revised" if self._is_superseded else "exercise.restored", lang) if resumed else ""
+        )
 
     @property
     def session(self) -> Session:
@@ -171,6 +199,10 @@ class ExercisePanel:
     def _is_incident(self) -> bool:
         return isinstance(self.exercise, Task) and self.exercise.incident is not None
 
+    @property
+    def _is_superseded(self) -> bool:
+        return isinstance(self.exercise, Task) and _list_revisions(self.exercise)[-1].setup != self.exercise.setup
+
     def _create_board(self) -> Board:
         title = self.exercise.title.render(self.lang).partition(":")[0]
         return Board(self.exercise.setup.create_session(self.lang, self.exercise.name), lang=self.lang, title=title)
@@ -178,19 +210,18 @@ class ExercisePanel:
     def _resume(self) -> bool:
         """Restore the autosaved session and return whether it contains earlier work."""
         autosave = self.board.controller.autosave
-        if (
-            autosave is not None
-            and autosave.resumable is not None
-            and self._is_same_exercise(autosave.resumable.header)
-        ):
+        if autosave is not None and autosave.resumable is not None and self._find_variant(autosave.resumable.header):
             autosave.resume(lambda done, of: None)
+            self.exercise = self._find_variant(self.session.header) or self.exercise
         if autosave is not None and autosave.messages:  # The replay was incomplete, so the saved result is stale.
             self.session.set_metadata(RESULT_KEY, None)
         return bool(self.session.history or self.session.redo_stack or self.answer or RESULT_KEY in self.session.header)
 
-    def _is_same_exercise(self, header: Mapping[str, Any]) -> bool:
-        """Return whether a saved session with this header belongs to this exercise."""
-        return has_same_start(header, self.session.header)
+    def _find_variant(self, header: Mapping[str, Any]) -> Activity | None:
+        """Return the activity of a saved session, or None if the session does not belong to this panel."""
+        saved = find_saved_revision(self.exercise, header)
+        # Only a first answer ties the learner to an earlier revision of a quiz.
+        return None if isinstance(saved, Question) and saved is not self.exercise else saved
 
     def _create_action(self, key: str, callback: Callable[[], object], *, enabled: object = True) -> CardAction:
         label = translate(f"exercise.{key}", self.lang)
@@ -261,6 +292,9 @@ class ExercisePanel:
         return result
 
     def _record_result(self, result: ExerciseResult) -> None:
+        if not self._has_own_board:  # The lesson has created the session.
+            for key, value in self.exercise.setup.stamp.items():
+                self.session.set_metadata(key, value)
         self.session.set_metadata(RESULT_KEY, serialize_result(result) if result.done is not None else None)
         self._freeze_attempt(result)
         if result.done is not None:
@@ -371,12 +405,16 @@ class ExercisePanel:
         self.play()  # Otherwise the Board would contradict the verdict.
 
     def restart(self) -> None:
-        """Rewind to the initial state and clear the answer."""
+        """Rewind to the initial state and clear the answer. If that state has been revised, open the new one."""
+        if self._is_superseded:
+            self.open_new_session()
         self._rewind()
         self._clear_answer()
 
     def open_new_session(self) -> None:
         """Start a new session, keeping the old one's file."""
+        if self._is_superseded:
+            self.exercise = _list_revisions(self.exercise)[-1]
         self.board.open(self.exercise.setup.create_session(self.lang, self.exercise.name))
         self._clear_answer()
 
@@ -409,7 +447,8 @@ class ExercisePanel:
         if isinstance(exercise, Question):
             self._render_quiz(exercise, remark)
             return
-        attempt = RECORD.get_attempt(identify_attempt(exercise)) if self.is_graded else ""
+        attempts = (RECORD.get_attempt(identify_attempt(each)) for each in _list_revisions(exercise))
+        attempt = next(filter(None, attempts), "") if self.is_graded else ""
         is_assisted = self.is_graded and SOLUTION_KEY in self.session.header.get(ATTEMPT_KEY, {})
         keys = ["exercise.passed"] * bool(attempt) + ["exercise.assisted"] * is_assisted
         notes = "".join(map(render_note, [*(translate(key, lang) for key in keys), remark]))

@@ -23,7 +23,7 @@ from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
 from hasim.i18n.display import format_seconds
 from hasim.lab.board import Board
-from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel
+from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, find_saved_revision
 from hasim.lab.lesson.task_card import format_inputs, render_inputs
 from hasim.lab.magics.predict import PREDICT_ENV_VAR
 from hasim.lab.notebook import display_markdown
@@ -34,7 +34,6 @@ from hasim.lab.widgets.card import (
 )
 from hasim.replay.autosave_journal import ATTEMPT_KEY
 from hasim.replay.inputs import SOLUTION_KEY, parse_input
-from hasim.replay.steps import SETUP_KEY
 
 MAX_EVIDENCE_LINES: Final = 5
 
@@ -120,24 +119,19 @@ class IncidentPanel(ExercisePanel):
 
     def _resume(self) -> bool:
         has_work = super()._resume()
-        if saved := self._find_variant(self.session.header):
-            self.exercise, self.hint_count = saved, self.session.header.get(ATTEMPT_KEY, {}).get("hints", 0)
+        if self._find_variant(self.session.header):
+            self.hint_count = self.session.header.get(ATTEMPT_KEY, {}).get("hints", 0)
             return has_work
         self._start_attempt()
         return False
 
-    def _is_same_exercise(self, header: Mapping[str, Any]) -> bool:
-        return self._find_variant(header) is not None
-
     def _find_variant(self, header: Mapping[str, Any]) -> Task | None:
-        """Return the variant of a saved session, unless the cell or the incident's file has changed since."""
+        """Return the variant of a saved session, unless the cell has changed since."""
         name, seed = str(header.get("exercise")), header.get("seed")
         names = list_ids("incident") if self._resumes_any else [self.exercise.name]
         if name not in names or not isinstance(seed, int) or self._seed not in (None, seed):
             return None
-        task = _build_incident(name, seed)
-        start = {**task.setup.settings, SETUP_KEY: list(task.setup.inputs)}
-        return task if start.items() <= header.items() else None
+        return find_saved_revision(_build_incident(name, seed), header)
 
     def _start_attempt(self) -> None:
         self.result, self.hint_count, self.board.controller.investigating = None, 0, True
@@ -150,7 +144,9 @@ class IncidentPanel(ExercisePanel):
 
     def open_new_session(self, name: str = "") -> None:
         """Start a new variant of this incident, or of the built-in incident `name`."""
-        self.exercise = _build_incident(expand_id(name or self.exercise.name), self.exercise.seed + 1)
+        self.exercise = _build_incident(
+            expand_id(name or self.exercise.name), self.exercise.seed + (self._seed is None)
+        )
         self._start_attempt()
         self._show()
 

@@ -6,9 +6,10 @@ from functools import partial
 from itertools import takewhile
 
 from hasim.course.notebooks import language
+from hasim.course.quiz import Question
 from hasim.course.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.i18n import translate
-from hasim.lab.lesson.exercise import get_first_answer, keep_first_answer
+from hasim.lab.lesson.exercise import find_answered_revision, get_first_answer, keep_first_answer
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     Card,
@@ -60,7 +61,7 @@ class PrePostTestPanel:
     def __init__(self, phase: str, lang: str) -> None:
         self.phase, self.lang = phase, lang
         self.answers = _list_first_answers(phase)
-        self._questions = build_test(phase)
+        self._questions = _list_questions(phase)
         self.card = Card("test", lang)
         self._advance()
 
@@ -116,14 +117,18 @@ class PrePostTestPanel:
         RECORD.attach(f"{self.phase}/")
 
 
+def _list_questions(phase: str) -> list[Question]:
+    return list(map(find_answered_revision, build_test(phase)))
+
+
 def _list_first_answers(phase: str) -> list[str]:
     """Return the saved answers to a test, up to the first unanswered question."""
-    return list(takewhile(bool, map(get_first_answer, build_test(phase))))
+    return list(takewhile(bool, map(get_first_answer, _list_questions(phase))))
 
 
 def _score_pre_test() -> int | None:
     """Count the correct pre-test answers, or return None if that test is incomplete."""
-    questions, answers = build_test(BEFORE), _list_first_answers(BEFORE)
+    questions, answers = _list_questions(BEFORE), _list_first_answers(BEFORE)
     if len(answers) < len(questions):
         return None
     return sum(answer == quiz.solve() for quiz, answer in zip(questions, answers, strict=True))

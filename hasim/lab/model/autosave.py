@@ -359,5 +359,6 @@ def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:
     """Return the ids of the running cell and its execution. If the cell has no id, hash the session header."""
     if cell := get_cell_id():
         return hash_text(cell), str((get_parent_message().get("header") or {}).get("msg_id", ""))
-    start = {name: value for name, value in header.items() if name != "lang"}
+    ignored = ("lang", autosave_journal.VERSION_KEY, autosave_journal.REVISION_KEY)
+    start = {name: value for name, value in header.items() if name not in ignored}
     return hash_text(json.dumps(start, sort_keys=True)), "one"
