@@ -14,7 +14,7 @@ from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     ExitStatus,
 )
-from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
+from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.class_progress import (
     LearnerProgress,
@@ -59,7 +59,7 @@ def add_arguments(parser: CommandParser) -> None:
 
 def run(args: Namespace) -> ExitStatus:
     """Print the progress table once, or repeatedly with ``--watch``."""
-    validate_exercise_file(args.exercises, args.lang)
+    list_own_exercises(args.exercises)
     grader = SessionGrader(GradingOptions(args.exam, args.lang, args.seconds, args.exercises))
     with suppress(KeyboardInterrupt):
         while True:

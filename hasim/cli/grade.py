@@ -14,23 +14,21 @@ from hasim.cli.console import (
     use_utf8_output,
 )
 from hasim.cli.output_files import check_output
-from hasim.cli.own_exercises import add_exercises_option, validate_exercise_file
-from hasim.course import load_exercises
+from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
-from hasim.course.incidents import INCIDENT_PREFIX
-from hasim.course.registry import PRACTICE_EXAM
-from hasim.course.selections import build_exam, list_incident_ids
+from hasim.course.registry import PRACTICE_EXAM, list_gradable_ids
+from hasim.course.selections import build_exam
 from hasim.host_files import read_text, write_text
 
 EXAMPLES = (
     "hasim grade submissions -o grades.csv",
     "hasim grade submissions.zip --roster roster.csv",
     "hasim grade submissions --exam 7",
-    "hasim grade submissions --exercises exercises.py",
+    "hasim grade submissions --exercises week3.md",
 )
 
 
@@ -55,7 +53,7 @@ def add_arguments(parser: CommandParser) -> None:
 def run(args: Namespace) -> ExitStatus:
     """Write the gradebook as CSV. If the output file cannot be written, print it instead."""
     options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds, args.exercises)
-    own = validate_exercise_file(args.exercises, args.lang)
+    own = list_own_exercises(args.exercises)
     try:
         roster = parse_roster(read_text(args.roster)) if args.roster else []
     except ValueError as error:
@@ -74,8 +72,7 @@ def run(args: Namespace) -> ExitStatus:
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)
     attempted = {grade.exercise for learner in learners for grade in learner.grades}
-    incidents = [INCIDENT_PREFIX + name for name in list_incident_ids()]
-    built_in = [name for name in (*load_exercises(), *incidents) if name in attempted]
+    built_in = [name for name in list_gradable_ids() if name in attempted]
     text = format_gradebook(learners, exam_tasks or list(dict.fromkeys([*built_in, *own])), args.lang)
     errors = {
         grade.remark for learner in learners for grade in learner.grades if grade.status is GradeStatus.EXERCISE_ERROR

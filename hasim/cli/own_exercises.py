@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import sys
-from contextlib import redirect_stdout
-
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import report_read_errors
 from hasim.course.errors import ExerciseError
 from hasim.course.grading.exercise_file import load_exercise_file
-from hasim.session import SessionError
+from hasim.course.revisions import list_graded_ids
 
 
 def add_exercises_option(parser: CommandParser) -> None:
@@ -18,12 +15,11 @@ def add_exercises_option(parser: CommandParser) -> None:
         "--exercises",
         metavar="FILE",
         default="",
-        help="Python file or notebook with your own exercises; it is executed, so never use a learner's copy",
+        help="your own built lesson (.md or .lesson.json); never use a learner's copy",
     )
 
 
-def validate_exercise_file(path: str, lang: str) -> list[str]:
-    """Return the exercise ids in a file, or [] if `path` is empty. Raise CommandError if an exercise is invalid."""
-    with report_read_errors(path, ExerciseError, SessionError), redirect_stdout(sys.stderr):
-        exercises = load_exercise_file(path, lang) if path else []
-    return [exercise.name for exercise in exercises]
+def list_own_exercises(path: str) -> list[str]:
+    """Return the graded ids of a lesson, or [] if `path` is empty. Raise CommandError if it cannot be read."""
+    with report_read_errors(path, ExerciseError):
+        return list_graded_ids(load_exercise_file(path)) if path else []

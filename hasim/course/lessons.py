@@ -55,6 +55,8 @@ class Lesson:
         The initial cluster for each tool. It is empty if the lesson creates its clusters later.
     activities, demos : mapping of str to dict
         The tables that the lesson defines, by id.
+    revisions : mapping
+        The archive of the activities' earlier definitions.
     incidents : sequence of str
         The ids of the library's incidents in the lesson.
     minutes : int
@@ -79,6 +81,7 @@ class Lesson:
     setups: Mapping[str, ExerciseSetup]
     activities: Mapping[str, Any] = field(repr=False)
     demos: Mapping[str, Any] = field(repr=False)
+    revisions: Mapping[str, Any] = field(repr=False)
     incidents: Sequence[str] = ()
     minutes: int = 0
     prerequisite: int | None = None
@@ -91,7 +94,11 @@ class Lesson:
         """Return the lesson for the content of a compiled file."""
         settings = compiled["lesson"]
         setups = {tools: ExerciseSetup.from_table(table) for tools, table in settings["setups"].items()}
-        fields = settings | {"title": Text(settings["title"]), "setups": setups}
+        fields = settings | {
+            "title": Text(settings["title"]),
+            "setups": setups,
+            "revisions": compiled.get("revisions", {}),
+        }
         return cls(name, folder, activities=compiled["activities"], demos=compiled["demos"], **fields)
 
     @property

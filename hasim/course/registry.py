@@ -11,7 +11,7 @@ from hasim.course.activity import Activity, build_activity, build_task, classify
 from hasim.course.errors import describe_unknown
 from hasim.course.incidents import INCIDENT_PREFIX
 from hasim.course.lessons import load_builtin
-from hasim.course.revisions import read_revisions
+from hasim.course.revisions import list_graded_ids, read_revisions
 from hasim.course.task import Task
 from hasim.course.variants import Table
 
@@ -47,6 +47,11 @@ def isolate_registry() -> Iterator[None]:
     finally:
         _registered.clear()
         _registered.update(previous)
+
+
+def list_gradable_ids() -> list[str]:
+    """List the built-in graded activities in course order, including those that have been removed."""
+    return list(dict.fromkeys(name for lesson in load_builtin().values() for name in list_graded_ids(lesson)))
 
 
 def list_tables() -> dict[str, Table]:

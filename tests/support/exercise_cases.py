@@ -5,6 +5,7 @@ from typing import Any
 
 from hasim.course.activity import build_task
 from hasim.course.registry import PRACTICE_EXAM, get_table, register_activities
+from hasim.course.revisions import update_archive
 from hasim.course.schema import compile_activity
 from hasim.course.task import Task
 
@@ -32,3 +33,9 @@ def define_activity(name: str, **table: Any) -> str:
     """Compile and register an instructor's activity for the current test, and return its id."""
     register_activities({name: compile_activity(name, table, "question" if "ask" in table else "task")})
     return name
+
+
+def revise_activity(name: str, **changes: Any) -> None:
+    """Change keys of an activity's compiled table for the current test, and archive the former table."""
+    tables = {name: {**get_table(name), **changes}}
+    register_activities(tables, update_archive({"activities": {name: get_table(name)}}, tables))

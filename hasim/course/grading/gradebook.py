@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from io import StringIO
 from unicodedata import category, normalize
 
-from hasim.course.grading.autograde import SessionGrade
+from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.selections import PHASES, build_test
 from hasim.i18n import format_list, translate
 
@@ -50,7 +50,9 @@ def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], la
         ]
         assisted = [translate("grade.assisted", lang, exercise=name) for name in counted if counted[name].uses_solution]
         texts = ["; ".join(items) for items in (misconceptions, duplicates, [*learner.remarks, *conflicts, *assisted])]
-        total = sum(grade.points for grade in counted.values())
+        total = (
+            sum(grade.points for grade in counted.values()) if counted or not _has_other_version(learner.grades) else ""
+        )
         writer.writerow([_sanitize_cell(learner.name), *points, total, *map(_sanitize_cell, texts)])
     return BOM + out.getvalue()
 
@@ -76,8 +78,15 @@ def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
     """Return the best attempt at a task, or the worst at a quiz, so that submitting every answer gains nothing."""
     if answers := _list_quiz_answers(learner, task):
         return min(answers, key=lambda grade: grade.points)
-    grades = (grade for grade in learner.grades if grade.exercise == task and not grade.remark)
+    attempts = [grade for grade in learner.grades if grade.exercise == task]
+    # Opening the task again after an upgrade must not turn work that cannot be graded into a 0.
+    minimum = 1 if _has_other_version(attempts) else 0
+    grades = (grade for grade in attempts if not grade.remark and grade.points >= minimum)
     return max(grades, key=lambda grade: (grade.points, bool(grade.fingerprint), not grade.uses_solution), default=None)
+
+
+def _has_other_version(grades: Iterable[SessionGrade]) -> bool:
+    return any(grade.status is GradeStatus.OTHER_VERSION for grade in grades)
 
 
 def _list_quiz_answers(learner: LearnerGrades, task: str) -> list[SessionGrade]:

@@ -72,7 +72,7 @@ def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | Non
     if not entry.setups:
         raise ValueError(f"Lesson {lesson} has no initial cluster. Open it with `hasim lab {lesson}`.")
     if entry.folder:
-        register_activities(entry.activities)
+        register_activities(entry.activities, entry.revisions)
     return _display(open_lesson(entry, edition, entry.get_checkpoints_path(edition.tools)))
 
 

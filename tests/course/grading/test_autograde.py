@@ -6,9 +6,7 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.course import get_exercise, grade_session
-from hasim.course.task import Task
-from hasim.i18n import Message
-from tests.support.exercise_cases import list_solution
+from tests.support.exercise_cases import define_activity, list_solution
 
 NAME = "failover/bring-back"
 
@@ -133,10 +131,23 @@ def test_fingerprint_ignores_waits() -> None:
     assert grade_session("a", session.dumps()).fingerprint == grade_session("b", dump_solution()).fingerprint != ""
 
 
-def test_losing_initially_met_goal_scores_zero() -> None:
-    text = Message("leave it alone")
-    task = Task("leave", text, text, goals=(TaskGoal(text, lambda session: not session.history),), misconceptions=())
-    session = task.setup.create_session("en", "leave")
-    session.wait(1)
-    grade = grade_session("a", session.dumps(), exercises=[task])
-    assert (grade.remark, grade.done, grade.points) == ("", False, 0)
+@pytest.mark.parametrize(("nodes", "points", "unmet"), [(["node1", "node2"], 50, [2, 3]), (["node1"], 75, [3])])
+def test_broken_goal_does_not_cancel_met_goal(nodes: list[str], points: int, unmet: list[int]) -> None:
+    goals = [
+        {"node": {"name": "node1", "state": "standby"}},
+        {"runs": {"resource": "httpd", "on": "node2"}},
+        {"runs": {"resource": "httpd", "on": "node1"}},
+    ]
+    name = define_activity("mine/move", title="Move", text="Move it.", setup="tutorial", goals=goals, solution="")
+    session = get_exercise(name).setup.create_session("en", name)
+    for node in nodes:
+        session.standby(node)
+    grade = grade_session("ann", session.dumps())
+    assert (grade.points, [number for number, _ in grade.unmet_goals]) == (points, unmet)
+    assert grade.actions == tuple(f"node1# crm node standby {node}" for node in nodes)
+
+
+@pytest.mark.parametrize("key", ["exercise", "scenario", "version", "revision", "answer", "seed"])
+def test_grade_repeats_little_of_submission(key: str) -> None:
+    header = get_exercise("failover/one-more").setup.create_session("en", "failover/one-more").header
+    assert len(repr(grade_session("a", json.dumps(header | {key: "x" * 10_000})))) < 1_000

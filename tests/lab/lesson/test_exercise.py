@@ -7,6 +7,7 @@ import pytest
 from hasim.course import Question, get_exercise, grade_session
 from hasim.course.selections import list_incident_ids
 from hasim.export.report import render_report
+from hasim.i18n import translate
 from hasim.lab import incident
 from hasim.lab.lesson.exercise import ExercisePanel, exercise, get_first_answer, identify_attempt, parse_result
 from hasim.lab.model import autosave
@@ -16,7 +17,7 @@ from hasim.lab.panels.history import render_history
 from hasim.lab.panels.terminal import TerminalPanel
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.equivalent_commands import find_last_equivalents
-from tests.support.exercise_cases import list_solution, typed
+from tests.support.exercise_cases import list_solution, revise_activity, typed
 
 
 @pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
@@ -300,3 +301,33 @@ def test_choice_of_several_nodes_is_formatted_as_a_list(lang: str, label: str) -
     quiz = get_exercise("screens/truth")
     assert isinstance(quiz, Question)
     assert quiz.format_choice("node1,node2", lang) == label
+
+
+def test_work_survives_revised_setup(folder: Path) -> None:
+    name = "failover/bring-back"
+    panel = cell(name)
+    for key in ("version", "revision"):
+        panel.session.set_metadata(key, None)
+    panel.show_hint()
+    for entry in list_solution(name):
+        panel.session.apply(entry)
+    assert panel.check()
+    revise_activity(name, setup={"inputs": "crm node standby node1"})
+    again = cell(name)
+    assert "has changed since" in again.card.html
+    grade = grade_session("", again.session.dumps())
+    assert (grade.points, grade.hints) == (100, 1)
+    again.restart()
+    assert again.session.header["revision"] == get_exercise(name).setup.revision
+    assert translate("exercise.passed", "en") in again.card.html
+
+
+def test_first_answer_stays_with_its_revision(folder: Path) -> None:
+    name = "failover/one-more"
+    panel = cell(name)
+    panel.select("nowhere")
+    panel.check()
+    revise_activity(name, inputs="true")
+    again = cell(name)
+    assert again.check()
+    assert grade_session("", again.session.dumps()).points == 100

@@ -24,7 +24,7 @@ from hasim.replay.steps import _clear_shell_histories
 from tests.lab.board_inspection import get_widget_states
 from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import PaneDriver
-from tests.support.exercise_cases import define_activity
+from tests.support.exercise_cases import define_activity, revise_activity
 
 NAME = "incidents/no-failover"
 
@@ -215,3 +215,15 @@ def test_repair_in_terminal_leads_to_debrief(lab_page: LabPage) -> None:
     page.click(".hasim-exercise-check")
     lab_page.wait_for_text(".jp-OutputArea", "fail-count=3")
     lab_page.wait_for_board()
+
+
+def test_attempt_resumes_after_values_change(folder: Path) -> None:
+    panel = run_cell(incident, NAME)
+    panel.show_hint()
+    revise_activity(NAME, values=panel.exercise.table["values"] | {"prefix": ["new"]})
+    again = run_cell(incident, NAME)
+    assert (again.session.nodes, again.hint_count) == (panel.session.nodes, 1)
+    solve(again)
+    assert grade_session("", again.session.dumps()).points == 100
+    again.restart()
+    assert again.session.nodes == ("new1", "new2")

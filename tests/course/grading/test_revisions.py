@@ -1,0 +1,160 @@
+"""Tests that attempts keep their points after hasim or a lesson changes, and that forgeries gain nothing."""
+
+import csv
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from hasim.cli import main
+from hasim.course import get_exercise, grade_session
+from hasim.course.activity import build_activity
+from hasim.course.grading.autograde import GradeStatus, SessionGrade
+from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
+from hasim.course.lessons import read_compiled
+from hasim.course.registry import find_revisions
+from hasim.course.revisions import compute_revision, read_revisions, update_archive
+from hasim.data import load_toml
+from scripts.save_attempts import find_missing, read_attempts, solve_activity
+from tests.support.exercise_cases import define_activity, revise_activity
+
+SAVED = read_attempts()
+MOVE: dict[str, Any] = {
+    "title": "Move",
+    "text": "Move the website.",
+    "setup": "tutorial",
+    "goals": {"runs": {"resource": "httpd", "on": "node2"}},
+    "solution": "crm node standby node1",
+}
+SOLVED = [{"at": "node1", "run": MOVE["solution"]}, {"settle": True}]
+LESSON = """# Week 3
+
+```{task} move
+title = "Move"
+text = "Move the website."
+setup.inputs = "touch /tmp/first"
+goals.runs = { resource = "httpd", on = "node2" }
+solution = "crm node standby node1"
+```
+
+```{task} night
+title = "Night"
+text = "The website is down."
+values.target = ["{group}", "{server}"]
+trigger = "crm resource stop {target}"
+solution = "crm resource start {target}"
+```
+"""
+
+
+def edit_header(text: str, **changes: object) -> str:
+    """Change the header of a session file. None removes a key."""
+    header, _, inputs = text.partition("\n")
+    edited = {key: value for key, value in (json.loads(header) | changes).items() if value is not None}
+    return f"{json.dumps(edited)}\n{inputs}"
+
+
+def test_every_revision_has_saved_attempt() -> None:
+    assert not find_missing(), "run: python -m scripts.save_attempts"
+
+
+def test_saved_attempts_still_have_their_setups() -> None:
+    for key, text in SAVED.items():
+        name, revision = key.split("@")
+        header = json.loads(text.partition("\n")[0])
+        activity = build_activity(name, find_revisions(name)[revision], header.get("exam", header.get("seed", 0)))
+        assert (activity.setup.revision, activity.setup.matches_header(header, name)) == (revision, True), key
+
+
+@pytest.mark.parametrize("key", SAVED)
+@pytest.mark.exhaustive(sample=3)
+def test_saved_attempt_keeps_its_points(key: str) -> None:
+    grade = grade_session("", SAVED[key])
+    assert (grade.remark, grade.unmet_goals, grade.points) == ("", (), 100)
+
+
+def test_archive_keeps_every_revision_but_no_rewording() -> None:
+    tables = [MOVE | {"removes": ["vip"]}, MOVE | {"setup": "bare"}, MOVE, MOVE | {"setup": "bare"}]
+    compiled: dict[str, Any] = {}
+    for activities in (*({"mine/move": table} for table in tables), {}):
+        compiled = {"activities": activities, "revisions": update_archive(compiled, activities)}
+    assert read_revisions(compiled, "mine/move") == {compute_revision(table): table for table in tables}
+    reworded = MOVE | {"text": "Go.", "goals": MOVE["goals"] | {"text": "moved"}, "solution": "crm resource ban web"}
+    assert update_archive({"activities": {"mine/move": MOVE}}, {"mine/move": reworded}) == {}
+
+
+@pytest.mark.parametrize("change", [{"setup": {"inputs": "touch /tmp/a"}}, {"goals": {"not": {"runs": "httpd"}}}])
+def test_passed_attempt_survives_change(change: dict[str, Any]) -> None:
+    name = define_activity("mine/move", **MOVE)
+    text = solve_activity(get_exercise(name))
+    revise_activity(name, **change)
+    for submitted in (text, edit_header(text, version=None, revision=None)):
+        grade = grade_session("", submitted)
+        assert (grade.points, grade.is_superseded) == (100, True)
+
+
+def test_corrected_goal_applies_to_earlier_attempt() -> None:
+    name = define_activity("mine/move", **MOVE | {"goals": {"not": {"runs": "httpd"}}})
+    text = solve_activity(get_exercise(name))
+    revise_activity(name, goals=MOVE["goals"])
+    assert grade_session("", text).points == 100
+
+
+@pytest.mark.parametrize(
+    ("claim", "remark"),
+    [
+        ({"prepared": SOLVED, "version": "9.0"}, "hasim 9.0,"),
+        ({"prepared": SOLVED, "revision": "abc"}, "revision abc)"),
+        ({"prepared": SOLVED, "revision": None}, "revision unknown)"),
+        ({"revision": "abc", "goals": []}, "revision abc)"),
+        ({"version": "9.0", "verdict": {"done": True}}, "hasim 9.0,"),
+        ({"version": "9.0", "hasim": 2}, "hasim 9.0,"),
+        ({"version": "9.0", "exercise": "new/task"}, "hasim 9.0,"),
+    ],
+)
+def test_other_version_is_named_and_earns_nothing(claim: dict[str, Any], remark: str) -> None:
+    name = define_activity("mine/move", **MOVE)
+    grade = grade_session("", edit_header(get_exercise(name).setup.create_session(name=name).dumps(), **claim))
+    assert (grade.status, grade.done, grade.points) == (GradeStatus.OTHER_VERSION, False, 0)
+    assert remark in grade.remark.partition("made with another version")[2]
+
+
+def test_other_version_is_not_reported_as_zero() -> None:
+    other = SessionGrade("kim", "mine/move", remark="other", status=GradeStatus.OTHER_VERSION)
+    learner = LearnerGrades("kim", (other, SessionGrade("kim", "mine/move")))
+    assert format_gradebook([learner], ["mine/move"]).splitlines()[1].startswith("kim,,,")
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+def test_class_is_graded_after_lesson_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    source, compiled = Path("week3.md"), Path("week3.lesson.json")
+    source.write_text(LESSON, encoding="utf-8")
+    assert main(["build", "week3.md"]) == 0
+    tasks = [build_activity(name, table, 41) for name, table in read_compiled(compiled)["activities"].items()]
+    for number, task in enumerate(tasks):
+        text = solve_activity(task)
+        header, *inputs = text.splitlines()
+        forged = edit_header(header, prepared=[*task.setup.inputs, *map(json.loads, inputs)])
+        for learner, submitted in {"ann": text, "eve": forged, "kim": edit_header(forged, version="9.0")}.items():
+            Path("class", learner).mkdir(parents=True, exist_ok=True)
+            Path("class", learner, f"{number}.jsonl").write_text(submitted, encoding="utf-8")
+
+    def check_gradebook() -> None:
+        assert main(["grade", "class", "--exercises", "week3.md", "-o", "grades.csv"]) == 0
+        ann, eve, kim = rows = list(csv.DictReader(Path("grades.csv").read_text(encoding="utf-8-sig").splitlines()))
+        assert [[row[task.name] for task in tasks] for row in rows] == [["100", "100"], ["", ""], ["", ""]]
+        assert (ann["remarks"], kim["total"]) == ("", "")
+        assert "initial state" in eve["remarks"]
+        assert "made with another version (hasim 9.0" in kim["remarks"]
+
+    shared = load_toml("incident_bases")["values"]
+    monkeypatch.setitem(shared, "group", [*shared["group"], "bakery"])
+    source.write_text(LESSON.replace("first", "second").replace('"{server}"', '"{server}", "{vip}"'), encoding="utf-8")
+    check_gradebook()
+    assert main(["build", "week3.md"]) == 0
+    for task in tasks:
+        assert build_activity(task.name, read_compiled(compiled)["activities"][task.name], 41).setup != task.setup
+    check_gradebook()
