@@ -57,7 +57,7 @@ def test_lesson_has_setup_visualization_and_exercises(lesson: Lesson) -> None:
     assert re.search(r"\.(plot\b|(downtime|failcounts|scores|events|placement)\()", code)
     expected = {name for name in load_exercises() if name.partition("/")[0] in lesson.topics}
     assert expected or lesson.incidents
-    assert lesson.incidents == tuple(re.findall(r'\bincident\("([^"]+)"', code))
+    assert lesson.incidents == re.findall(r'\bincident\("([^"]+)"', code)
     if lesson.is_core and lesson.number >= 6:
         assert cells[-1].startswith("incident(")
     assert expected <= set(re.findall(r'exercise\("([^"]+)"', code))
