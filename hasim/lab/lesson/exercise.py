@@ -174,8 +174,8 @@ class ExercisePanel:
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or self._is_incident
         self.board.controller.can_search = False
-        self._choices = exercise.list_choices(self.session) if isinstance(exercise, Question) else ()
         resumed = self._has_own_board and self._resume()
+        self._choices = self._list_choices()
         self.result = parse_result(self.session.header.get(RESULT_KEY))
         self._is_live = bool(exercise.table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
         self._trial_branch, self._home_branch = translate(self._TRIAL_BRANCH_KEY, lang), ""
@@ -203,6 +203,13 @@ class ExercisePanel:
     def _is_superseded(self) -> bool:
         return isinstance(self.exercise, Task) and _list_revisions(self.exercise)[-1].setup != self.exercise.setup
 
+    def _list_choices(self) -> tuple[str, ...]:
+        if not isinstance(self.exercise, Question):
+            return ()
+        start = self.session.fork()
+        start.reset()
+        return self.exercise.list_choices(start)
+
     def _create_board(self) -> Board:
         title = self.exercise.title.render(self.lang).partition(":")[0]
         return Board(self.exercise.setup.create_session(self.lang, self.exercise.name), lang=self.lang, title=title)
@@ -212,16 +219,14 @@ class ExercisePanel:
         autosave = self.board.controller.autosave
         if autosave is not None and autosave.resumable is not None and self._find_variant(autosave.resumable.header):
             autosave.resume(lambda done, of: None)
-            self.exercise = self._find_variant(self.session.header) or self.exercise
+        self.exercise = self._find_variant(self.session.header) or self.exercise
         if autosave is not None and autosave.messages:  # The replay was incomplete, so the saved result is stale.
             self.session.set_metadata(RESULT_KEY, None)
         return bool(self.session.history or self.session.redo_stack or self.answer or RESULT_KEY in self.session.header)
 
     def _find_variant(self, header: Mapping[str, Any]) -> Activity | None:
         """Return the activity of a saved session, or None if the session does not belong to this panel."""
-        saved = find_saved_revision(self.exercise, header)
-        # Only a first answer ties the learner to an earlier revision of a quiz.
-        return None if isinstance(saved, Question) and saved is not self.exercise else saved
+        return find_saved_revision(self.exercise, header)
 
     def _create_action(self, key: str, callback: Callable[[], object], *, enabled: object = True) -> CardAction:
         label = translate(f"exercise.{key}", self.lang)
@@ -413,9 +418,9 @@ class ExercisePanel:
 
     def open_new_session(self) -> None:
         """Start a new session, keeping the old one's file."""
-        if self._is_superseded:
-            self.exercise = _list_revisions(self.exercise)[-1]
+        self.exercise = _list_revisions(self.exercise)[-1]
         self.board.open(self.exercise.setup.create_session(self.lang, self.exercise.name))
+        self._choices = self._list_choices()
         self._clear_answer()
 
     def _clear_answer(self) -> None:

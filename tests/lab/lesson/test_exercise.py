@@ -303,7 +303,8 @@ def test_choice_of_several_nodes_is_formatted_as_a_list(lang: str, label: str) -
     assert quiz.format_choice("node1,node2", lang) == label
 
 
-def test_work_survives_revised_setup(folder: Path) -> None:
+def test_work_survives_revised_setup(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(autosave, "get_cell_id", lambda: "exercise")
     name = "failover/bring-back"
     panel = cell(name)
     for key in ("version", "revision"):
