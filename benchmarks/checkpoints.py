@@ -65,7 +65,7 @@ def measure_lesson(name: str) -> float:
 
 def main() -> int:
     """Measure the given lessons, or all of them."""
-    names = [each.name for each in LESSONS if each.setup and (str(each.number) in sys.argv or not sys.argv[1:])]
+    names = [each.name for each in LESSONS if each.setups and (str(each.number) in sys.argv or not sys.argv[1:])]
     print("CPU time in ms      Set-up  Background  Skipped cells  Median return  Slowest return")
     return int(max(map(measure_lesson, names)) > LIMIT_MS)
 

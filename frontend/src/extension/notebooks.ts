@@ -14,9 +14,10 @@ export function usesHasim(model: INotebookModel): boolean {
   return [...model.cells].some((cell) => /hasim|^%%(on|write) /.test(cell.sharedModel.getSource()));
 }
 
-/** Return the language of the notebook's folder (`ja`, `ja-pcs`), or else that of the page. */
+/** Return the language of the notebook or its folder (`ja`, `ja-pcs`), or else that of the page. */
 export function getLanguage(panel: NotebookPanel): Language {
-  return chooseLanguage(panel.context.path.split("/").at(-2), document.documentElement.lang);
+  const declared = String(panel.context.model.getMetadata("hasim_language")); // set in an instructor's lesson
+  return chooseLanguage(declared, panel.context.path.split("/").at(-2), document.documentElement.lang);
 }
 
 /** Return every output with its cell and its index in that cell. */
