@@ -16,6 +16,7 @@ from hasim.cli.console import (
 from hasim.cli.output_files import check_output
 from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus
+from hasim.course.grading.exercise_file import find_compiled_file
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
@@ -65,7 +66,7 @@ def run(args: Namespace) -> ExitStatus:
     if roster:
         submissions = apply_roster(submissions, roster, args.lang)
     sources = list({str(path) for submission in submissions for path in submission.files})
-    sources += filter(None, (args.exercises, args.roster))
+    sources += filter(None, (args.exercises, args.exercises and str(find_compiled_file(args.exercises)), args.roster))
     if args.output:
         check_output(args.output, sources)
     exam_tasks = [*(task.name for task in build_exam(options.exam)), *own] if args.exam is not None else []

@@ -9,7 +9,12 @@ from hasim.course.lessons import COMPILED_SUFFIX, read_compiled
 from hasim.course.variants import Table
 
 
-def load_exercise_file(path: str | PathLike[str]) -> Table:
-    """Read a compiled lesson, or the one beside a source or a notebook. Raise OSError or ExerciseError."""
+def find_compiled_file(path: str | PathLike[str]) -> Path:
+    """Return the compiled lesson beside a source or a notebook. Return any other path unchanged."""
     file = Path(path)
-    return read_compiled(file.with_suffix(COMPILED_SUFFIX) if file.suffix in (".md", ".ipynb") else file)
+    return file.with_suffix(COMPILED_SUFFIX) if file.suffix in (".md", ".ipynb") else file
+
+
+def load_exercise_file(path: str | PathLike[str]) -> Table:
+    """Read the last build of a lesson. Raise OSError or ExerciseError."""
+    return read_compiled(find_compiled_file(path))
