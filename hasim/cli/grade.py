@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from argparse import Namespace
 
@@ -10,6 +11,7 @@ from hasim.cli.console import (
     CommandError,
     ExitStatus,
     print_error,
+    report_write_errors,
     show_progress,
     use_utf8_output,
 )
@@ -18,12 +20,13 @@ from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import find_compiled_file
 from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
+from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
-from hasim.course.registry import PRACTICE_EXAM, list_gradable_ids
-from hasim.course.selections import build_exam
+from hasim.course.registry import PRACTICE_EXAM
 from hasim.host_files import read_text, write_text
+from hasim.i18n import translate
 
 EXAMPLES = (
     "hasim grade submissions -o grades.csv",
@@ -48,11 +51,14 @@ def add_arguments(parser: CommandParser) -> None:
     )
     add_exercises_option(parser)
     parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: standard output)")
+    parser.add_argument(
+        "--report", metavar="FILE", help="HTML class report (default: NAME.html if the output is NAME.csv)"
+    )
     parser.add_language_option()
 
 
 def run(args: Namespace) -> ExitStatus:
-    """Write the gradebook as CSV. If the output file cannot be written, print it instead."""
+    """Write the gradebook as CSV and the class report as HTML. If the gradebook cannot be written, print it instead."""
     options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds, args.exercises)
     own = list_own_exercises(args.exercises)
     try:
@@ -67,14 +73,16 @@ def run(args: Namespace) -> ExitStatus:
         submissions = apply_roster(submissions, roster, args.lang)
     sources = list({str(path) for submission in submissions for path in submission.files})
     sources += filter(None, (args.exercises, args.exercises and str(find_compiled_file(args.exercises)), args.roster))
-    if args.output:
-        check_output(args.output, sources)
-    exam_tasks = [*(task.name for task in build_exam(options.exam)), *own] if args.exam is not None else []
+    stem, suffix = os.path.splitext(args.output or "")
+    report_path = args.report or (f"{stem}.html" if suffix.lower() == ".csv" else "")
+    if args.output and report_path and os.path.realpath(args.output) == os.path.realpath(report_path):
+        raise CommandError("--report and --output must be different files", ExitStatus.USAGE)
+    for path in filter(None, (args.output, report_path)):
+        check_output(path, sources)
+    exam_tasks = list_exam_tasks(args.exam, own)
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)
-    attempted = {grade.exercise for learner in learners for grade in learner.grades}
-    built_in = [name for name in list_gradable_ids() if name in attempted]
-    text = format_gradebook(learners, exam_tasks or list(dict.fromkeys([*built_in, *own])), args.lang)
+    report = ClassReport(learners, options, exam_tasks)
     errors = {
         grade.remark for learner in learners for grade in learner.grades if grade.status is GradeStatus.EXERCISE_ERROR
     }
@@ -83,12 +91,27 @@ def run(args: Namespace) -> ExitStatus:
     status = ExitStatus.INVALID_DATA if errors else ExitStatus.OK
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
-    if args.output:
+    if not _write_gradebook(format_gradebook(learners, report.tasks, args.lang), args.output, sources):
+        return ExitStatus.CANNOT_WRITE
+    if report_path:
+        with report_write_errors(report_path):
+            write_text(report_path, report.to_html(), sources=sources)
+    if report_path or sys.stderr.isatty():
+        print(
+            translate(f"class_report.{'written' if report_path else 'offer'}", args.lang, path=report_path),
+            file=sys.stderr,
+        )
+    return status
+
+
+def _write_gradebook(text: str, path: str | None, sources: list[str]) -> bool:
+    """Write or print the gradebook, and return whether it went where the user wanted."""
+    if path:
         try:
-            write_text(args.output, text, sources=sources)
-            return status
+            write_text(path, text, sources=sources)
+            return True
         except OSError as error:
-            print_error(f"{args.output}: {error.strerror or error}; printing the table instead")
+            print_error(f"{path}: {error.strerror or error}; printing the table instead")
     use_utf8_output()
     print(text.removeprefix(BOM) if sys.stdout.isatty() else text, end="")
-    return ExitStatus.CANNOT_WRITE if args.output else status
+    return not path

@@ -2,7 +2,8 @@
 
 A `Task` asks the learner to bring a cluster into a given state. A `Question` asks what the cluster will do. Both are
 written in a lesson's source file and compiled by ``hasim build``. `get_exercise` and `load_exercises` look them up by
-id, `load_task` and `load_incident` start an attempt, and `grade_session` grades a saved one.
+id, `load_task` and `load_incident` start an attempt, and `grade_session` grades a saved one. `grade_submissions`
+grades a class.
 
 This package has no widgets; see `hasim.lab.exercise`.
 """
@@ -17,12 +18,14 @@ from hasim.course.question import ClusterQuestion
 if TYPE_CHECKING:
     from hasim.course.attempt import TaskAttempt, load_incident, load_task
     from hasim.course.grading.autograde import SessionGrade, grade_session
+    from hasim.course.grading.report import ClassReport, grade_submissions
     from hasim.course.quiz import Question
     from hasim.course.registry import get_exercise, load_exercises
     from hasim.course.selections import list_incidents
     from hasim.course.task import Task
 
 __all__ = [
+    "ClassReport",
     "ClusterQuestion",
     "ExerciseError",
     "ExerciseResult",
@@ -33,6 +36,7 @@ __all__ = [
     "TaskAttempt",
     "get_exercise",
     "grade_session",
+    "grade_submissions",
     "list_incidents",
     "load_exercises",
     "load_incident",
@@ -41,6 +45,7 @@ __all__ = [
 _LAZY_NAMES = {
     "attempt": ("TaskAttempt", "load_incident", "load_task"),
     "grading.autograde": ("SessionGrade", "grade_session"),
+    "grading.report": ("ClassReport", "grade_submissions"),
     "quiz": ("Question",),
     "registry": ("get_exercise", "load_exercises"),
     "selections": ("list_incidents",),

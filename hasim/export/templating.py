@@ -13,7 +13,7 @@ from hasim.views.palette import PALETTE_CSS
 if TYPE_CHECKING:
     from jinja2 import Environment
 
-_CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
+_CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f\ud800-\udfff]")
 
 
 class SafeHtml(str):

@@ -18,7 +18,7 @@ DOWNLOAD_DELAY_SECONDS: Final = 2.0
 """The delay in seconds between the first cell and the download, so that the live view can load first."""
 LIBRARY_USE: Final = re.compile(
     r"\b(matplotlib|networkx|pandas|plotting)\b|\.plot\b"
-    r"|\.(downtime|events|failcounts|placement|predictions|scores|\w*to_frame|\w+_graph)\b"
+    r"|\.(downtime|events|failcounts|placement|predictions|scores|\w*to_(data)?frame|\w+_graph)\b"
 )
 """Matches cells that must wait for the download. Imports are synchronous, so they cannot wait for it themselves."""
 

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import pytest
-from tests.course.solutions.fencing import ADD_FENCE_DEVICE
 
 from hasim import Session
 from hasim.course import get_exercise
 from hasim.linux.kernel_modules import has_watchdog
 
 SWITCH = "crm --force configure primitive sw stonith:fence_apc params ip=192.168.0.250 "
+
+ADD_FENCE_DEVICE = (
+    "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
+    'pcmk_host_map="node1:1;node2:2" op monitor interval=60s'
+)
 
 
 def test_masked_unit_fails_to_start_and_resource_moves() -> None:

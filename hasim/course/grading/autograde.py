@@ -6,7 +6,6 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum, auto
-from hashlib import blake2b
 from itertools import islice
 from os import PathLike
 
@@ -81,9 +80,6 @@ class SessionGrade:
         The number of inputs that the learner made.
     seconds : float
         The simulated time that those inputs took.
-    fingerprint : str
-        A hash of the learner's actions, for detecting identical work. Empty for quizzes and if there are no
-        actions.
     remark : str
         Why the session could not be graded, or ``""``.
     is_quiz : bool
@@ -122,7 +118,6 @@ class SessionGrade:
     misconception: str = ""
     inputs: int = 0
     seconds: float = 0.0
-    fingerprint: str = ""
     remark: str = ""
     is_quiz: bool = False
     status: GradeStatus = GradeStatus.GRADED
@@ -324,7 +319,6 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         grade,
         unmet_goals=tuple((number, text) for number, (text, met) in enumerate(result.goals, 1) if not met),
         actions=tuple(islice(_describe_actions(session.history), MAX_ACTIONS)),
-        fingerprint=_hash_actions(session.history),
     )
 
 
@@ -344,12 +338,3 @@ def _describe_actions(steps: Iterable[Step]) -> Iterator[str]:
             case _:
                 words = list(SessionInput(action).to_json().values())
         yield shorten(" ".join(" ".join(map(str, words)).split()), MAX_ACTION_CHARACTERS)
-
-
-def _hash_actions(steps: Iterable[Step]) -> str:
-    """Hash the sequence of actions, ignoring waits."""
-    actions = (step.input.action for step in steps)
-    serialized = [
-        SessionInput(action).to_json() for action in actions if not isinstance(action, WaitAction | SettleAction)
-    ]
-    return blake2b(json.dumps(serialized, sort_keys=True).encode(), digest_size=8).hexdigest() if serialized else ""

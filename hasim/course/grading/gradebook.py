@@ -5,11 +5,13 @@ from __future__ import annotations
 import csv
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from io import StringIO
 from unicodedata import category, normalize
 
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
+from hasim.course.grading.similarity import find_similar_work
+from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.selections import PHASES, build_test
 from hasim.i18n import format_list, translate
 
@@ -24,6 +26,7 @@ class LearnerGrades:
     name: str
     grades: tuple[SessionGrade, ...] = ()
     remarks: tuple[str, ...] = ()
+    predictions: tuple[SubmittedAnswer, ...] = ()
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], lang: str = "en") -> str:
@@ -35,13 +38,15 @@ def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], la
     writer.writerow(
         [translate("grade.learner", lang), *names, *(translate(f"grade.{column}", lang) for column in trailing_columns)]
     )
-    identical = _find_identical_work(learners)
-    for learner in learners:
-        counted = {name: grade for name in names if (grade := select_grade(learner, name)) is not None}
+    rows, similar = [list_counted_grades(learner, names) for learner in learners], defaultdict(list)
+    for pair in find_similar_work(grade for row in rows for grade in row.values()):
+        similar[pair.learner, pair.task].append(pair.other)
+        similar[pair.other, pair.task].append(pair.learner)
+    for learner, counted in zip(learners, rows, strict=True):
         points = [counted[name].points if name in counted else "" for name in names]
         misconceptions = [f"{name}: {grade.misconception}" for name, grade in counted.items() if grade.misconception]
         duplicates = [
-            f"{name}: {format_list(others, lang)}" for name in names if (others := identical.get((learner.name, name)))
+            f"{name}: {format_list(others, lang)}" for name in names if (others := similar.get((learner.name, name)))
         ]
         conflicts = [
             translate("grade.conflict", lang, exercise=name, points=", ".join(map(str, sorted(scores))))
@@ -74,6 +79,11 @@ def _score_test(learner: LearnerGrades, phase: str) -> float | None:
     return sum(correct) / len(names) if len(correct) == len(names) else None
 
 
+def list_counted_grades(learner: LearnerGrades, tasks: Iterable[str]) -> dict[str, SessionGrade]:
+    """Return the result of `select_grade` for each task that has one."""
+    return {name: replace(grade, learner=learner.name) for name in tasks if (grade := select_grade(learner, name))}
+
+
 def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
     """Return the best attempt at a task, or the worst at a quiz, so that submitting every answer gains nothing."""
     if answers := _list_quiz_answers(learner, task):
@@ -82,7 +92,7 @@ def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
     # Opening the task again after an upgrade must not turn work that cannot be graded into a 0.
     minimum = 1 if _has_other_version(attempts) else 0
     grades = (grade for grade in attempts if not grade.remark and grade.points >= minimum)
-    return max(grades, key=lambda grade: (grade.points, bool(grade.fingerprint), not grade.uses_solution), default=None)
+    return max(grades, key=lambda grade: (grade.points, bool(grade.actions), not grade.uses_solution), default=None)
 
 
 def _has_other_version(grades: Iterable[SessionGrade]) -> bool:
@@ -93,20 +103,6 @@ def _list_quiz_answers(learner: LearnerGrades, task: str) -> list[SessionGrade]:
     """Return the first answers to a quiz or, if there are none, the unchecked ones."""
     grades = [grade for grade in learner.grades if grade.exercise == task and grade.is_quiz and not grade.remark]
     return [grade for grade in grades if grade.is_first_answer] or grades
-
-
-def _find_identical_work(learners: Iterable[LearnerGrades]) -> dict[tuple[str, str], list[str]]:
-    """Map (learner, exercise) to the other learners with the same fingerprint."""
-    authors: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
-    for learner in learners:
-        for grade in learner.grades:
-            if grade.fingerprint:
-                authors[grade.exercise, grade.fingerprint][learner.name] = None
-    matches: dict[tuple[str, str], dict[str, None]] = defaultdict(dict)
-    for (task, _), names in authors.items():
-        for name in names:
-            matches[name, task].update(dict.fromkeys(other for other in names if other != name))
-    return {key: list(others) for key, others in matches.items()}
 
 
 def _sanitize_cell(text: str) -> str:

@@ -127,7 +127,11 @@ def grade_class(
             remarks.append(translate("grade.no-work", lang, files=names))
         elif not grades and not remarks:
             remarks.append(translate("grade.nothing", lang))
-        learners.append(LearnerGrades(submission.learner, grades, _limit_remarks(remarks, lang)))
+        learners.append(
+            LearnerGrades(
+                submission.learner, grades, _limit_remarks(remarks, lang), tuple(submission.predictions.values())
+            )
+        )
         progress(len(learners), len(submissions))
     return learners
 

@@ -25,6 +25,7 @@ from hasim.course.record import RECORD_SUFFIX, NotebookRecord
 from hasim.course.spaced_repetition import LOG_FILE
 from hasim.host_files import read_bytes
 from hasim.i18n import translate
+from hasim.i18n.display import truncate
 
 SESSION_SUFFIX, NOTEBOOK_SUFFIX, ARCHIVE_SUFFIX = ".jsonl", ".ipynb", ".zip"
 SIZE_LIMITS_MB = {SESSION_SUFFIX: 8, RECORD_SUFFIX: 8, NOTEBOOK_SUFFIX: 16, ARCHIVE_SUFFIX: 64}
@@ -37,6 +38,7 @@ MAX_FOLDERS, MAX_DEPTH = 20_000, 20
 """The limits on the folders that are searched per learner."""
 MAX_COMPRESSION_RATIO, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_ENTRIES = 100, 2, 50_000
 """The limits beyond which an archive is rejected as a bomb. The ratio applies to entries over 1 MiB."""
+MAX_ANSWER_CHARACTERS = 200
 IGNORED = (".ipynb_checkpoints", "lost+found", "__MACOSX")
 _UTF8_FLAG = 0x800
 _ADDED_SUFFIX = re.compile(r"\.(json|txt)\Z")
@@ -54,6 +56,18 @@ class SubmittedSession:
     modified: float = 0.0
 
 
+@dataclass(frozen=True, slots=True)
+class SubmittedAnswer:
+    """A first answer. `key` identifies the question and `value` the choice, whatever the language of the texts."""
+
+    key: str
+    context: str
+    question: str
+    value: str
+    label: str
+    is_correct: bool
+
+
 @dataclass(slots=True)
 class LearnerSubmission:
     """A learner's sessions, and any problems in collecting them.
@@ -68,6 +82,7 @@ class LearnerSubmission:
     sessions: list[SubmittedSession] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
     unused: list[str] = field(default_factory=list)
+    predictions: dict[str, SubmittedAnswer] = field(default_factory=dict)
 
     def extend(self, other: LearnerSubmission) -> None:
         """Add another submission of the same learner."""
@@ -75,6 +90,7 @@ class LearnerSubmission:
         self.sessions += other.sessions
         self.remarks += other.remarks
         self.unused += other.unused
+        self.predictions = other.predictions | self.predictions
 
 
 def get_file_kind(name: str) -> str:
@@ -204,7 +220,9 @@ class SubmissionReader:
         kind = get_file_kind(name)
         try:
             if kind != ARCHIVE_SUFFIX:
-                self._add_sessions(name, _extract_sessions(kind, data), modified)
+                record = _extract_record(kind, data)
+                self._add_sessions(name, [*record.attempts.values(), *record.sessions.values()], modified)
+                self._add_predictions(record)
             elif depth >= MAX_ARCHIVE_DEPTH:
                 self._report(name, "grade.bomb")
             else:
@@ -223,6 +241,17 @@ class SubmissionReader:
         if get_file_kind(name) == NOTEBOOK_SUFFIX and not any(map(read_exercise_name, texts[:room])):
             self.submission.unused.append(name)
 
+    def _add_predictions(self, record: NotebookRecord) -> None:
+        predictions = self.submission.predictions
+        for key, data in record.select("predict:").answers.items():
+            match data:
+                case {"question": str(question), "answer": str(value), "correct": bool(is_correct)} if (
+                    len(predictions) < MAX_FILES
+                ):
+                    texts = (key, data.get("cell", key.split(":")[1]), question, value, data.get("label", value))
+                    key, context, question, value, label = map(_clean_text, texts)
+                    predictions.setdefault(key, SubmittedAnswer(key, context, question, value, label, is_correct))
+
     def _report_folder(self, error: OSError) -> None:
         self._report("", "grade.unreadable", reason=f"{error.strerror} ({Path(str(error.filename)).name})")
 
@@ -232,14 +261,17 @@ class SubmissionReader:
             self.submission.remarks.append(remark)
 
 
-def _extract_sessions(kind: str, data: bytes) -> list[str]:
-    """Return the session files in a session file, record or notebook, frozen attempts first."""
+def _clean_text(value: object) -> str:
+    return truncate(value, MAX_ANSWER_CHARACTERS).encode(errors="replace").decode() if isinstance(value, str) else ""
+
+
+def _extract_record(kind: str, data: bytes) -> NotebookRecord:
+    """Return the work in a session file, record or notebook."""
     text = decode_bytes(data, cut=True)
     if kind == SESSION_SUFFIX:
-        return [text.replace("\r\n", "\n").replace("\r", "\n")]
+        return NotebookRecord({"": text.replace("\r\n", "\n").replace("\r", "\n")})
     parse = NotebookRecord.from_notebook if kind == NOTEBOOK_SUFFIX else NotebookRecord.from_json
-    record = parse(json.loads(text))
-    return [*record.attempts.values(), *record.sessions.values()]
+    return parse(json.loads(text))
 
 
 def read_exercise_name(text: str) -> str | None:

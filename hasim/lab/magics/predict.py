@@ -243,7 +243,9 @@ class PredictionPrompt:
         text, edge = self._describe_verdict(prediction.grade(controller.session))
         if answer:
             question = format_question(self._question, self._lang)
-            RECORD.keep_answer(self._key, {"question": question, "answer": answer, "correct": edge == RIGHT})
+            commands = "; ".join(line for line in self._cell.splitlines() if line and not line.startswith("%%"))
+            texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}
+            RECORD.keep_answer(self._key, {**texts, "answer": answer, "correct": edge == RIGHT})
         style = f'style="border-left:3px solid {edge};padding-left:8px"'
         shown = self._view.cluster_widget.view_data
         animation = shown["animation_id"] if shown else ""

@@ -122,13 +122,13 @@ def test_truncated_last_line_is_ignored() -> None:
     assert grade_session("a", dump_solution() + '{"at": "node1", "ru').points == 100
 
 
-def test_fingerprint_ignores_waits() -> None:
+def test_actions_omit_waits() -> None:
     session = get_exercise(NAME).setup.create_session("ja", NAME)
-    assert grade_session("a", session.dumps()).fingerprint == ""
+    assert grade_session("a", session.dumps()).actions == ()
     for entry in list_solution(NAME):
         session.wait(3)
         session.apply(entry)
-    assert grade_session("a", session.dumps()).fingerprint == grade_session("b", dump_solution()).fingerprint != ""
+    assert grade_session("a", session.dumps()).actions == grade_session("b", dump_solution()).actions != ()
 
 
 @pytest.mark.parametrize(("nodes", "points", "unmet"), [(["node1", "node2"], 50, [2, 3]), (["node1"], 75, [3])])

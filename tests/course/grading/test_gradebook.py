@@ -17,7 +17,14 @@ def format_rows(*learners: LearnerGrades, lang: str = "en") -> list[list[str]]:
 
 
 def create_grade(points: int, *, work: str = "", misconception: str = "") -> SessionGrade:
-    return SessionGrade("", "exam/build", points == 100, points=points, fingerprint=work, misconception=misconception)
+    return SessionGrade(
+        "",
+        "exam/build",
+        points == 100,
+        points=points,
+        actions=tuple(f"{work} {step}" for step in range(4) if work),
+        misconception=misconception,
+    )
 
 
 def test_best_attempt_at_a_task_counts() -> None:

@@ -1,0 +1,219 @@
+"""The results of a class as DataFrames, and as one HTML page."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Sequence
+from os import PathLike, fspath
+from statistics import mode
+from typing import TYPE_CHECKING
+
+from hasim.course.grading.autograde import GradeStatus
+from hasim.course.grading.exercise_file import load_exercise_file
+from hasim.course.grading.gradebook import LearnerGrades, list_counted_grades
+from hasim.course.grading.runner import GradingOptions, grade_class
+from hasim.course.grading.similarity import find_similar_work
+from hasim.course.grading.submissions import find_submissions
+from hasim.course.grading.submitted_files import SubmittedAnswer
+from hasim.course.registry import PRACTICE_EXAM, list_gradable_ids, list_tables
+from hasim.course.revisions import list_graded_ids
+from hasim.course.selections import build_exam
+from hasim.course.variants import select_variant
+from hasim.export.templating import render_template
+from hasim.i18n import translate
+from hasim.replay.dataframes import build_frame
+
+if TYPE_CHECKING:
+    import pandas as pd
+
+
+class ClassReport:
+    """What a class has achieved and misunderstood. `grade_submissions` creates it.
+
+    Each table uses the attempt that counts: the best one at a task, and the first answer to a question.
+
+    Attributes
+    ----------
+    tasks : list of str
+        The ids of the graded tasks and questions, in course order.
+    """
+
+    def __init__(self, learners: Sequence[LearnerGrades], options: GradingOptions, tasks: Iterable[str] = ()) -> None:
+        own = load_exercise_file(options.exercise_file) if options.exercise_file else None
+        attempted = {grade.exercise for learner in learners for grade in learner.grades}
+        built_in = [name for name in list_gradable_ids() if name in attempted]
+        self.tasks = list(dict.fromkeys(list(tasks) or [*built_in, *(list_graded_ids(own) if own else ())]))
+        self._tables = list_tables() | (own["activities"] if own else {})
+        self._learners, self._lang = learners, options.lang
+        self._rows = [list_counted_grades(learner, self.tasks) for learner in learners]
+        self._grades = [grade for row in self._rows for grade in row.values()]
+
+    def __repr__(self) -> str:
+        return f"<ClassReport: {len(self._learners)} learners, {len(self.tasks)} tasks>"
+
+    def points(self) -> pd.DataFrame:
+        """Return the points, from 0 to 100.
+
+        Returns
+        -------
+        pandas.DataFrame
+            One row per learner and one Int64 column per task. A value is missing if there is no gradable attempt.
+        """
+        rows = [
+            (learner.name, *(row[task].points if task in row else None for task in self.tasks))
+            for learner, row in zip(self._learners, self._rows, strict=True)
+        ]
+        return build_frame(rows, {"learner": str} | dict.fromkeys(self.tasks, "Int64")).set_index("learner")
+
+    def unmet_goals(self) -> pd.DataFrame:
+        """Return the goals that learners did not meet, most frequent first. Tasks that were only opened are ignored.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The columns are ``task``, ``goal``, ``learners`` (who did not meet it), ``attempted`` (who worked on the
+            task), and ``misconception`` (the id that was detected in most of these learners' work, or "").
+        """
+        worked = [grade for grade in self._grades if grade.actions and not grade.is_quiz]
+        attempted, groups = Counter(grade.exercise for grade in worked), defaultdict(list)
+        for grade in worked:
+            for number, text in grade.unmet_goals:  # The text depends on the variant.
+                groups[grade.exercise, grade.revision, number].append((text, grade.misconception))
+        rows = []
+        for (task, _, _), group in groups.items():
+            texts, mistakes = zip(*group, strict=True)
+            mistake = mode(mistakes) if 2 * mistakes.count(mode(mistakes)) > len(group) else ""
+            rows.append((task, mode(texts), len(group), attempted[task], mistake))
+        dtypes = {"task": str, "goal": str, "learners": int, "attempted": int, "misconception": str}
+        return build_frame(sorted(rows, key=lambda row: (-row[2], row[3])), dtypes)
+
+    def wrong_answers(self) -> pd.DataFrame:
+        """Return the wrong first answers to predictions and graded questions, most frequent first.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The columns are ``context`` (the commands of a prediction, or the id of a question), ``question``,
+            ``answer``, ``learners`` (who gave it), and ``answered`` (who answered the question). Predictions are taken
+            from the notebooks without being verified.
+        """
+        answers = [answer for learner in self._learners for answer in learner.predictions]
+        answers += [
+            SubmittedAnswer(
+                grade.exercise,
+                grade.exercise,
+                self._get_title(grade.exercise),
+                grade.answer,
+                grade.answer_label,
+                grade.done,
+            )
+            for grade in self._grades
+            if grade.is_quiz
+        ]
+        answered, groups = Counter(answer.key for answer in answers), defaultdict(list)
+        for answer in answers:
+            if not answer.is_correct:
+                groups[answer.key, answer.value].append((answer.context, answer.question, answer.label))
+        rows = [(*mode(texts), len(texts), answered[key]) for (key, _), texts in groups.items()]
+        dtypes = {"context": str, "question": str, "answer": str, "learners": int, "answered": int}
+        return build_frame(sorted(rows, key=lambda row: (-row[3], row[4])), dtypes)
+
+    def hints(self) -> pd.DataFrame:
+        """Return the attempts in which a learner used a hint or Show me. Neither costs points.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The columns are ``task``, ``learner``, ``hints`` (int), and ``saw_solution`` (bool).
+        """
+        rows = [(grade.exercise, grade.learner, grade.hints, grade.uses_solution) for grade in self._grades]
+        dtypes = {"task": str, "learner": str, "hints": int, "saw_solution": bool}
+        return build_frame((row for row in rows if any(row[2:])), dtypes)
+
+    def similar_work(self) -> pd.DataFrame:
+        """Return the pairs of attempts that share a random variant or an unusual sequence of commands.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The columns are ``task``, ``learner``, ``other``, ``same_seed`` (bool), and ``shared_actions`` (int).
+            A pair is a reason to ask the learners, not proof of copying.
+        """
+        dtypes = {"task": str, "learner": str, "other": str, "same_seed": bool, "shared_actions": int}
+        return build_frame(find_similar_work(self._grades), dtypes)
+
+    def to_html(self) -> str:
+        """Return the report as a page that needs no other file and contains no scripts.
+
+        Returns
+        -------
+        str
+            An HTML document.
+        """
+        other_version = [
+            {grade.exercise for grade in learner.grades if grade.status is GradeStatus.OTHER_VERSION}
+            for learner in self._learners
+        ]
+        tables = ("unmet_goals", "wrong_answers", "hints", "similar_work")
+        return render_template(
+            "class_report.html",
+            lang=self._lang,
+            say=lambda key, **fields: translate(f"class_report.{key}", self._lang, **fields),
+            titles={task: self._get_title(task) for task in self.tasks},
+            learners=list(zip(self._learners, self._rows, other_version, strict=True)),
+            **{name: getattr(self, name)().to_dict("records") for name in tables},
+        )
+
+    def _get_title(self, task: str) -> str:
+        title = str(select_variant(self._tables.get(task, {}).get("title", task), self._lang, "crm"))
+        return task if "{" in title else title  # A placeholder differs between learners.
+
+
+def list_exam_tasks(exam: int | None, own: Iterable[str]) -> list[str]:
+    """Return the ids that are graded for an exam number, or [] to grade everything."""
+    return [] if exam is None else [*(task.name for task in build_exam(exam or PRACTICE_EXAM)), *own]
+
+
+def grade_submissions(
+    path: str | PathLike[str], *, exercises: str | PathLike[str] = "", exam: int | None = None, lang: str = "en"
+) -> ClassReport:
+    """Grade a class as ``hasim grade`` does, replaying each session in a subprocess with resource limits.
+
+    Parameters
+    ----------
+    path : str or pathlib.Path
+        A folder or zip archive with one file or subfolder per learner.
+    exercises : str or pathlib.Path, optional
+        Your own built lesson, as its ``.md`` or ``.lesson.json`` file.
+    exam : int, optional
+        Grade the exam with this number instead of the built-in exercises.
+    lang : {"en", "ja"}, default "en"
+        The language of goals, remarks, and the page.
+
+    Returns
+    -------
+    ClassReport
+
+    Raises
+    ------
+    OSError
+        If `path` or `exercises` cannot be read.
+    ExerciseError
+        If `exercises` is not a built lesson.
+
+    Examples
+    --------
+    >>> from pathlib import Path
+    >>> from hasim.course import load_task
+    >>> attempt = load_task("failover/bring-back")
+    >>> attempt.session.cleanup("httpd")
+    >>> Path("class").mkdir()
+    >>> _ = attempt.session.save("class/ann.jsonl")
+    >>> grade_submissions("class").unmet_goals()[["goal", "learners"]]
+                            goal  learners
+    0  the website runs on node1         1
+    """
+    options = GradingOptions(exam or PRACTICE_EXAM, lang, exercise_file=fspath(exercises))
+    tasks = list_exam_tasks(exam, list_graded_ids(load_exercise_file(exercises)) if exercises else ())
+    submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file)
+    return ClassReport(grade_class(submissions, options, tasks, lambda done, total: None), options, tasks)

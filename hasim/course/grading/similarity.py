@@ -1,0 +1,55 @@
+"""Find attempts that are more alike than independent work usually is."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
+from difflib import SequenceMatcher
+from itertools import combinations
+from typing import Final, NamedTuple
+
+from hasim.course.grading.autograde import SessionGrade
+
+DEFAULT_SEEDS: Final = (None, 0, 1)
+MAX_RARE_LEARNERS, MAX_RARE_FRACTION = 3, 0.15
+"""A seed or command that more learners share than both limits is evidence of the lesson, not of copying."""
+MIN_SHARED_ACTIONS, MIN_RARE_ACTIONS, MIN_SHARED_FRACTION = 4, 2, 0.8
+
+
+class SimilarPair(NamedTuple):
+    """Two learners' attempts at a task, whether they have one random variant, and the actions that they share."""
+
+    task: str
+    learner: str
+    other: str
+    same_seed: bool
+    shared_actions: int
+
+
+def find_similar_work(grades: Iterable[SessionGrade]) -> list[SimilarPair]:
+    """Compare attempts, of which there is at most one per learner and task. The strongest evidence comes first."""
+    by_task = defaultdict(list)
+    for grade in grades:
+        if grade.actions and not grade.is_quiz:
+            by_task[grade.exercise].append(grade)
+    pairs = (pair for attempts in by_task.values() for pair in _compare_attempts(attempts))
+    return sorted(pairs, key=lambda pair: (not pair.same_seed, -pair.shared_actions))
+
+
+def _compare_attempts(attempts: list[SessionGrade]) -> Iterator[SimilarPair]:
+    limit = max(MAX_RARE_LEARNERS, MAX_RARE_FRACTION * len(attempts))
+    seeds = Counter(attempt.seed for attempt in attempts)
+    uses = Counter(action for attempt in attempts for action in set(attempt.actions))
+    rare = {action for action, count in uses.items() if 1 < count <= limit}
+    for first, second in combinations(attempts, 2):
+        same_seed = first.seed == second.seed and first.seed not in DEFAULT_SEEDS and seeds[first.seed] <= limit
+        saw_solution = first.uses_solution and second.uses_solution
+        if same_seed or (
+            not saw_solution and len(rare.intersection(first.actions, second.actions)) >= MIN_RARE_ACTIONS
+        ):
+            shared = sum(
+                block.size for block in SequenceMatcher(None, first.actions, second.actions).get_matching_blocks()
+            )
+            shorter = min(len(first.actions), len(second.actions))  # Padding a copy does not hide it.
+            if same_seed or shared >= max(MIN_SHARED_ACTIONS, MIN_SHARED_FRACTION * shorter):
+                yield SimilarPair(first.exercise, first.learner, second.learner, same_seed, shared)
