@@ -93,7 +93,7 @@ class ClassReport:
         Returns
         -------
         pandas.DataFrame
-            The columns are ``context`` (the commands of a prediction, or the id of a question), ``question``,
+            The columns are ``context`` (a prediction's cell id and commands, or the id of a question), ``question``,
             ``answer``, ``learners`` (who gave it), and ``answered`` (who answered the question). Predictions are taken
             from the notebooks without being verified.
         """
@@ -159,14 +159,21 @@ class ClassReport:
             "class_report.html",
             lang=self._lang,
             say=lambda key, **fields: translate(f"class_report.{key}", self._lang, **fields),
+            get_hint=self._get_hint,
             titles={task: self._get_title(task) for task in self.tasks},
             learners=list(zip(self._learners, self._rows, other_version, strict=True)),
             **{name: getattr(self, name)().to_dict("records") for name in tables},
         )
 
     def _get_title(self, task: str) -> str:
-        title = str(select_variant(self._tables.get(task, {}).get("title", task), self._lang, "crm"))
-        return task if "{" in title else title  # A placeholder differs between learners.
+        return self._select_text(self._tables.get(task, {}).get("title", "")) or task
+
+    def _get_hint(self, task: str, mistake: str) -> str:
+        return self._select_text(self._tables.get(task, {}).get("misconceptions", {}).get(mistake, {}).get("hint", ""))
+
+    def _select_text(self, versions: object) -> str:
+        text = str(select_variant(versions, self._lang, "crm"))
+        return "" if "{" in text else text  # A placeholder differs between learners.
 
 
 def list_exam_tasks(exam: int | None, own: Iterable[str]) -> list[str]:

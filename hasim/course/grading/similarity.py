@@ -12,7 +12,7 @@ from hasim.course.grading.autograde import SessionGrade
 
 DEFAULT_SEEDS: Final = (None, 0, 1)
 MAX_RARE_LEARNERS, MAX_RARE_FRACTION = 3, 0.15
-"""A seed or command that more learners share than both limits is evidence of the lesson, not of copying."""
+"""A command that more learners share than both limits is evidence of the lesson, not of copying."""
 MIN_SHARED_ACTIONS, MIN_RARE_ACTIONS, MIN_SHARED_FRACTION = 4, 2, 0.8
 
 
@@ -39,10 +39,11 @@ def find_similar_work(grades: Iterable[SessionGrade]) -> list[SimilarPair]:
 def _compare_attempts(attempts: list[SessionGrade]) -> Iterator[SimilarPair]:
     limit = max(MAX_RARE_LEARNERS, MAX_RARE_FRACTION * len(attempts))
     seeds = Counter(attempt.seed for attempt in attempts)
+    assigned = [seed for seed, count in seeds.items() if count > max(MAX_RARE_LEARNERS, len(attempts) / 2)]
     uses = Counter(action for attempt in attempts for action in set(attempt.actions))
     rare = {action for action, count in uses.items() if 1 < count <= limit}
     for first, second in combinations(attempts, 2):
-        same_seed = first.seed == second.seed and first.seed not in DEFAULT_SEEDS and seeds[first.seed] <= limit
+        same_seed = first.seed == second.seed and first.seed not in (*DEFAULT_SEEDS, *assigned)
         saw_solution = first.uses_solution and second.uses_solution
         if same_seed or (
             not saw_solution and len(rare.intersection(first.actions, second.actions)) >= MIN_RARE_ACTIONS

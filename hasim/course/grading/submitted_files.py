@@ -248,7 +248,8 @@ class SubmissionReader:
                 case {"question": str(question), "answer": str(value), "correct": bool(is_correct)} if (
                     len(predictions) < MAX_FILES
                 ):
-                    texts = (key, data.get("cell", key.split(":")[1]), question, value, data.get("label", value))
+                    context = f"[{key.split(':')[1]}] {_clean_text(data.get('cell'))}"
+                    texts = (key, context, question, value, data.get("label", value))
                     key, context, question, value, label = map(_clean_text, texts)
                     predictions.setdefault(key, SubmittedAnswer(key, context, question, value, label, is_correct))
 

@@ -59,6 +59,7 @@ def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> N
     assert report.hints().values.tolist() == [[INCIDENT, "learner04", 3, False]]
     assert report.points().count().tolist() == [30, 3]
     page = report.to_html()
+    assert "The constraint that the move created" in page
     assert (
         page.index("no extra location") < page.index("the website runs on node1") < page.index("learner02, learner03")
     )

@@ -60,8 +60,10 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no CPU time limits")
 def test_replay_is_stopped_at_cpu_limit(tmp_path: Path) -> None:
-    learners = grade_files(tmp_path, 2, endless=dump_session(*[LONG_LOOP] * 40))
-    assert learners["endless"].remarks == ("endless.jsonl: used more than 2 seconds of CPU time",)
+    learners = grade_files(
+        tmp_path, 1, endless=dump_session(*[LONG_LOOP] * 40)
+    )  # Its size limit can be reached in 2 s.
+    assert learners["endless"].remarks == ("endless.jsonl: used more than 1 second of CPU time",)
 
 
 def test_subprocess_crash_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
