@@ -50,13 +50,8 @@ def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize(
-    ("name", "lang"),
-    [
-        pytest.param(name, lang, marks=() if name.startswith("07") else pytest.mark.exhaustive)
-        for name, lang in zip(LESSONS, cycle(["ja", "en"]))
-    ],
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("name", "lang"), list(zip(LESSONS, cycle(["ja", "en"]))))
 def test_diagram_is_current_and_visible_after_every_cell(lab_page: LabPage, lang: str, name: str) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     assert walk(lab_page, lang, name) == []

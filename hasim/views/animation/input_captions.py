@@ -106,6 +106,8 @@ def _caption_restarts(before: World, step: Step, make: Callable[..., Caption]) -
             record, records.FaultRecord | records.FenceSuccessRecord | records.PanicRecord | records.WatchdogRecord
         )
     }
+    # A command that fences its own node ends before the result is recorded.
+    forced |= {r.target for r in step.records if isinstance(r, records.FenceRequestRecord) and r.asker == r.target}
     for name, new in step.world.machines.items():
         old = before.machines[name]
         if name in forced or not old.on or (new.on and new.booted == old.booted):

@@ -50,6 +50,7 @@ def format_differences(played: Iterator[CrmComparison]) -> str:
 
 
 @pytest.mark.differential
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("name", LINES)
 def test_lines_match_real_crm(name, tmp_path):
     assert format_differences(compare_calls(CIB, batch_calls(parse_calls(LINES[name])), tmp_path)) == ""

@@ -64,3 +64,8 @@ def test_no_restart_is_reported_while_node_is_off() -> None:
     animation = animate(session, CUT[0], {"wait": 6})
     assert list_states(animation, "node2")[-1] == "booting"
     assert "rebooted" not in animation.summary
+
+
+def test_node_that_fences_itself_is_not_described_as_shut_down() -> None:
+    summary = animate(create_session(), *run_and_settle("stonith_admin --reboot node1")).summary
+    assert summary.startswith("node1 was fenced")
