@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import re
@@ -70,6 +71,9 @@ def run(args: Namespace) -> ExitStatus:
         path = Path(args.lesson).resolve()
         open_lab(path.parent, Path(path.name), lang, verbose=args.verbose)
         return ExitStatus.OK
+    if args.lesson.endswith(".ipynb") and not (os.path.exists(args.lesson) or notebooks.find_lesson(args.lesson, lang)):
+        message = translate("launch.no_file", lang, file=args.lesson, reason=os.strerror(errno.ENOENT))
+        raise CommandError(message, ExitStatus.NO_INPUT)
     lesson = resolve_lesson(args.lesson, lang)
     folder = get_learner_folder()
     report = notebooks.copy_lessons(folder)

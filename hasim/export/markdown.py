@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import cache
+from html import escape
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
@@ -17,6 +18,18 @@ def render_markdown(text: str) -> str:
     """Render Markdown. Raw HTML and unsafe links are shown as text, and an image becomes a link."""
     # TeX has its own commands for links and styles, so MathJax must skip the text.
     return f'<div class="hasim-markdown mathjax_ignore tex2jax_ignore">{_create_parser().render(text)}</div>'
+
+
+def render_code_spans(text: str) -> str:
+    """Render text whose only markup is backticks, so that the asterisks and backslashes of a command are kept."""
+    return str(_create_code_span_parser().renderInline(text)) if "`" in text else escape(text)
+
+
+@cache
+def _create_code_span_parser() -> MarkdownIt:
+    from markdown_it import MarkdownIt
+
+    return MarkdownIt("zero").enable("backticks")
 
 
 @cache

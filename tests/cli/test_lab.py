@@ -173,6 +173,12 @@ def test_unknown_lesson_error_lists_choices(
     assert opened == []
 
 
+def test_missing_notebook_is_reported(opened: list[tuple[Path, str]], capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["lab", "week3.ipynb"]) == 66
+    assert "No such file" in capsys.readouterr().err
+    assert opened == []
+
+
 def test_cib_option_creates_import_notebook(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     cib = tmp_path / "shop.xml"
     cib.write_text("<cib><configuration/><status/></cib>")

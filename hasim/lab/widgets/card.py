@@ -7,7 +7,7 @@ from typing import Any, Final, Literal, NamedTuple, TypedDict
 
 import ipywidgets as widgets
 
-from hasim.export.markdown import render_markdown
+from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.i18n import translate
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.lab.widgets.static_copy import StaticCopy
@@ -113,13 +113,13 @@ def render_instruction(title: str, text: str = "") -> str:
 
 
 def render_note(text: str) -> str:
-    """Render a secondary line of plain text, unless it is empty."""
-    return f'<div class="hasim-card-note">{escape(text)}</div>' if text else ""
+    """Render a secondary line of text, unless it is empty."""
+    return f'<div class="hasim-card-note">{render_code_spans(text)}</div>' if text else ""
 
 
 def render_hint(text: str, lang: str) -> str:
-    """Render a hint in plain text."""
-    return f'<div class="hasim-card-hint">{escape(translate("exercise.hint", lang, hint=text))}</div>'
+    """Render a hint."""
+    return f'<div class="hasim-card-hint">{render_code_spans(translate("exercise.hint", lang, hint=text))}</div>'
 
 
 def render_verdict(text: str, is_success: bool) -> str:
@@ -135,5 +135,5 @@ def render_checklist(goals: Sequence[tuple[str, bool | None]], observations: Seq
         mark, color = _MARKS[is_met]
         label = translate({True: "exercise.met", False: "exercise.open", None: "exercise.unchecked"}[is_met], lang)
         icon = f'<span role="img" aria-label="{label}" style="color:{color}">{mark}</span>'
-        rows.append(f'<div role="listitem">{icon} {escape(text)}{render_note(observation or "")}</div>')
+        rows.append(f'<div role="listitem">{icon} {render_code_spans(text)}{render_note(observation or "")}</div>')
     return f'<div class="hasim-card-goals" role="list">{"".join(rows)}</div>' if rows else ""
