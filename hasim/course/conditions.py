@@ -1,7 +1,7 @@
 """The conditions with which data files define goals and misconceptions.
 
 A condition is a table such as ``{"runs": {"resource": "web", "on": "node1"}}``. Each key selects the ``check_`` method
-of `ConditionChecker` with that name, and its value holds the arguments. See ``docs/how-to/extend.md``.
+of `ConditionChecker` with that name, and its value holds the arguments. See ``docs/reference/activities.md``.
 """
 
 from __future__ import annotations

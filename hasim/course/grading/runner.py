@@ -115,7 +115,8 @@ def grade_class(
     """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each learner."""
     learners, lang = [], options.lang
     for submission, graded in zip(submissions, SessionGrader(options).grade_all(submissions, tasks), strict=True):
-        grades = tuple(replace(grade, learner=submission.learner) for grade in graded.values())
+        name = shorten(submission.learner, MAX_REMARK_CHARACTERS)  # A name in a zip archive can have 64 KiB.
+        grades = tuple(replace(grade, learner=name) for grade in graded.values())
         remarks = [
             *submission.remarks,
             *(f"{item.name}: {grade.remark}" for item, grade in graded.items() if grade.remark),
@@ -128,9 +129,7 @@ def grade_class(
         elif not grades and not remarks:
             remarks.append(translate("grade.nothing", lang))
         learners.append(
-            LearnerGrades(
-                submission.learner, grades, _limit_remarks(remarks, lang), tuple(submission.predictions.values())
-            )
+            LearnerGrades(name, grades, _limit_remarks(remarks, lang), tuple(submission.predictions.values()))
         )
         progress(len(learners), len(submissions))
     return learners

@@ -11,6 +11,7 @@ from hasim.course.grading import runner
 from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
+from hasim.course.grading.submitted_files import LearnerSubmission
 from tests.support.exercise_cases import list_solution
 
 NAME = "failover/bring-back"
@@ -107,3 +108,8 @@ def test_submitting_every_quiz_answer_scores_zero(tmp_path: Path) -> None:
     learner = grade_files(tmp_path)["taro"]
     assert sorted(grade.points for grade in learner.grades) == [0, 100]
     assert format_gradebook([learner], [quiz.name]).splitlines()[1].startswith("taro,0,0,")
+
+
+def test_long_learner_name_does_not_inflate_gradebook() -> None:
+    learners = grade_class([LearnerSubmission("x" * 60_000)], GradingOptions(1), (), lambda done, of: None)
+    assert len(format_gradebook(learners, [NAME])) < 1000
