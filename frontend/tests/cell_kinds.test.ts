@@ -46,3 +46,16 @@ test("a lesson waits at the first unfinished card after the learner's position",
   );
   assert.equal(findStop(cells.with(1, { kind: "shell", state: "finished" }), 0), 2);
 });
+
+test("a lesson waits at its own code until it has run", () => {
+  const cells: CellProgress[] = [
+    { kind: "shell", state: "finished" },
+    { kind: "shell", state: "new" },
+    { kind: "python", state: "new" },
+    { kind: "step", state: "new" },
+  ];
+  assert.deepEqual(
+    [0, 2, 3].map((firstOwn) => findStop(cells, 0, (index) => index >= firstOwn)),
+    [1, 2, 3],
+  );
+});

@@ -6,7 +6,7 @@ A checkpoint file is JSON Lines with one `RecordedCell` per code cell, starting 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from hashlib import sha256
 from itertools import takewhile
@@ -117,12 +117,12 @@ class Checkpoints:
 
     def try_inputs(self, session: Session, start: int, end: int) -> Session | None:
         """Apply the inputs between two positions to a fork. Return it if it behaves as recorded, however configured."""
-        if summarize_status(session.world) != summarize_status(self.get(start).world):
+        if not _matches_status(session.world, self.get(start).world):
             return None
         trial, expected = simulate(session, *self._inputs[start:end], settle=False), self.get(end)
         pairs = zip(trial.history[len(session.history) :], expected.history[start:], strict=True)
         has_same_exits = all(step.result.exit == recorded.result.exit for step, recorded in pairs)
-        return trial if has_same_exits and summarize_status(trial.world) == summarize_status(expected.world) else None
+        return trial if has_same_exits and _matches_status(trial.world, expected.world) else None
 
     def find_position(self, session: Session, *, with_undone: bool = False) -> int | None:
         """Return how many of the recorded commands and faults a session has applied, or None if it has own changes.
@@ -181,8 +181,28 @@ def hash_configuration(world: World) -> str:
     return sha256(json.dumps(summarize_configuration(world), sort_keys=True).encode()).hexdigest()[:16]
 
 
-def summarize_status(world: World) -> object:
-    """Return a comparable summary of the machines, the network, the membership, the placement, and the failures."""
+def read_fail_counts(world: World) -> dict[tuple[str, str], int]:
+    """Return the fail counts that are not 0, by resource and node."""
+    return {
+        (resource, node): count
+        for view in read_statuses(world).values()
+        for resource, counts in view.failcounts.items()
+        for node, count in counts.items()
+        if count
+    }
+
+
+def _matches_status(world: World, recorded: World) -> bool:
+    """Compare two statuses, but only the fail counts of resources that have failed in the recording."""
+    failed = {resource for resource, _ in read_fail_counts(recorded)}
+    return summarize_status(world, failed) == summarize_status(recorded, failed)
+
+
+def summarize_status(world: World, resources: Container[str] | None = None) -> object:
+    """Return a comparable summary of the machines, the network, the membership, the placement, and the failures.
+
+    If `resources` is given, the failures of other resources are left out.
+    """
     machines = {
         name: (
             machine.power,
@@ -192,7 +212,10 @@ def summarize_status(world: World) -> object:
         for name, machine in world.machines.items()
     }
     statuses = {
-        node: (view.dc, view.quorate, view.nodes, view.settled, view.failcounts)
+        node: (
+            (view.dc, view.quorate, view.nodes, view.settled),
+            {name: counts for name, counts in view.failcounts.items() if resources is None or name in resources},
+        )
         for node, view in read_statuses(world).items()
     }
     return machines, world.network, find_running(world), statuses

@@ -22,8 +22,8 @@ class NoSessionError(UsageError):
 class CellBinder(Protocol):
     """The open lesson, which knows the cluster and the checkpoint of each cell."""
 
-    def bind_cell(self) -> Callable[[], None]:
-        """Return a function that prepares the cluster for the running cell again."""
+    def bind_cell(self) -> Callable[[], bool | None]:
+        """Return a function that prepares the cluster for the running cell again, and returns True if it was reset."""
 
     def can_wait(self, question_id: str) -> bool:
         """Return whether the question of a cell can stay open while the current cell runs."""
@@ -59,7 +59,7 @@ def get_session() -> Session:
     return CURRENT.session
 
 
-def bind_cell() -> Callable[[], None]:
+def bind_cell() -> Callable[[], bool | None]:
     """Return a callback that restores the current cell's cluster, for widget actions that run later."""
     return CURRENT.lesson.bind_cell() if CURRENT.lesson else lambda: None
 

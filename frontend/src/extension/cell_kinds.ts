@@ -35,13 +35,20 @@ export interface CellProgress {
   state: "new" | "open" | "finished";
 }
 
-/** Return the index of the step or question at which a lesson waits, or -1. It never waits before the cell `reached`. */
-export function findStop(cells: CellProgress[], reached: number): number {
+export const isCardKind = (kind: CellKind): boolean => kind === "step" || kind === "question";
+export const isPlainCode = (kind: CellKind): boolean => kind === "shell" || kind === "python";
+
+/**
+ * Return the index of the cell at which a lesson waits, or -1. It never waits before the cell `reached`.
+ * It waits at a step, at a question, and at plain code if `waitsForCode` accepts its index.
+ */
+export function findStop(cells: CellProgress[], reached: number, waitsForCode = (_index: number) => false): number {
   const start = Math.max(
     reached,
     cells.findLastIndex(({ state }) => state !== "new"),
   );
   return cells.findIndex(
-    ({ kind, state }, index) => index >= start && (kind === "step" || kind === "question") && state !== "finished",
+    ({ kind, state }, index) =>
+      index >= start && state !== "finished" && (isCardKind(kind) || (isPlainCode(kind) && waitsForCode(index))),
   );
 }

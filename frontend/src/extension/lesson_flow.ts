@@ -1,11 +1,19 @@
 // Presents a notebook as a lesson. It hides the calls that create cards, opens a step or a question when the learner
-// reaches it, and withholds the rest of the lesson until that card is done or skipped.
+// reaches it, and withholds the rest of the lesson until that card is done or skipped, or a code cell has run.
 
 import type { Cell, CodeCell, ICodeCellModel } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { createBox, createButton, createText } from "../dom";
 import { TEXTS } from "../texts";
-import { type CellProgress, canRunUnasked, classifyCode, definesOnlyNames, findStop } from "./cell_kinds";
+import {
+  type CellProgress,
+  canRunUnasked,
+  classifyCode,
+  definesOnlyNames,
+  findStop,
+  isCardKind,
+  isPlainCode,
+} from "./cell_kinds";
 import type { Connection } from "./connection";
 import { getLanguage, isCodeCell, isRunning } from "./notebooks";
 
@@ -47,7 +55,7 @@ export function readProgress(cell: Cell): CellProgress {
 export class LessonFlow {
   /** Whether the notebook has a set-up cell. Elsewhere, a question withholds only the text directly below it. */
   isLesson = false;
-  /** The step or question at which the lesson waits. */
+  /** The step, question or code cell at which the lesson waits. */
   stop: Cell | undefined;
   /** The last cell that has been selected. The table of contents and the search can select a withheld one. */
   private furthest: Cell | undefined;
@@ -174,7 +182,9 @@ export class LessonFlow {
     panel.toggleClass("hasim-lesson", this.isLesson);
     const reached = Math.max(this.furthest ? cells.indexOf(this.furthest) : 0, panel.content.activeCellIndex);
     this.furthest = cells[reached];
-    let stop = findStop(progress, this.isLesson ? reached : 0);
+    // The text of a lesson describes the results of its cells. That of the sandbox, for example, does not.
+    const describesResults = this.isLesson && !!first && getSource(first).includes("start_lesson(");
+    let stop = findStop(progress, this.isLesson ? reached : 0, (index) => describesResults && isOriginal(cells[index]));
     const isPlaying = !!panel.node.querySelector('.hasim-dock:not(.hasim-disconnected) [data-hasim-playing="true"]');
     if (isPlaying) {
       this.scheduleUpdate(ANIMATION_POLL_MS);
@@ -192,7 +202,8 @@ export class LessonFlow {
       cell.toggleClass("hasim-shell", /^(%%predict .*\n)?%%(on|write) /.test(getSource(cell)));
       if (this.isLesson && isOriginal(cell)) this.decorate(cell, { kind, state });
     });
-    if (this.isLesson && !isPlaying && progress[stop]?.state === "new") this.openIfReached(stop, progress);
+    if (this.isLesson && !isPlaying && progress[stop]?.state === "new" && isCardKind(progress[stop].kind))
+      this.openIfReached(stop, progress);
   }
 
   /** Open a card once the code above it has run and its place is on the screen. */
@@ -230,7 +241,7 @@ export class LessonFlow {
     const texts = TEXTS[getLanguage(this.panel)];
     const controls = this.controls.get(cell) ?? this.addControls(cell);
     const label = kind === "setup" && state === "finished" ? texts.refresh : texts.run[kind];
-    const isResumable = state === "open" && shownState !== "running" && (kind === "step" || kind === "question");
+    const isResumable = state === "open" && shownState !== "running" && isCardKind(kind);
     const title = kind === "exercise" && cell.model.getMetadata(TITLE_KEY);
     const run = createButton(
       "hasim-run",
@@ -245,6 +256,14 @@ export class LessonFlow {
           "hasim-continues",
           createText("", state === "new" ? texts.runAbove : texts.continues[kind]),
           createButton("hasim-skip", texts.skip, () => (state === "new" ? this.run(cell) : this.skip(cell))),
+        ),
+      );
+    else if (isPlainCode(kind) && state === "new")
+      controls.append(
+        createBox(
+          "hasim-continues",
+          createText("", texts.continues.code),
+          createButton("hasim-skip", texts.skip, () => this.select(this.cells[this.cells.indexOf(cell) + 1] ?? cell)),
         ),
       );
   }

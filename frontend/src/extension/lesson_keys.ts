@@ -37,7 +37,7 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
       ? state === "finished" || isLive(cell)
       : kind === "setup" && panel.hasClass("hasim-connected");
     if (isCard && (state === "new" || isEditing)) void flow.run(cell);
-    else if (cell === flow.stop || (isCard && isRunning(cell))) {
+    else if (isCard && (cell === flow.stop || isRunning(cell))) {
       if (cell.node.querySelector(".hasim-live.jupyter-widgets-disconnected")) void flow.run(cell);
       else highlight(cell);
     } else if (kind === "text" && flow.isLesson && isOriginal(cell) && next && next === flow.stop && !isEditing) {

@@ -14,13 +14,14 @@ from html import escape
 from itertools import count
 from pathlib import Path
 from symtable import symtable
-from typing import Any, Final
+from typing import Any, Final, Protocol
 from weakref import WeakValueDictionary
 
 import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
+from hasim.cib.score import format_score
 from hasim.course.checkpoints import (
     FOLDER,
     SUFFIX,
@@ -28,6 +29,7 @@ from hasim.course.checkpoints import (
     RecordedCell,
     hash_configuration,
     parse_cells,
+    read_fail_counts,
     summarize_status,
 )
 from hasim.course.lessons import CELL_FUNCTIONS, Lesson, list_own_lessons
@@ -53,6 +55,22 @@ IDLE_DELAY_SECONDS: Final = 1.5
 IDLE_INTERVAL_SECONDS: Final = 0.02
 
 
+class OpenStep(Protocol):
+    """A "Your turn" step that is neither done nor skipped."""
+
+    def pause(self) -> None:
+        """Stop watching the cluster, which an earlier cell is about to use."""
+
+    def resume_if_unchanged(self) -> None:
+        """Watch the cluster again if the earlier cell has left it as the step needs it."""
+
+    def skip(self) -> None:
+        """Apply the solution."""
+
+    def close(self) -> None:
+        """Stop watching the cluster, so that the step does not take credit for later cells."""
+
+
 class LessonFollower:
     """The clusters of the open lesson, and the cell that the learner has reached.
 
@@ -73,14 +91,13 @@ class LessonFollower:
         self._checkpoints: dict[int, Checkpoints] = {}
         self._owners: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         """The Board on which each added cell first ran, by cell id."""
-        self._last_index = 0
+        self.last_index = 0
+        """The index of the lesson's cell that ran last."""
         self._accepted_status: object = None
         """The status that the last correct answer has led to. Any other status is the result of an experiment."""
         self._running_index: int | None = 0 if is_lesson else None
-        self.on_leave: Callable[[], None] | None = None
-        """Called once when the learner leaves the open "Your turn" step."""
-        self.on_skip: Callable[[], None] | None = None
-        """Applies the solution of the open step."""
+        self._steps: dict[int, OpenStep] = {}
+        """The open steps, by the index of their cell. All but the first are paused."""
         self._timer: asyncio.TimerHandle | None = None
 
     def open_board(self, session: Session, title: str) -> Board:
@@ -113,22 +130,29 @@ class LessonFollower:
         self._running_index = index if is_unedited else None
         if index is not None:
             if is_unedited:
-                self.leave_step()
-            self._last_index = index
+                self.leave_steps(len(self._cells) if self._cells[index].header else index)  # It replaces the Board.
+            self.last_index = index
             if self._lesson.folder is None:  # Never run code from a file that came with a notebook.
                 self.define_names(index)
             self._prepare(index, is_unedited and not self.is_project, may_ask=True)
             session = kernel.CURRENT.session
             if is_unedited and index and session and self.find_step_start(session, index) is None:
-                self.mark_step(session, None)
+                self._mark_step(index, session, None)
         elif self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
             DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
         self.schedule_checkpoints()
 
-    def mark_step(self, session: Session, start: int | None) -> None:
-        """Save where the running step starts in the history, or with None, that no step is unfinished."""
-        index = None if start is None or self.is_project else self._running_index
-        mark = None if index is None else [self._cells[index].id, start]
+    def leave_cell(self) -> None:
+        """Continue the step that the cell has paused, if possible."""
+        if self._steps:
+            self._steps[min(self._steps)].resume_if_unchanged()
+
+    def bind_mark(self) -> Callable[[Session, int | None], None]:
+        """Return a function that saves where the running step starts in the history, or None if it is finished."""
+        return partial(self._mark_step, self._running_index)
+
+    def _mark_step(self, index: int | None, session: Session, start: int | None) -> None:
+        mark = None if index is None or start is None or self.is_project else [self._cells[index].id, start]
         if mark != session.header.get(OPEN_STEP_KEY):
             session.set_metadata(OPEN_STEP_KEY, mark)
 
@@ -147,15 +171,26 @@ class LessonFollower:
 
     def skip_step(self) -> None:
         """Close the open step and, except in a project, apply its solution, which the following text assumes."""
-        if self.on_skip is not None and not self.is_project:
-            self.on_skip()
-        self.leave_step()
+        if self._steps:
+            index = max(self._steps)
+            if not self.is_project:
+                self._steps[index].skip()
+            self.leave_steps(index)
 
-    def leave_step(self) -> None:
-        """Close the open "Your turn" step, so that it does not take credit for later cells."""
-        callback, self.on_leave, self.on_skip = self.on_leave, None, None
-        if callback is not None:
-            callback()
+    def add_step(self, index: int, step: OpenStep) -> None:
+        """Make a step the one that watches the cluster."""
+        if self._steps.get(index) is step:
+            del self._steps[index]
+        self.leave_steps(index)
+        self._steps[index] = step
+
+    def leave_steps(self, index: int) -> None:
+        """Close the open steps up to a cell, and pause those after it."""
+        for other in sorted(self._steps):
+            if other <= index:
+                self._steps.pop(other).close()
+            else:
+                self._steps[other].pause()
 
     def bind_step(self) -> tuple[Callable[[Session], None], Callable[[], Session | None]]:
         """Return two functions for the running step: one accepts a solution, and one returns the checkpoint, if any."""
@@ -182,23 +217,28 @@ class LessonFollower:
     def _count_inputs(self, opening: int, stop: int) -> int:
         return sum(len(cell.inputs) for cell in self._cells[opening:stop])
 
-    def bind_cell(self) -> Callable[[], None]:
-        """Return a function that prepares the cluster for the running cell again, for work that waits for a click."""
+    def bind_cell(self) -> Callable[[], bool | None]:
+        """Return a function that prepares the cluster for the running cell again, and returns True if it was reset."""
         if self._running_index is not None:
-            return partial(self._prepare, self._running_index, True)
+            return partial(self._reenter_cell, self._running_index)
         return partial(DOCK.activate, kernel.CURRENT.view) if kernel.CURRENT.view else lambda: None
+
+    def _reenter_cell(self, index: int) -> bool:
+        self.leave_steps(index)
+        return self._prepare(index, True)
 
     def _find_cell(self, cell_id: str, source: str) -> int | None:
         if self._uses_ids:
             return next((index for index, cell in enumerate(self._cells) if cell.id == cell_id), None)
         matches = [index for index, cell in enumerate(self._cells) if cell.source.strip() == source.strip()]
-        if self._last_index + 1 in matches:
-            return self._last_index + 1
+        if self.last_index + 1 in matches:
+            return self.last_index + 1
         return matches[0] if len(matches) == 1 else None
 
-    def _prepare(self, index: int, restore: bool, *, may_ask: bool = False) -> None:
+    def _prepare(self, index: int, restore: bool, *, may_ask: bool = False) -> bool:
+        """Select the cluster of a cell, and return whether the learner was told that it has been reset."""
         if not self._cells[index].uses_lesson_cluster:
-            return
+            return False
         opening = self._find_opening(index)
         if opening not in self._boards:
             cell = self._cells[opening]
@@ -208,9 +248,10 @@ class LessonFollower:
         DOCK.add(board.view)
         kernel.activate(board.view)
         restore = restore and self.find_step_start(board.session, index) is None
-        if restore and not self._can_keep_cluster(opening, index, may_ask=may_ask):
-            self._restore(opening, index, index + 1)
+        restore = restore and not self._can_keep_cluster(opening, index, may_ask=may_ask)
+        was_reset = restore and self._restore(opening, index, index + 1)
         _get_namespace().update(session=board.session, board=board)
+        return was_reset
 
     def _create_session(self, opening: int) -> Session:
         session = Session.from_header({**self._cells[opening].header, "lang": self._lang})
@@ -233,7 +274,7 @@ class LessonFollower:
         return accepted is not None and accepted == hash_configuration(self._boards[opening].session.world)
 
     def _can_keep_cluster(self, opening: int, index: int, *, may_ask: bool) -> bool:
-        """Return whether a cell works on a cluster whose configuration may differ from that of the sample solutions."""
+        """Return whether a cell works on the cluster of a correct answer, which may differ from the recorded one."""
         from hasim.lab.magics import predict  # The set-up cell does not need it.
 
         session, source = self._boards[opening].session, self._cells[index].source.lstrip()
@@ -244,10 +285,11 @@ class LessonFollower:
         if not has_same_start(session.header, self._cells[opening].header):
             return False
         if not self._is_accepted(opening, start):
-            # A question is checked again when it is answered.
-            return may_ask and is_question and checkpoints.can_continue(session, start, start)
-        if may_ask and (is_question or source.startswith("your_turn(")):  # The cell applies no input by itself.
-            return checkpoints.try_inputs(session, start, start) is not None
+            return False
+        is_step = source.startswith("your_turn(")
+        # The sample solution need not fit the learner's configuration, but extra failures must not get in its way.
+        if may_ask and is_step and summarize_status(session.world) == summarize_status(checkpoints.get(start).world):
+            return True
         if (trial := checkpoints.try_inputs(session, start, end)) is None:
             return False
         if is_question:
@@ -255,22 +297,27 @@ class LessonFollower:
             expected = predict.list_correct_choices(question, checkpoints.get(start), checkpoints.get(end))
             if predict.list_correct_choices(question, session, trial) != expected:
                 return False
-        self._accept(opening, end, trial)
+        if not (may_ask and (is_step or is_question)):  # These cells apply no input yet.
+            self._accept(opening, end, trial)
         return True
 
-    def _restore(self, opening: int, first: int, stop: int) -> None:
-        """Return a cluster to the state before the cell `first`, unless the cells up to `stop` work on it as it is."""
+    def _restore(self, opening: int, first: int, stop: int) -> bool:
+        """Return a cluster to the state before the cell `first`, unless the cells up to `stop` work on it as it is.
+
+        The result is whether a notice was shown.
+        """
         board, checkpoints = self._boards[opening], self._get_checkpoints(opening)
         controller = board.controller
         start, end = self._count_inputs(opening, first), self._count_inputs(opening, stop)
         if not has_same_start(board.session.header, self._cells[opening].header):  # The learner has opened a file.
             board.open(checkpoints.get(start))
             self._show_notice(board, "")
-            return
+            return True
         if checkpoints.can_continue(board.session, start, end):
-            return
+            return False
         is_unchanged = self._accepted_status == summarize_status(board.session.world)
         follows_solution = is_unchanged and self._is_accepted(opening, start)
+        reason = _describe_difference(board.session, checkpoints.get(start), self._lang) if follows_solution else ""
         main, experiment = translate("panel.history.main_branch", self._lang), ""
         if controller.branches.name != main and main in controller.branches.names:
             experiment = controller.branches.name
@@ -283,17 +330,21 @@ class LessonFollower:
                 experiment = experiment or name
             board.view.animator.forget()
             controller.restore(checkpoints.get(start))
-        if experiment or not has_only_waited:
-            self._show_notice(board, experiment, follows_solution=follows_solution)
+        if has_only_waited and not experiment:
+            return False
+        self._show_notice(board, experiment, reason)
+        return True
 
-    def _show_notice(self, board: Board, experiment: str, *, follows_solution: bool = False) -> None:
+    def _show_notice(self, board: Board, experiment: str, reason: str = "") -> None:
+        """Report a reset. `reason` says why the lesson cannot continue on a correct answer."""
+
         def reopen() -> None:
             DOCK.activate(board.view)
             if experiment in board.controller.branches.names:
                 board.controller.switch_branch(experiment)
 
-        kept = "lesson.restored.solved" if follows_solution else "lesson.restored.kept"
-        text = translate(kept if experiment else "lesson.restored", self._lang)
+        kept = "lesson.restored.solved" if reason else "lesson.restored.kept"
+        text = translate(kept if experiment else "lesson.restored", self._lang, reason=reason)
         html = (
             f'<div class="hasim-checkpoint" role="status" lang="{self._lang}" style="{NOTE_STYLE}">{escape(text)}</div>'
         )
@@ -333,6 +384,22 @@ class LessonFollower:
         return any(self._get_checkpoints(index).advance() for index, cell in enumerate(self._cells) if cell.header)
 
 
+def _describe_difference(session: Session, recorded: Session, lang: str) -> str:
+    """Name the most visible difference between the learner's cluster and the one that the lesson describes."""
+    running = session.running()
+    for resource, nodes in recorded.running().items():
+        if nodes and running.get(resource, nodes) != nodes:
+            return translate("lesson.differs.placement", lang, resource=resource, nodes=", ".join(nodes))
+    counts, expected = read_fail_counts(session.world), read_fail_counts(recorded.world)
+    for resource, node in sorted({*counts, *expected}):
+        yours, theirs = (format_score(each.get((resource, node), 0)) for each in (counts, expected))
+        if yours != theirs:
+            return translate(
+                "lesson.differs.fail_count", lang, resource=resource, node=node, yours=yours, theirs=theirs
+            )
+    return translate("lesson.differs.other", lang)
+
+
 def keep_experiment(controller: BoardController) -> str:
     """Keep a copy of the current session as a new branch, and return its name."""
     names = (translate("lesson.experiment", controller.lang, number=number) for number in count(1))
@@ -346,6 +413,7 @@ def register_cell_hook() -> None:
     shell: Any = get_ipython()
     if shell is not None and _on_cell_start not in shell.events.callbacks["pre_run_cell"]:
         shell.events.register("pre_run_cell", _on_cell_start)
+        shell.events.register("post_run_cell", _on_cell_end)
 
 
 def _on_cell_start(info: Any) -> None:
@@ -358,6 +426,12 @@ def _on_cell_start(info: Any) -> None:
             _resume_lesson(info.raw_cell)
         if isinstance(kernel.CURRENT.lesson, LessonFollower):
             kernel.CURRENT.lesson.enter_cell(info.raw_cell)
+
+
+def _on_cell_end(_: object) -> None:
+    if isinstance(kernel.CURRENT.lesson, LessonFollower):
+        with RENDER_LOCK:
+            kernel.CURRENT.lesson.leave_cell()
 
 
 def _resume_lesson(source: str) -> None:

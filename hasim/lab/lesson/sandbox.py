@@ -46,7 +46,6 @@ class SandboxPanel:
         self._lang = lang
         self._others = {name: value for name, value in environment.items() if name not in ("os", *PLACEHOLDERS)}
         self.board = Board(Session("bare", lang=lang, **environment), title=translate("sandbox.title", lang))
-        self.board.controller.panel = "terminal"
         style: dict[str, Any] = {
             "style": {"description_width": "16em"},
             "layout": {"width": "98%", "max_width": "40em"},

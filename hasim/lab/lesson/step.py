@@ -6,7 +6,7 @@ import os
 from typing import Any
 
 from hasim.course import ExerciseError, Task
-from hasim.course.checkpoints import summarize_configuration
+from hasim.course.checkpoints import summarize_configuration, summarize_state
 from hasim.course.notebooks import language
 from hasim.course.registry import list_ids, load_step
 from hasim.course.task import list_observations
@@ -112,11 +112,14 @@ class StepPanel:
     def __init__(self, step: Task, view: BoardView, lesson: LessonFollower) -> None:
         self._step, self._view, self._controller, self._lesson = step, view, view.controller, lesson
         self._accept, self._get_checkpoint = lesson.bind_step()
+        self._index, self._mark = lesson.last_index, lesson.bind_mark()
+        self._paused_at: Session | None = None
+        """The learner's attempt, while an earlier cell uses the cluster."""
+        self._is_watching = False
         self._start = view.controller.session.fork()
         if (position := lesson.find_step_start(view.controller.session)) is not None:
             self._start.seek(position)
             self._start = self._start.fork()
-        lesson.mark_step(view.controller.session, len(self._start.history))
         self._solution = step.list_inputs(self._start, view.controller.tools)
         node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = step.table.get("terminal", bool(node))
@@ -126,26 +129,57 @@ class StepPanel:
 
     def display(self) -> None:
         """Display the card and start watching the cluster."""
-        self._lesson.leave_step()
         self._open()
         self.card.display()
 
     def _open(self) -> None:
-        self.status = "open"
+        self._lesson.add_step(self._index, self)
+        self._mark(self._controller.session, len(self._start.history))
+        self.status, self._paused_at = "open", None
+        self._watch(True)
         self._check()
-        if self.status == "open":
-            self._controller.observe(self._on_refresh, "revision")
-            self._lesson.on_leave, self._lesson.on_skip = self._close, self._skip
 
-    def _skip(self) -> None:
+    def _watch(self, is_on: bool) -> None:
+        if is_on != self._is_watching:
+            self._is_watching = is_on
+            (self._controller.observe if is_on else self._controller.unobserve)(self._on_refresh, "revision")
+
+    def pause(self) -> None:
+        """Stop watching the cluster, which an earlier cell is about to use."""
+        if self._is_watching:
+            self._watch(False)
+            self._paused_at = self._controller.session.fork()
+            self._render()
+
+    def resume_if_unchanged(self) -> None:
+        """Watch the cluster again if it is back at the start of the step, and no work would be lost."""
+        if self._paused_at is None:
+            return
+        session = self._controller.session
+        if not self._lesson.is_project:
+            start = summarize_state(self._start.world)
+            if any(summarize_state(each.world) != start for each in (session, self._paused_at)):
+                return
+            self._start = session.fork()
+        self._open()
+
+    def _resume(self) -> None:
+        """Return to the learner's attempt or, if the step was skipped, to its start."""
+        self._lesson.add_step(self._index, self)
+        start = self._start
+        if self._paused_at is None:
+            self.restart()
+        elif not self._lesson.is_project:
+            self._return_to(self._paused_at)
+        self._start = start
+        self._open()
+
+    def skip(self) -> None:
+        """Apply the solution, and mark the step as skipped."""
+        self._lesson.add_step(self._index, self)
         self.show_solution()
         self.status, self._verdict = "skipped", render_note(translate("step.skipped.solved", self._controller.lang))
         self._render()
-
-    def _reopen(self) -> None:
-        self._lesson.leave_step()
-        self.restart()
-        self._open()
 
     def show_hint(self) -> None:
         """Reveal one more hint."""
@@ -193,8 +227,6 @@ class StepPanel:
         except ExerciseError as error:  # An exception would interrupt the Board's other observers.
             self._feedback = render_note(translate("author.for_instructor", self._controller.lang, reason=error))
             self._render()
-        if self.status == "done":
-            self._lesson.leave_step()
 
     def _count_earlier_inputs(self) -> int:
         return sum(old is new for old, new in zip(self._start.history, self._controller.session.history, strict=False))
@@ -205,7 +237,8 @@ class StepPanel:
         if result.done:
             self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
             self._accept(session)
-            self._lesson.mark_step(session, None)
+            self._mark(session, None)
+            self._lesson.leave_steps(self._index)
         elif attempts:
             observations = list_observations(self._step, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
@@ -222,8 +255,10 @@ class StepPanel:
             self._feedback, self._verdict = render_checklist(goals, (), lang), ""
         self._render()
 
-    def _close(self) -> None:
-        self._controller.unobserve(self._on_refresh, "revision")
+    def close(self) -> None:
+        """Stop watching the cluster, and mark the step as skipped unless it is done."""
+        self._watch(False)
+        self._paused_at = None
         if self.status == "open":
             self.status, self._verdict = "skipped", render_note(translate("step.skipped", self._controller.lang))
             self._render()
@@ -234,8 +269,12 @@ class StepPanel:
         instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang))
         if self.status != "open":
             transcript = self.card.render_transcript(session.history[self._count_earlier_inputs() :])
-            actions = [CardAction("restart", translate("step.reopen", lang), self._reopen)] * (self.status == "skipped")
+            actions = [CardAction("restart", translate("step.reopen", lang), self._resume)] * (self.status == "skipped")
             self.card.show(self.status, instruction, details=transcript, verdict=self._verdict, actions=actions)
+            return
+        if self._paused_at is not None:
+            actions = [CardAction("resume", translate("step.resume", lang), self._resume)]
+            self.card.show("open", instruction, verdict=render_note(translate("step.paused", lang)), actions=actions)
             return
         has_changed = session.world is not self._start.world
         self.card.show(

@@ -176,6 +176,7 @@ class PredictionPrompt:
         self._view, self._controller, self._lang = view, controller, controller.lang
         self._choices = list_choices(question, controller.session, self._lang)
         self._result_id, self._verdict = uuid4().hex, ""
+        self._note = ""
         self._answer: str | None = None
         self.cell_id = get_cell_id()
         """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
@@ -202,7 +203,7 @@ class PredictionPrompt:
         self.card.show(
             "open" if not self._verdict else "done" if chosen else "skipped",
             render_instruction(translate("predict.title", lang), format_question(self._question, lang)),
-            feedback=self._verdict,
+            feedback=self._verdict or self._note,
             actions=[
                 CardAction(
                     f"choice:{answer}",
@@ -225,14 +226,19 @@ class PredictionPrompt:
 
     def submit(self, answer: str) -> None:
         """Record the answer ("" to skip), run the cell, and show the result after the animation."""
-        if self in _pending:
-            _pending.remove(self)
-        self._answer = answer
+        self._answer, self._note = answer, ""
         self._render()
         controller, log = self._controller, self._controller.prediction_log
         controller.clock_running = False  # The verdict needs the cluster to settle.
+        was_reset = None
         with self._out:
-            self._prepare_cluster()
+            was_reset = self._prepare_cluster()
+        if was_reset and answer:  # The answer is about a cluster that is no longer there.
+            self._answer, self._note = None, render_note(translate("predict.ask_again", self._lang))
+            self._render()
+            return
+        if self in _pending:
+            _pending.remove(self)
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
         if answer:
             log.add(prediction)

@@ -50,6 +50,15 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == []
     lab_page.save_screenshot("flow-skipped")
 
+    result = page.get_by_text("The address responds, but the website is down")
+    page.locator(".hasim-stop[data-hasim-cell=shell]").get_by_text("after you run this cell").click()
+    lab_page.save_screenshot("flow-shell")
+    assert not result.is_visible()
+    page.locator(".hasim-stop .cm-content").click()
+    press("Shift+Enter")
+    result.wait_for()
+    page.locator(".jp-OutputArea", has_text="Connection refused").first.wait_for()
+
 
 @pytest.mark.exhaustive
 def test_open_card_and_move_label_stay_in_view(lab_page: LabPage) -> None:

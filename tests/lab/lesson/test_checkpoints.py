@@ -102,11 +102,17 @@ def test_cells_keep_their_cluster_after_an_exercise_opens(lesson: LessonKernel) 
         assert exercise.history == history
 
 
-def test_prediction_returns_to_checkpoint_when_it_is_answered(lesson: LessonKernel) -> None:
+def test_prediction_is_asked_again_if_the_cluster_has_changed(lesson: LessonKernel) -> None:
     with patch.dict(os.environ, HASIM_PREDICT="on"):
         lesson.run("kill-3")
     lesson.board.cleanup("httpd")
-    predict._pending[-1].submit("node2")
+    prompt = predict._pending[-1]
+    prompt.card.click("choice:node1")
+    assert "answer again" in prompt.card.html
+    assert get_fail_counts(lesson.session) == {"node1": 2}
+    prompt.card.click("choice:node2")
+    assert "answer again" not in prompt.card.html
+    assert "✘" not in prompt.card.html
     assert lesson.session.running()["httpd"] == ["node2"]
 
 

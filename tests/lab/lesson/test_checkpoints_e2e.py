@@ -42,10 +42,12 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     lab_page.wait_for_resource("httpd", "node2", "2")
     lab_page.save_screenshot("step-done")
 
-    # A typed command while a question is open does not change its answer.
+    # A typed command while a question is open resets the cluster before the answer counts.
     output = lab_page.run_cell("kill-3")
     lab_page.open_tab("terminal")
     PaneDriver(page).run("crm resource cleanup httpd")
+    output.get_by_role("button", name="node2", exact=True).click()
+    output.get_by_text(translate("predict.ask_again", lang)).first.wait_for()
     output.get_by_role("button", name="node2", exact=True).click()
     page.locator(".hasim-predict [role=status]", has_text="✔").wait_for()
     assert browser.evaluate_in_kernel(page, FAIL_COUNTS) == {"node1": 3}
@@ -57,6 +59,8 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     output.locator(".hasim-predict[data-hasim-card=open]").wait_for()
     assert not follow_up.is_visible()
     output.get_by_role("button", name="node2", exact=True).click()
+    output.locator(".hasim-predict[data-hasim-card=done]:visible").wait_for()
+    lab_page.run_cell("treacherous")
     follow_up.wait_for()
 
     # A lesson cell leaves the exercise alone.

@@ -13,7 +13,7 @@ from hasim.replay.inputs import SOLUTION_KEY
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
 pytestmark = pytest.mark.slow
-NOTICE = "reset for this cell"
+NOTICE = "hasim-checkpoint"
 OWN_DEVICE = "pcs stonith create mine fence_apc ip=192.168.0.250 username=apc password=apc pcmk_delay_max=15 "
 OWN_DEVICE += "'pcmk_host_map=node1:1;node2:2'"
 

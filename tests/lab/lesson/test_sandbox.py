@@ -16,6 +16,10 @@ def test_hasim_lab_finds_the_sandbox() -> None:
     assert find_lesson("sandbox", "ja") == "25-sandbox"
 
 
+def test_sandbox_opens_with_the_diagram() -> None:
+    assert not open_sandbox(lang="en").board.controller.panel
+
+
 def test_form_creates_servers_for_the_cell_magics(capsys: pytest.CaptureFixture[str]) -> None:
     panel = open_sandbox(lang="en")
     values = {"os": "ubuntu", "nodes": "web1, web2", "addresses": "10.0.0.5 10.0.0.6", "interface": " enp1s0 enp2s0"}
@@ -67,7 +71,6 @@ def test_cluster_is_built_on_servers_from_the_form(lab_page: Any, lang: str) -> 
     lab_page.add_cell("%%on ash\npcs host auth ash elm\npcs cluster setup grove ash elm --start")
     lab_page.add_cell("%%on ash\npcs property set stonith-enabled=false\npcs resource create vip IPaddr2 ip=10.7.0.50")
     lab_page.wait_for_resource("vip", "ash")
-    lab_page.close_panel()  # The sandbox starts with the terminal in place of the diagram.
     lab_page.choose("node:ash", "power-off")
     lab_page.wait_for_resource("vip", "elm")
     lab_page.save_screenshot(f"sandbox-failover-{lang}")

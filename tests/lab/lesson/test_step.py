@@ -17,7 +17,7 @@ from hasim.lab.panels.terminal import TerminalPane
 from tests.support.exercise_cases import define_activity
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
-NOTICE = "reset for this cell"
+NOTICE = "hasim-checkpoint"
 
 
 @pytest.fixture
@@ -87,15 +87,59 @@ def test_correct_solution_is_kept_if_lesson_works_on_it(
     assert ("Your solution was correct" in output) == (is_solved and not is_kept)
 
 
-def test_showing_question_leaves_correct_solution_alone(lesson: LessonKernel) -> None:
+def test_cluster_is_switched_before_question_is_asked(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-2")
     type_commands(lesson.board, "node1", "crm configure rsc_defaults migration-threshold=9", "pkill -9 httpd")
-    world = lesson.session.world
     with patch.dict(os.environ, HASIM_PREDICT="on"):
-        lesson.run("kill-3")
-    assert lesson.session.world is world
-    predict.run_pending_cell()
+        assert "would have a different result" in lesson.run("kill-3").partition("hasim-predict")[0]
+    assert "migration-threshold=9" not in lesson.session.dumps()
+    predict._pending[-1].submit("node2")
     assert lesson.session.running()["httpd"] == ["node2"]
+
+
+def test_extra_failure_is_kept_until_lesson_needs_the_fail_count(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "move-force")
+    lesson.board.kill("httpd")
+    lesson.board.view.toolbar._move.click()
+    assert panel.status == "done"
+    assert "fail count of httpd on node2 to be 0, and yours was 1" in open_step(lesson, "trap-1")[1]
+
+
+def test_extra_failure_before_correct_answer_keeps_cluster() -> None:
+    with open_kernel(read_code_cells("en", "04-resources-and-groups")) as lesson:
+        lesson.run("start")
+        open_step(lesson, "group")
+        lesson.board.kill("httpd")
+        type_commands(lesson.board, "node1", "crm configure group web vip httpd")
+        assert "hasim-checkpoint" not in lesson.run("stop-vip", "show-vip") + open_step(lesson, "threshold")[1]
+        assert lesson.board.controller.branches.names == ("main",)
+
+
+def test_step_stays_open_when_previous_cell_runs_again(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    lesson.run("kill-1")
+    assert (panel.status, "hint" in panel.card.actions) == ("open", True)
+    lesson.board.kill("httpd")
+    assert "Done" in panel.card.html
+
+
+@pytest.mark.parametrize("earlier", ["kill-1", "kill-2", "kill-3"])
+def test_earlier_cell_pauses_step_and_keeps_attempt(lesson: LessonKernel, earlier: str) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    lesson.board.kill("httpd")
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run(earlier)
+    predict.run_pending_cell()
+    assert (panel.status, list(panel.card.actions)) == ("open", ["resume"])
+    panel.card.click("resume")
+    lesson.board.kill("httpd")  # The second of two failures.
+    assert "Done" in panel.card.html
+
+
+def test_later_cell_closes_paused_step(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    lesson.run("kill-1", "kill-node2-3")
+    assert panel.status == "skipped"
 
 
 def test_unfinished_step_continues_in_new_kernel(tmp_path: Path) -> None:

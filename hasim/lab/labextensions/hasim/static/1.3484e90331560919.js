@@ -551,7 +551,7 @@
 .hasim-connected [data-hasim-cell="setup"][data-hasim-state="new"] .hasim-run,
 .hasim-docked [data-hasim-cell="setup"][data-hasim-state="finished"] .hasim-run { display: none; }
 .hasim-continues { display: none; margin-top: 4px; color: var(--hasim-muted); }
-.hasim-stop:is([data-hasim-state="open"], .hasim-waiting[data-hasim-state="new"]) .hasim-continues { display: block; }
+.hasim-stop:is([data-hasim-state="open"], [data-hasim-cell="shell"], [data-hasim-cell="python"], .hasim-waiting[data-hasim-state="new"]) .hasim-continues { display: block; }
 .hasim-stop.hasim-waiting[data-hasim-state="new"] :is(.hasim-run, .jp-Cell-inputWrapper) { display: none; }
 .hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 /* JupyterLab adds a blank screen below the last cell, into which the open card could be scrolled out of sight. */
