@@ -50,7 +50,7 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == []
     lab_page.save_screenshot("flow-skipped")
 
-    result = page.get_by_text("The address responds, but the website is down")
+    result = page.locator("p", has_text="The address responds, but the website is down")
     page.locator(".hasim-stop[data-hasim-cell=shell]").get_by_text("after you run this cell").click()
     lab_page.save_screenshot("flow-shell")
     assert not result.is_visible()
