@@ -707,7 +707,8 @@ class Session(Replay):
         The top-level resource that contains a website's server is up while a client's request to the floating address
         succeeds, as in the Board's diagram, captions, and plots. Any other resource is up if a machine that is
         connected to the network runs all of its members or, for a promotable clone, a promoted instance, and no second
-        machine holds the same address or writes the same data. Planned stops count as downtime.
+        machine holds the same address or writes the same data. Planned stops count as downtime, but the time before
+        the first start of a new resource does not.
 
         Parameters
         ----------

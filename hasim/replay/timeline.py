@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple, TypeVar
 
 from hasim.cluster import World
@@ -15,7 +15,7 @@ from hasim.cluster.status.http_client import OK
 from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServicePartKind
 from hasim.replay.inputs import FaultAction, RunAction
-from hasim.replay.state_sampling import Membership, StateSample, StateSampler
+from hasim.replay.state_sampling import Membership, SampledConfiguration, StateSample, StateSampler
 from hasim.replay.steps import Step
 
 Key = TypeVar("Key")
@@ -186,6 +186,7 @@ class TimelineBuilder:
 def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
     samples = [sample for trace in traces for sample in trace.samples]
     catalogs = list({id(sample.catalog): sample.catalog for sample in reversed(samples)}.values())
+    samples = list(_exclude_first_starts(_backdate_website(samples, catalogs[0])))
     placement = find_intervals((sample.time, sample.roles) for sample in samples)
     thresholds = find_intervals((sample.time, sample.catalog.thresholds) for sample in samples)
     membership = find_intervals((sample.time, sample.membership) for sample in samples)
@@ -214,6 +215,31 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
     )
 
 
+def _backdate_website(samples: Iterable[StateSample], latest: SampledConfiguration) -> Iterator[StateSample]:
+    """Assign the website's earlier outages to the group that now contains its server, so that none is split or lost."""
+    members = {part.id for part in latest.resources[latest.website].parts} if latest.website else set()
+    for sample in samples:
+        server = sample.catalog.website
+        if server in members and server in sample.down and latest.website not in sample.catalog.resources:
+            yield replace(sample, down={**sample.down, latest.website: sample.down[server]})
+        else:
+            yield sample
+
+
+def _exclude_first_starts(samples: Iterable[StateSample]) -> Iterator[StateSample]:
+    """Remove from `down` the resources that were created or enabled during the session and have not yet started."""
+    started: set[str] = set()
+    for index, sample in enumerate(samples):
+        if index == 0:
+            started.update(sample.catalog.resources.keys() - sample.catalog.disabled)
+        started.update(sample.providers)
+        started.update(name for name, reason in sample.down.items() if reason not in ("not running", "not promoted"))
+        if started.issuperset(sample.down):
+            yield sample
+        else:
+            yield replace(sample, down={name: reason for name, reason in sample.down.items() if name in started})
+
+
 def _rank_service(service: Service) -> tuple[bool, ...]:
     """Return a sort key that is highest for the service that clients are most likely to use."""
     kinds = {part.kind for part in service.parts}
@@ -230,16 +256,23 @@ def _rank_service(service: Service) -> tuple[bool, ...]:
 def find_service_spans(samples: Iterable[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
     """Return the periods of a resource or, if `resource` is empty, of the website."""
 
-    def read(sample: StateSample) -> dict[str, tuple[tuple[str, ...], str]]:
-        if resource in sample.catalog.resources:
-            return {resource: (sample.providers.get(resource, ()), "")}
-        if resource or (response := sample.response) is None:
-            return {}
-        return {resource: (response.servers, response.address) if response.seen == OK else ((), "")}
+    def read_states() -> Iterator[tuple[float, dict[str, tuple[tuple[str, ...], str]]]]:
+        down = ((), "")
+        state: tuple[tuple[str, ...], str] | None = down
+        for sample in samples:
+            if resource in sample.providers:
+                state = sample.providers[resource], ""
+            elif resource:
+                state = down if resource in sample.down else None
+            elif response := sample.response:
+                state = (response.servers, response.address) if response.seen == OK else down
+            elif state != down or sample.catalog.website not in sample.down:  # Stopping the server ends no outage.
+                state = None
+            yield sample.time, {resource: state} if state else {}
 
     return tuple(
         ServiceSpan(round(start * 1000), end_ms if end is None else round(end * 1000), *state)
-        for _, state, start, end in find_intervals((sample.time, read(sample)) for sample in samples)
+        for _, state, start, end in find_intervals(read_states())
     )
 
 

@@ -41,6 +41,49 @@ def test_website_is_down_if_address_and_server_are_apart() -> None:
     assert session.downtime("httpd").seconds.sum() >= measure_downtime(list_service_spans(session)) >= 60
 
 
+@pytest.mark.parametrize(
+    "commands",
+    [
+        ["primitive vip IPaddr2 params ip=192.168.0.203"],
+        ["primitive db ocf:pacemaker:Stateful meta target-role=Stopped", "clone dbs db meta promotable=true"],
+    ],
+)
+def test_first_start_is_not_an_outage(commands: list[str]) -> None:
+    session = Session("two-servers", configure="property stonith-enabled=false")
+    for command in commands:
+        assert session.run("node1", f"crm configure {command}").exit == 0
+    session.run("node1", "crm resource start db")
+    session.wait(30)
+    assert session.downtime().empty
+    assert measure_downtime(list_service_spans(session)) == 0
+    session.run("node1", "crm configure property stop-all-resources=true")
+    session.wait(30)
+    assert session.downtime().seconds.sum() == measure_downtime(list_service_spans(session)) > 0
+
+
+def test_grouping_ends_one_outage() -> None:
+    session = Session("two-servers", configure=ADDRESS_ONLY)
+    for command in ("primitive httpd apache", "group web vip httpd"):
+        session.run("node1", f"crm configure {command}")
+        session.wait(30)
+    down, up = list_service_spans(session)
+    assert (down.nodes, down.end, up.nodes) == ((), up.start, ("node1",))
+    assert session.downtime()[["resource", "start", "end"]].to_numpy().tolist() == [
+        ["web", down.start / 1000, down.end / 1000]
+    ]
+
+
+def test_split_brain_is_an_outage_everywhere() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm configure property no-quorum-policy=ignore")
+    session.fault("cut", between=["node1", "node2"])
+    session.wait(60)
+    assert "counts as down" in describe_outage(build_cluster_view(session), "en")
+    assert list_service_spans(session)[-1].nodes == ()
+    assert session.downtime().reason.tolist() == ["multiple active"]
+    assert session.downtime().seconds.sum() == measure_downtime(list_service_spans(session))
+
+
 @pytest.mark.parametrize("grouping", ["true", "crm configure modgroup web add extra"])
 def test_other_resources_do_not_add_to_website_downtime(grouping: str) -> None:
     session = Session("tutorial")
