@@ -42,6 +42,8 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     look();
   }
   const names = new Set(cut.map((each) => each.textContent));
+  // A crowded diagram may displace the plot, but the output of a command must not.
+  if (all(".hasim-log").length && !all(".hasim-plots-pane").length) names.add("the plot");
   return [board.clientWidth === innerWidth && board.clientHeight === innerHeight, ...names];
 }"""
 

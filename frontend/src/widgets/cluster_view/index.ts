@@ -226,7 +226,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   function update(isFirst: boolean) {
     const isContinuation = !isFirst && data.number === latest.number;
     source = latest;
-    if (!isContinuation) viewport.classList.remove("hasim-crowded");
+    if (!isContinuation) viewport.classList.remove("hasim-tall", "hasim-crowded");
     data = applyPresent(source, model.get("present"));
     const previousBoxes = isContinuation || data.skip_animation ? null : measureResources();
     events = data.question || data.incomplete ? [] : listEvents(source.frames);

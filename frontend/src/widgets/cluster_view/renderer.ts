@@ -196,8 +196,10 @@ export function createRenderer(viewport: HTMLElement) {
       // A longer caption may have reduced the viewport since the shared height was measured.
       if (common) diagram.style.minHeight = `${Math.min(common.height, viewport.clientHeight)}px`;
     }
-    if (!isPreview && (shared?.scale ?? scale)?.density === DENSITIES.length - 1 && viewport.closest(".hasim-large"))
-      requestAnimationFrame(() => viewport.classList.add("hasim-crowded")); // a resize observer may be running
+    if (!isPreview && (shared?.scale ?? scale)?.density === DENSITIES.length - 1 && viewport.closest(".hasim-large")) {
+      const remedy = viewport.classList.contains("hasim-tall") ? "hasim-crowded" : "hasim-tall";
+      requestAnimationFrame(() => viewport.classList.add(remedy)); // a resize observer may be running
+    }
     layoutKey = isPreview ? "" : getLayoutKey();
     const zoom = isPreview
       ? Math.min(viewport.clientHeight / diagram.offsetHeight, viewport.clientWidth / diagram.scrollWidth)
