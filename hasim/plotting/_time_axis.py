@@ -1,19 +1,16 @@
-"""The time axis, outage bands and action markers of the time plots."""
+"""The time axis, service strip and action markers of the time plots."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from functools import partial
-from itertools import groupby
-from typing import Any
+from collections.abc import Iterator, Sequence
+from itertools import product
+from typing import Any, NamedTuple
 
 import matplotlib as mpl
 from matplotlib.axes import Axes
-from matplotlib.collections import LineCollection, PolyCollection
-from matplotlib.lines import Line2D
+from matplotlib.collections import LineCollection
 from matplotlib.text import Text
 from matplotlib.ticker import MaxNLocator
-from matplotlib.transforms import ScaledTranslation
 
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
@@ -26,13 +23,25 @@ from hasim.plotting._axes import (
     get_small_font_size,
     measure_text,
     select_fonts,
-    shorten_text,
 )
+from hasim.plotting._marks import Label, Rect
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import Timeline
-from hasim.views.timeline_series import add_lead_in, describe_outages, format_action, list_outages
+from hasim.replay.timeline import ActionMarker, Timeline
+from hasim.views.timeline_series import add_lead_in, format_action
 
 _MIN_SECONDS = 20
+_ACTION_ROWS = 3
+_ROW_PITCH = 1.25  # a multiple of the font size
+
+
+class Period(NamedTuple):
+    """A part of a strip, in seconds. `labels` are ordered from long to short."""
+
+    start: float
+    end: float
+    labels: tuple[str, ...]
+    fill: str
+    gid: str
 
 
 def resolve_source(source: Replay | Timeline, lang: str | None, lead_in: float = 0.04) -> tuple[Timeline, str]:
@@ -98,79 +107,98 @@ def convert_to_points(ax: Axes, time: float) -> float:
     return (time - ax.get_xlim()[0]) * get_points_per_second(ax)
 
 
-def draw_outages(ax: Axes, timeline: Timeline, lang: str, top: float = 1) -> list[PolyCollection]:
-    """Shade the outages up to `top` (a fraction of the height) and return the legend handle, if any."""
-    periods = list_outages(timeline)
-    if not periods:
-        return []
-    bands = PolyCollection(
-        [[(start, 0), (start, top), (end, top), (end, 0)] for start, end in periods],
-        transform=ax.get_xaxis_transform(),
-        color=blend(ax, get_palette(ax).error, 0.22),
-        linewidth=0.6,  # Keeps very short outages visible.
-        zorder=0.4,
-        label=describe_outages(timeline, lang),
-        gid="outages",
-    )
-    ax.add_collection(bands, autolim=False)
-    return [bands]
+def fit_label(labels: Sequence[str], width: float, size: float) -> str:
+    """Return the first label that fits in `width` at a font size, or "" if none does."""
+    return next((label for label in labels if measure_text(label, size) <= width), "")
 
 
-def get_action_height() -> float:
-    """Return the height in points that the action labels need."""
-    return get_small_font_size() + 7
+def format_service(timeline: Timeline, lang: str) -> str:
+    """Return the name of the service strip."""
+    return timeline.main_resource or translate("plot.service.website", lang)
 
 
-def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float) -> None:
-    """Mark each action with a vertical line up to `top`. Actions that are close together share a label."""
+def list_service_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[Period]:
+    """Yield the parts of the service strip: the nodes that provided the service, or an outage."""
+    palette, colors = get_palette(ax), get_node_colors(ax, timeline)
+    for span in timeline.service_spans:
+        labels: tuple[str, ...] = (translate("plot.service.down", lang),)
+        fill = palette.error
+        if span.nodes:
+            count = [translate("plot.history.nodes", lang, count=len(span.nodes))] if span.nodes[1:] else []
+            labels = (" + ".join(span.nodes), *count)
+            fill = blend(ax, palette.muted if count else colors.get(span.nodes[0], palette.muted), 0.22)
+        yield Period(span.start / 1000, span.end / 1000, labels, fill, f"service:{','.join(span.nodes)}")
+
+
+def count_action_rows(timeline: Timeline, height: float) -> int:
+    """Return the number of rows of action labels in an Axes that is `height` points high."""
+    return min(len(timeline.actions), _ACTION_ROWS, max(1, int(0.25 * height / get_row_height())))
+
+
+def get_row_height() -> float:
+    """Return the height of a row of labels in points."""
+    return _ROW_PITCH * get_small_font_size()
+
+
+def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, rows: int) -> None:
+    """Mark each action with a tick at `top` (a fraction of the height), which extends to its label if there is room."""
     if not timeline.actions:
         return
-    palette, transform = get_palette(ax), ax.get_xaxis_transform()
-    times = [action.time for action in timeline.actions]
-    segments = [[(time, 0), (time, top)] for time in times]
-    lines = LineCollection(segments, transform=transform, color=palette.border, lw=0.7, ls=":", zorder=0.6)
-    lines.set_gid("action-lines")
+    color, transform = get_palette(ax).muted, ax.get_xaxis_transform()
+    lines = LineCollection([], transform=transform, color=color, lw=0.7, gid="actions")
     ax.add_collection(lines, autolim=False)
-    markers = Line2D(times, [top] * len(times), ls="", marker="v", ms=4, color=palette.muted)
-    markers.set(transform=transform, in_layout=False, gid="actions")
-    ax.add_artist(markers)
-    transform += ScaledTranslation(0, 5 / 72, ax.figure.dpi_scale_trans)
     names = [format_action(action, lang) for action in timeline.actions]
-    texts = [add_label(ax, top, name, transform=transform, color=palette.muted, gid="action-label") for name in names]
-    ax.add_artist(LabelUpdater(partial(_arrange_actions, ax, times, names, texts), "action-updater"))
+    texts = [add_label(ax, top, transform=transform, color=color, va="center", gid="action-label") for _ in names]
+
+    def arrange() -> None:
+        pitch = float(texts[0].get_fontsize()) * _ROW_PITCH / get_size(ax)[1]
+        labels = _place_actions(ax, timeline.actions, names, float(texts[0].get_fontsize()), rows)
+        ends = [top + 0.3 * pitch] * len(names)
+        for index, text in enumerate(texts):
+            text.set_visible(False)
+            if label := labels.get(index):
+                place_label(ax, text, label.x, label.text)
+                text.set_y(top + label.y / get_size(ax)[1])
+                ends[index] = text.get_position()[1] + 0.35 * pitch
+        lines.set_segments([[(at, top), (at, end)] for (at, _, _), end in zip(timeline.actions, ends, strict=True)])
+
+    ax.add_artist(LabelUpdater(arrange, "action-updater"))
 
 
-def _arrange_actions(ax: Axes, times: list[float], names: list[str], texts: list[Text]) -> None:
-    """Place labels from right to left. Each label also names the earlier markers below it."""
-    size, limit = float(texts[0].get_fontsize()), get_size(ax)[0]
-    positions = [convert_to_points(ax, time) for time in times]
-    pending = [index for index, x in enumerate(positions) if 0 <= x <= limit]
-    for text in texts:
-        text.set_visible(False)
-    placed: tuple[int, float] | None = None
-    while pending:
-        first = last = pending.pop()
-        while True:
-            label = _join_actions(names[first : last + 1])
-            width = measure_text(label, size)
-            left = (positions[first] + positions[last] - width) / 2
-            if label.startswith("…"):  # Keep the last name above its marker.
-                left = positions[last] + measure_text(names[last], size) / 2 - width
-            elif pending:  # Shift the label to the right if that leaves space for the previous label.
-                previous = measure_text(names[first - 1], size)
-                left = max(left, min(positions[first], max(previous + 2, positions[first - 1] + previous / 2) + 7))
-            left = max(2, min(left, limit - width))
-            if placed and left + width > limit + 0.01:  # There is no space left, so extend the label to the right.
-                (last, limit), placed = placed, None
-            elif pending and positions[first - 1] >= left - 5:
-                first = pending.pop()
-            else:
+def _place_actions(
+    ax: Axes, actions: Sequence[ActionMarker], names: Sequence[str], size: float, rows: int
+) -> dict[int, Label]:
+    """Return the labels that fit, by the index of their action. Lengths are in points, and y points up.
+
+    Faults and fencing take precedence over commands, and later actions over earlier ones.
+    """
+    width, pitch = get_size(ax)[0], _ROW_PITCH * size
+    positions = [convert_to_points(ax, action.time) for action in actions]
+    runs: list[list[int]] = []  # An action that is repeated in quick succession has one label.
+    for index in (index for index, x in enumerate(positions) if 0 <= x <= width):
+        if runs and names[first := runs[-1][0]] == names[index] and positions[index] - positions[first] < 2 * size:
+            runs[-1].append(index)
+        else:
+            runs.append([index])
+    labels: dict[int, Label] = {}
+    taken: list[Rect] = []
+    waiting = [positions[run[0]] for run in runs]
+    for first, *repeats in sorted(runs, key=lambda run: (actions[run[0]].is_command, -run[0])):
+        text = f"{names[first]} ×{len(repeats) + 1}" if repeats else names[first]
+        x, length = positions[first], measure_text(text, size)
+        waiting.remove(x)
+        # A label blocks the lines of the actions that it spans, unless their labels fit below it.
+        options = sorted(
+            (max(0, sum(left - 4 < other < left + length + 4 for other in waiting) - row), row, left < x, left)
+            for row, left in product(range(rows), (x + 2.5, x - 2.5 - length))
+        )
+        for _, row, _, left in options:
+            y = (row + 0.8) * pitch
+            # The wider margin at the far end shows which line a label belongs to.
+            box = Rect(left + length / 2 + (2.5 if left > x else -2.5), y, length + 8, 0.9 * pitch)
+            line = Rect(x, y / 2, 0, y)
+            if 0 <= left <= width - length and not any(box.overlaps(rect) or line.overlaps(rect) for rect in taken):
+                labels[first] = Label(left, y, text)
+                taken += [box, line]
                 break
-        place_label(ax, texts[last], left, shorten_text(label, limit - 1, size))
-        placed, limit = (last, limit), left - 7
-
-
-def _join_actions(names: list[str]) -> str:
-    runs = [(name, len(list(run))) for name, run in groupby(names)]
-    labels = [name if count == 1 else f"{name} ×{count}" for name, count in runs]
-    return ", ".join(labels if len(labels) < 3 else ["…", *labels[-2:]])
+    return labels

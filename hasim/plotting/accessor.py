@@ -187,7 +187,7 @@ class PlotAccessor:
         Returns
         -------
         matplotlib.axes.Axes
-            x is in simulated seconds, and y is the row number, from 0 at the top.
+            x is in simulated seconds, and y is the row number, from 0 at the top. The service strip is above row 0.
         """
         return self._draw("history", self._select_timeline(resource), ax, **kwargs)
 

@@ -37,7 +37,15 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._marks import DASHED, LINE_HEIGHT, Box, Curve, Label, Mark, Rect, Scene, draw_marks, format_gid
 from hasim.plotting._sugiyama import Point
-from hasim.plotting._time_axis import get_node_colors, get_series_colors, resolve_source
+from hasim.plotting._time_axis import (
+    Period,
+    fit_label,
+    format_service,
+    get_node_colors,
+    get_series_colors,
+    list_service_periods,
+    resolve_source,
+)
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import ThresholdInterval, Timeline
 from hasim.views.cluster import ClusterView
@@ -57,16 +65,6 @@ class _Series(NamedTuple):
     points: list[tuple[float, int]]
     thresholds: list[ThresholdInterval]
     style: dict[str, Any]
-
-
-class _Period(NamedTuple):
-    """A part of a strip, in seconds. `labels` are ordered from long to short."""
-
-    start: float
-    end: float
-    labels: tuple[str, ...]
-    fill: str
-    gid: str
 
 
 _SERIES: Final[WeakKeyDictionary[Artist, list[_Series]]] = WeakKeyDictionary()
@@ -153,19 +151,7 @@ def _list_series(
         )
 
 
-def _list_service_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Period]:
-    palette, colors = get_palette(ax), get_node_colors(ax, timeline)
-    for span in timeline.service_spans:
-        labels: tuple[str, ...] = (translate("plot.service.down", lang),)
-        fill = palette.error
-        if span.nodes:
-            count = [translate("plot.history.nodes", lang, count=len(span.nodes))] if span.nodes[1:] else []
-            labels = (" + ".join(span.nodes), *count)
-            fill = blend(ax, palette.muted if count else colors.get(span.nodes[0], palette.muted), 0.22)
-        yield _Period(span.start / 1000, span.end / 1000, labels, fill, f"service:{','.join(span.nodes)}")
-
-
-def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Period]:
+def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[Period]:
     """Yield the votes of the quorate partition, or else of the largest one."""
 
     def count_votes(time: float) -> tuple[bool, int, int]:
@@ -185,13 +171,9 @@ def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[_Per
                 if is_quorate
                 else blend(ax, palette.warning, 0.4)
             )
-            yield _Period(
+            yield Period(
                 start, end, (f"{votes}/{expected} {state}", f"{votes}/{expected}", str(votes)), fill, f"votes:{votes}"
             )
-
-
-def _fit_label(labels: Sequence[str], width: float) -> str:
-    return next((text for text in labels if measure_text(text, SMALL_FONT_SCALE) <= width), "")
 
 
 class _TimelineLayout:
@@ -200,10 +182,9 @@ class _TimelineLayout:
     def __init__(self, ax: Axes, timeline: Timeline, series: list[_Series], lang: str, *, votes: bool) -> None:
         self.ax, self.timeline, self.series, self.lang, self.palette = ax, timeline, series, lang, get_palette(ax)
         self.width, self.height = (length / get_font_size() for length in get_size(ax))
-        self.strips: list[tuple[str, list[_Period]]] = []
+        self.strips: list[tuple[str, list[Period]]] = []
         if timeline.service_spans:
-            name = timeline.main_resource or translate("plot.service.website", lang)
-            self.strips.append((name, list(_list_service_periods(ax, timeline, lang))))
+            self.strips.append((format_service(timeline, lang), list(list_service_periods(ax, timeline, lang))))
         if votes:
             self.strips.append((translate("plot.votes", lang), list(_list_vote_periods(ax, timeline, lang))))
         del self.strips[max(0, int((self.height - 4) / _STRIP_PITCH)) :]
@@ -285,7 +266,7 @@ class _TimelineLayout:
         step = (self.right - self.left) / self.width / 12
         return self.timeline.end - step * int((self.timeline.end - time) / step)
 
-    def _add_strip(self, scene: Scene, top: float, name: str, periods: Sequence[_Period], time: float) -> None:
+    def _add_strip(self, scene: Scene, top: float, name: str, periods: Sequence[Period], time: float) -> None:
         scene.add(Label(0, top + 0.6, shorten_text(name, 0.4 * self.width, SMALL_FONT_SCALE), align="left"))
         y = top + 1.25 + _STRIP_HEIGHT / 2
         scene.reserve(Rect(self.width / 2, y, self.width, _STRIP_HEIGHT))
@@ -300,11 +281,11 @@ class _TimelineLayout:
             is_current = period is visible[-1] and period.end >= time
             gid = f"current-{period.gid}" if is_current else period.gid
             scene.marks.append(Box(rect, period.fill, zorder=2.1 if is_down else 2, gid=gid))
-            if text := _fit_label(period.labels, width - 0.4):
+            if text := fit_label(period.labels, width - 0.4, SMALL_FONT_SCALE):
                 scene.marks.append(Label(left + 0.3, y, text, get_background(self.ax) if is_down else None, "left"))
             elif is_current:  # It has only just begun.
                 x = left + width + 0.25
-                if text := _fit_label(period.labels, self.width + 1 - x):
+                if text := fit_label(period.labels, self.width + 1 - x, SMALL_FONT_SCALE):
                     scene.marks.append(Label(x, y, text, period.fill if is_down else None, "left"))
 
     def _add_lines(self, scene: Scene, time: float, view: ClusterView | None) -> Iterator[tuple[str, Any, list[Point]]]:

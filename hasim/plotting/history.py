@@ -32,22 +32,26 @@ from hasim.plotting._axes import (
 from hasim.plotting._time_axis import (
     add_label,
     convert_to_points,
+    count_action_rows,
     draw_actions,
-    draw_outages,
-    get_action_height,
+    fit_label,
+    format_service,
     get_node_colors,
+    get_row_height,
+    list_service_periods,
     place_label,
     resolve_source,
     set_time_axis,
 )
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_history, list_outages
+from hasim.views.timeline_series import PlacementSegment, build_placement_segments, describe_downtime, describe_history
 
 LEAD_IN_FRACTION = 0.13
 """The space for the initial placement and its label, as a fraction of the elapsed time."""
 MAX_LABEL_WIDTH = 9
 """The width of a resource label, as a multiple of the font size."""
+_STRIP_Y = -1.3
 
 
 class _Bar(NamedTuple):
@@ -68,7 +72,7 @@ class _Lane(NamedTuple):
 def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
     """Return a suitable figure size in inches."""
     rows = len(resolve_source(source, None)[0].primitives)
-    return 6.0, 1.4 + 0.24 * min(max(rows, 3), 30)  # In a lower figure, the legend overlaps the action labels.
+    return 6.0, 1.9 + 0.24 * min(max(rows, 1), 30)
 
 
 def plot_history(
@@ -88,20 +92,29 @@ def plot_history(
         return show_message(ax, title, translate("plot.history.empty", lang))
     (width, height), size, palette = get_size(ax), get_small_font_size(), get_palette(ax)
     tick_size, total = get_font_size(mpl.rcParams["ytick.labelsize"]), len(lanes)
-    legend = legend and bool(list_outages(timeline))
-    top = max(0.4, 1 - (bool(timeline.actions) * get_action_height() + legend * 1.4 * size) / height)
-    lanes = _select_lanes(lanes, timeline, max(2, int(top * height / (1.25 * tick_size))))
+    action_rows = count_action_rows(timeline, height)
+    downtime = describe_downtime(timeline, timeline.end, lang) if legend else []
+    header = (action_rows + 0.4 * bool(action_rows) + bool(downtime)) * get_row_height()
+    top = max(0.4, 1 - header / height)
+    capacity = max(2, int(top * height / (1.25 * tick_size)))
+    has_strip = bool(timeline.service_spans) and timeline.main_resource not in timeline.primitives and capacity > 3
+    lanes = _select_lanes(lanes, timeline, capacity - has_strip)
     hidden = total - sum(len(lane.names) for lane in lanes)
 
     limit = max(0.27 * width, 5 * size)
     endings = [lane.bars[-1].labels for lane in lanes]
-    current = [_fit_label(labels, limit, size) or shorten_text(labels[-1], limit, size) for labels in endings]
+    current = [fit_label(labels, limit, size) or shorten_text(labels[-1], limit, size) for labels in endings]
     set_time_axis(ax, timeline, lang, margin=max(measure_text(label, size) for label in current) + 6)
     rows = len(lanes) + bool(hidden)
-    ax.set_ylim(rows - 0.45, rows - 0.45 - (rows + 0.2) / top)
-    ax.set_yticks(range(len(lanes)), [_format_lane(lane, tick_size) for lane in lanes])
-    ax.tick_params(axis="y", length=0)
+    ax.set_ylim(rows - 0.45, rows - 0.45 - (rows - _STRIP_Y * has_strip) / top)
+    ticks: dict[float, str] = {y: _format_lane(lane, tick_size) for y, lane in enumerate(lanes)}
     labels = _draw_bars(ax, lanes)
+    if has_strip:
+        ticks[_STRIP_Y] = shorten_text(format_service(timeline, lang), MAX_LABEL_WIDTH * tick_size, tick_size)
+        labels += _draw_service(ax, timeline, lang)
+    ax.set_yticks(list(ticks), list(ticks.values()))
+    ax.tick_params(axis="y", length=0)
+    ax.spines["left"].set_visible(False)
     for y, (lane, label) in enumerate(zip(lanes, current, strict=True)):
         color, gid = None if lane.bars[-1].color else palette.error, "votes" if lane.is_node else "current"
         text = add_label(ax, y, label, va="center", color=color, gid=f"{gid}:{lane.names[0]}")
@@ -110,10 +123,9 @@ def plot_history(
     if hidden:
         note = translate("plot.history.hidden", lang, count=hidden)
         ax.text(0.01, rows - 1, note, size=size, va="center", color=palette.muted, transform=ax.get_yaxis_transform())
-    bands = draw_outages(ax, timeline, lang, top)
-    draw_actions(ax, timeline, lang, top)
-    if legend:
-        ax.legend(handles=bands, loc="upper right", fontsize=size, frameon=False, borderaxespad=0, borderpad=0)
+    draw_actions(ax, timeline, lang, top, action_rows)
+    if summary := fit_label(downtime, width, size):
+        ax.text(1, 1, summary, size=size, ha="right", va="top", color=palette.error, transform=ax.transAxes)
     title = translate("plot.history.votes.title", lang) if votes else title
     return finish_axes(ax, title, describe_history(timeline, lang))
 
@@ -164,26 +176,39 @@ def _select_lanes(lanes: list[_Lane], timeline: Timeline, capacity: int) -> list
 
 def _draw_bars(ax: Axes, lanes: list[_Lane]) -> list[tuple[Text, _Bar]]:
     bars = [(y, bar) for y, lane in enumerate(lanes) for bar in lane.bars if bar.color]
-    boxes = [
-        [(bar.start, y - 0.42), (bar.start, y + 0.42), (bar.end, y + 0.42), (bar.end, y - 0.42)] for y, bar in bars
-    ]
+    boxes = [_list_corners(bar, y) for y, bar in bars]
     colors = [bar.color for _, bar in bars]
-    fills = {color: blend(ax, color, 0.28) for color in set(colors)}
+    fills = {color: blend(ax, color, 0.22) for color in set(colors)}
     shapes = PolyCollection(boxes, facecolors=[fills[color] for color in colors], edgecolors=colors, lw=0.7, zorder=2)
     shapes.set_gid("placement")
     ax.add_collection(shapes, autolim=False)
     return [(add_label(ax, y, va="center"), bar) for y, bar in bars]
 
 
+def _draw_service(ax: Axes, timeline: Timeline, lang: str) -> Iterator[tuple[Text, _Bar]]:
+    error, bars = get_palette(ax).error, []
+    for period in list_service_periods(ax, timeline, lang):
+        is_down = period.fill == error
+        bar = _Bar(period.start if period.start or is_down else timeline.start, period.end, period.labels, period.fill)
+        bars.append(bar)
+        yield add_label(ax, _STRIP_Y, va="center", color=get_background(ax) if is_down else None), bar
+    bars.sort(key=lambda bar: bar.color == error)  # Outages are on top, and their outlines keep short ones visible.
+    boxes = [_list_corners(bar, _STRIP_Y) for bar in bars]
+    ax.add_collection(PolyCollection(boxes, color=[bar.color for bar in bars], lw=1, gid="service"), autolim=False)
+
+
+def _list_corners(bar: _Bar, y: float) -> list[tuple[float, float]]:
+    return [(bar.start, y - 0.42), (bar.start, y + 0.42), (bar.end, y + 0.42), (bar.end, y - 0.42)]
+
+
 def _arrange_labels(ax: Axes, labels: list[tuple[Text, _Bar]]) -> None:
-    """Center each label in the visible part of its bar. The labels after the last bars are aligned to the left."""
+    """Put each label at the start of the visible part of its bar, if it fits."""
     width = get_size(ax)[0]
     for text, bar in labels:
         size = float(text.get_fontsize())
         left, right = max(0, convert_to_points(ax, bar.start)), min(width, convert_to_points(ax, bar.end))
-        label = _fit_label(bar.labels, right - left - (4 if bar.color else -4), size)
-        x = (left + right - measure_text(label, size)) / 2 if bar.color else left + 4
-        place_label(ax, text, x if label else None, label)
+        label = fit_label(bar.labels, right - left - (4 if bar.color else -4), size)
+        place_label(ax, text, left + 3 if label else None, label)
 
 
 def _format_lane(lane: _Lane, size: float) -> str:
@@ -199,8 +224,3 @@ def _list_labels(segment: PlacementSegment, lang: str) -> tuple[str, ...]:
     if len(segment.nodes) > 1:
         return ", ".join(segment.nodes), translate("plot.history.nodes", lang, count=len(segment.nodes))
     return segment.nodes or (translate("plot.history.stopped", lang),)
-
-
-def _fit_label(labels: tuple[str, ...], width: float, size: float) -> str:
-    """Return the first label that fits in `width` points, or "" if none does."""
-    return next((label for label in labels if measure_text(label, size) <= width), "")

@@ -125,17 +125,6 @@ def _split(intervals: list[PlacementInterval], timeline: Timeline) -> tuple[Plac
     return tuple(segments)
 
 
-def list_outages(timeline: Timeline) -> list[tuple[float, float]]:
-    """Return the (start, end) periods in which the service was down."""
-    return [(span.start / 1000, span.end / 1000) for span in timeline.service_spans if not span.nodes]
-
-
-def describe_outages(timeline: Timeline, lang: str) -> str:
-    """Return a short label with the total downtime, or "" if there was no outage."""
-    seconds = format_seconds(measure_downtime(timeline.service_spans))
-    return translate("plot.outage", lang, seconds=seconds) if list_outages(timeline) else ""
-
-
 def describe_downtime(timeline: Timeline, time: float, lang: str, since: float = inf) -> list[str]:
     """Return labels, from long to short, for the service's latest outage and total downtime up to `time` seconds.
 

@@ -8,7 +8,7 @@ from matplotlib.axes import Axes
 
 from hasim import Session
 from hasim.cluster.faults.injection import FAULTS
-from hasim.i18n import has_message
+from hasim.i18n import has_message, translate
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.history import plot_history
 from hasim.plotting.overview import plot_overview
@@ -164,10 +164,28 @@ def test_outage_total_includes_outages_before_recent_view() -> None:
     assert float(label.partition("(")[2].split()[0]) == pytest.approx(total, abs=0.5)
 
 
-def test_label_names_every_marker_below_it() -> None:
-    actions = (ActionMarker(500, "cut"), ActionMarker(503, "fenced"))
+def test_close_actions_have_their_own_labels() -> None:
+    commands = [ActionMarker(time, "cleanup", is_command=True) for time in (300, 301)]
+    actions = (*commands, ActionMarker(500, "cut"), ActionMarker(503, "fenced"))
     figure = plot_history(Timeline(1, 505, primitives=("vip",), actions=actions)).figure
-    assert "link down, fenced" in read_texts(figure)
+    assert {"cleanup ×2", "link down", "fenced"} <= set(read_texts(figure))
+    assert find_defects(figure) == []
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_crowded_history_labels_faults_first(lang: str) -> None:
+    actions = [ActionMarker(10 * index, ("move", "cleanup", "ban")[index % 3], True) for index in range(50)]
+    actions[20] = ActionMarker(200, "fenced")
+    figure = plot_history(Timeline(1, 505, primitives=("vip",), actions=tuple(actions)), lang=lang).figure
+    assert translate("plot.action.fenced", lang) in read_texts(figure)
+    assert not any("…" in text or "," in text for text in read_texts(figure))
+    assert find_defects(figure) == []
+
+
+def test_history_and_timeline_describe_service_alike() -> None:
+    session = get_sample_session("outage")
+    history, timeline = (set(read_texts(ax.figure)) for ax in (session.plot.history(), session.plot.failcounts()))
+    assert {"Website", next(text for text in timeline if text.startswith("down for"))} <= history
 
 
 def test_overview_shows_votes_after_partition() -> None:
