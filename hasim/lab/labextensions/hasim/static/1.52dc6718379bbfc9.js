@@ -503,9 +503,10 @@
 .hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; word-break: keep-all; }
 .hasim-large .hasim-cluster-view .hasim-caption-text:has(> .hasim-headline:empty) { min-height: 0; }
 .hasim-large .hasim-cluster-view .hasim-devices { flex-wrap: wrap; }
-/* A diagram that would have to shrink its text takes the full height instead, and then the full width; see renderer.ts. */
+/* A diagram that would have to shrink its text takes more room instead, and as a last resort the full width; see renderer.ts. */
 .hasim-large.hasim-controls:has(.hasim-tall:not(.hasim-crowded)) {
   grid-template-areas: "note note" "diagram plots" "diagram log" "bar bar";
+  grid-template-columns: minmax(0, 64fr) minmax(0, 36fr);
 }
 .hasim-large.hasim-controls:has(.hasim-crowded) {
   & > .hasim-pictures > .hasim-diagram-pane { grid-column: 1 / -1; }
