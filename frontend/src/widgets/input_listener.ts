@@ -118,7 +118,9 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     const { selection } = message;
     const box = createMenu(message, selection !== OVERFLOW, (item) => {
       model.send({ item, selection });
-      closeMenu(true);
+      // Replacing a focused element is slow, so the focus returns to the diagram's selection only for the keyboard.
+      closeMenu(selection === OVERFLOW);
+      if (selection !== OVERFLOW) focus("");
     });
     box.classList.toggle("hasim-menu-large", model.get("large"));
     document.body.append(box);
@@ -142,7 +144,11 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   function onKey(event: KeyboardEvent) {
     if (menu?.box.contains(getTarget(event))) {
       consume(event);
-      return ["Escape", "Tab"].includes(event.key) ? closeMenu(true) : handleMenuKey(menu.box, event.key);
+      if (["Escape", "Tab"].includes(event.key)) return closeMenu(true);
+      const { box, selection } = menu;
+      handleMenuKey(box, event.key);
+      if (!menu) focus(selection);
+      return;
     }
     if (event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
     const target = getTarget(event);

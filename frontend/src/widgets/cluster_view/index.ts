@@ -234,7 +234,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     root.dataset.hasimBoard = model.get("board");
     root.dataset.hasimStage = data.session;
     root.dataset.hasimAnimation = data.animation_id;
-    root.lang = data.lang;
+    if (root.lang !== data.lang) root.lang = data.lang; // setting it restyles every descendant
     root.setAttribute("aria-label", data.labels.region);
     caption.update(data);
     rescale();

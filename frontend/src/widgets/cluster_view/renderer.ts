@@ -127,13 +127,18 @@ export function createRenderer(viewport: HTMLElement) {
     const tryAll = (candidate: Scale) => applyScale(viewport, diagrams, candidate);
     const largest = { density: 0, size: getMaxSize() };
     scale ??= largest;
+    // Each attempt lays out every diagram that takes part, so search with the fullest one and then verify the others.
+    const countElements = (diagram: HTMLElement) => diagram.getElementsByTagName("*").length;
+    const fullest = diagrams.reduce((a, b) => (countElements(b) > countElements(a) ? b : a));
+    const tryFullest = (candidate: Scale) => applyScale(viewport, [fullest], candidate);
+    tryFullest(scale);
+    viewport.append(fullest);
+    scale = findScale(tryFullest, canEnlarge(tryFullest, scale, getMaxSize()) ? largest : scale, getMaxSize());
     tryAll(scale);
-    viewport.append(...diagrams);
-    // Search with the tallest diagram, because each attempt lays out every diagram that takes part.
+    viewport.append(...diagrams.filter((diagram) => diagram !== fullest));
     const tallest = diagrams.reduce((a, b) => (b.offsetHeight > a.offsetHeight ? b : a));
     const tryTallest = (candidate: Scale) => applyScale(viewport, [tallest], candidate);
-    const limit = canEnlarge(tryTallest, scale, getMaxSize()) ? largest : scale;
-    scale = findScale(tryAll, findScale(tryTallest, limit, getMaxSize()), getMaxSize());
+    scale = findScale(tryAll, findScale(tryTallest, scale, getMaxSize()), getMaxSize());
     shared = {
       scale,
       height: Math.min(
@@ -166,8 +171,10 @@ export function createRenderer(viewport: HTMLElement) {
         // the previous scale usually still fits, which saves a layout
         diagram.style.cssText = previous.style.cssText;
         diagram.dataset.density = previous.dataset.density;
+        Object.assign(diagram.style, { transform: "", minHeight: "" });
       }
-      const expected = context.isIncomplete ? scale : (shared?.scale ?? resultScales.get(getResultKey()));
+      // Applying a scale measures the viewport, which would lay out the outgoing diagram before a step's first frame.
+      const expected = !context.isIncomplete && (shared?.scale ?? resultScales.get(getResultKey()));
       if (expected) applyScale(viewport, [diagram], expected);
       diagram.style.setProperty("--hasim-animation-delay", `-${performance.now()}ms`); // CSS animations continue across frames
       viewport.replaceChildren(diagram);
