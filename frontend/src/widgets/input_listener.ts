@@ -3,6 +3,7 @@
 
 import type { InputListenerState, MenuMessage } from "../generated/messages";
 import { computeMenuPosition, createMenu, handleMenuKey } from "./menu";
+import { MOMENT_EVENT } from "./moment";
 import type { ViewContext } from "./view";
 
 const SELECTABLE = "[data-hasim-selection]";
@@ -11,6 +12,7 @@ const LINK = "[data-hasim-link]"; // opens the panel that explains it
 const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
+const MENU_CLOSE_DELAY_MS = 60; // the longest that a menu waits for the first frame of the chosen action
 
 /** Add the attributes that ipywidgets cannot set. An unlabeled form field gets the preceding text as its ARIA label. */
 function labelFields(root: HTMLElement): void {
@@ -49,7 +51,8 @@ function observeBoard(root: HTMLElement, { model, signal }: ViewContext<InputLis
     labelFields(root);
     const previous = page;
     page = root.querySelector(".hasim-page[tabindex]");
-    if (page !== previous && root.contains(document.activeElement)) page?.focus({ preventScroll: true });
+    const hasFocus = root.contains(document.activeElement) || document.activeElement?.closest(".hasim-menu");
+    if (page !== previous && hasFocus) page?.focus({ preventScroll: true });
   };
   const mutationObserver = new MutationObserver(() => {
     if (!frameId) frameId = requestAnimationFrame(relabel);
@@ -81,7 +84,7 @@ export function render(context: ViewContext<InputListenerState>): void {
 }
 
 function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerState>): void {
-  let menu: { box: HTMLElement; selection: string } | null = null;
+  let menu: { box: HTMLElement; selection: string; isChosen?: boolean } | null = null;
   let isActive = false; // whether the last input went to this view, as a Board can be displayed several times
   let focused: string | null = null; // the focused selection, "" for the view itself, null if the focus is elsewhere
   let framesToWatch = 0; // animation frames during which a lost focus is restored
@@ -106,6 +109,10 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (restoreFocus) focus(selection);
   }
 
+  function closeChosenMenu() {
+    if (menu?.isChosen) closeMenu(menu.box.contains(document.activeElement));
+  }
+
   function focus(selection: string) {
     (findElement(selection) || findView())?.focus({ preventScroll: true });
   }
@@ -117,10 +124,12 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     closeMenu(false);
     const { selection } = message;
     const box = createMenu(message, selection !== OVERFLOW, (item) => {
+      if (menu?.box !== box || menu.isChosen) return;
       model.send({ item, selection });
-      // Replacing a focused element is slow, so the focus returns to the diagram's selection only for the keyboard.
-      closeMenu(selection === OVERFLOW);
-      if (selection !== OVERFLOW) focus("");
+      menu.isChosen = true;
+      // Painting the page without the menu would compete with the kernel, so the menu leaves with the first frame.
+      if (selection === OVERFLOW) closeChosenMenu();
+      else setTimeout(closeChosenMenu, MENU_CLOSE_DELAY_MS);
     });
     box.classList.toggle("hasim-menu-large", model.get("large"));
     document.body.append(box);
@@ -145,10 +154,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (menu?.box.contains(getTarget(event))) {
       consume(event);
       if (["Escape", "Tab"].includes(event.key)) return closeMenu(true);
-      const { box, selection } = menu;
-      handleMenuKey(box, event.key);
-      if (!menu) focus(selection);
-      return;
+      handleMenuKey(menu.box, event.key);
+      return closeChosenMenu(); // the next key must reach the Board
     }
     if (event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
     const target = getTarget(event);
@@ -233,6 +240,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   document.addEventListener("click", onClick, { signal });
   document.addEventListener("mousedown", onMouseDown, capture);
   document.addEventListener("focusin", onFocus, { signal });
+  window.addEventListener(MOMENT_EVENT, () => queueMicrotask(closeChosenMenu), { signal }); // after the frame is drawn
   model.on("msg:custom", onMessage);
   signal.addEventListener("abort", () => closeMenu(false));
 }

@@ -1,5 +1,6 @@
 // Shows diagrams in a viewport: measures the DOM, and applies the results of layout.ts and wires.ts to it.
 
+import morphdom from "morphdom";
 import { createSvgElement } from "../../dom";
 import type { SceneData } from "../../generated/messages";
 import { createDiagram, type RenderContext } from "./diagram";
@@ -159,7 +160,7 @@ export function createRenderer(viewport: HTMLElement) {
   function show(context: RenderContext, previousBoxes?: ResourceBoxes | null) {
     const key = getContentKey(context);
     const previous = viewport.querySelector<HTMLElement>(".hasim-diagram");
-    const diagram = previous && key === contentKey ? previous : createDiagram(context);
+    let diagram = previous && key === contentKey ? previous : createDiagram(context);
     const getResultKey = () => [viewportKey, viewport.clientHeight, key].join();
     if (diagram !== previous) {
       const [focused, expanded] = [":focus", "[aria-expanded]"].map(
@@ -176,8 +177,14 @@ export function createRenderer(viewport: HTMLElement) {
       // Applying a scale measures the viewport, which would lay out the outgoing diagram before a step's first frame.
       const expected = !context.isIncomplete && (shared?.scale ?? resultScales.get(getResultKey()));
       if (expected) applyScale(viewport, [diagram], expected);
-      diagram.style.setProperty("--hasim-animation-delay", `-${performance.now()}ms`); // CSS animations continue across frames
-      viewport.replaceChildren(diagram);
+      if (previous && context.isIncomplete && moveEndTime < performance.now()) {
+        // The first frame of a step differs little from the last result, so most elements keep their style and layout.
+        morphdom(previous, diagram);
+        diagram = previous;
+      } else {
+        diagram.style.setProperty("--hasim-animation-delay", `-${performance.now()}ms`); // CSS animations continue across frames
+        viewport.replaceChildren(diagram);
+      }
       find(focused)?.focus({ preventScroll: true });
       find(expanded)?.setAttribute("aria-expanded", "true");
       [contentKey, layoutKey] = [key, ""];
