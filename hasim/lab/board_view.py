@@ -7,6 +7,7 @@ from uuid import uuid4
 
 import ipywidgets as widgets
 
+from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.lab.model.caption_subject import choose_caption_subject
 from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_menu_items
@@ -46,6 +47,7 @@ class BoardView:
         self._log = widgets.HTML().add_class("hasim-output")
         self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)
         self._autosave_bar: AutosaveBar | None = None
+        self._menu: tuple[tuple[str, int], World, list[MenuItem]] | None = None
         self.plots = PlotsPanel(controller, self.animator)
         self.cluster_widget.on_msg(lambda _, content, __: self.animator.seek(controller.session, **content))
         self.panels = PanelArea(controller, self._create_panel)
@@ -116,7 +118,7 @@ class BoardView:
 
     def open_menu(self, pick: str) -> None:
         """Open the overflow menu, or the context menu of a selection in the diagram, such as "node:node1"."""
-        controller, lang = self.controller, self.controller.lang
+        controller, lang, self._menu = self.controller, self.controller.lang, None
         if pick == OVERFLOW:
             self._listener.show_menu(pick, translate("toolbar.more", lang), self._list_items(pick), lang)
         elif not controller.has_hidden_steps:  # The menu items would reveal the result.
@@ -135,7 +137,11 @@ class BoardView:
     def _list_items(self, pick: str) -> list[MenuItem]:
         if pick == OVERFLOW:
             return list_overflow_items(self.controller, MENU_PANELS, self._open_panel)
-        return list_menu_items(self.controller, Selection.parse(pick))
+        # Reuse the items of the open menu, because listing them inspects every process and would delay the click.
+        key, world = (pick, self.controller.revision), self.controller.session.world
+        if self._menu is None or self._menu[0] != key or self._menu[1] is not world:
+            self._menu = key, world, list_menu_items(self.controller, Selection.parse(pick))
+        return self._menu[2]
 
     def _open_panel(self, key: str) -> None:
         self.panels.open(key)

@@ -1,8 +1,8 @@
 """The observable state of a Board, and the execution of the steps that change it."""
 
 import gc
-from collections.abc import Callable
-from contextlib import nullcontext
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
 
 from traitlets import Bool, HasTraits, Instance, Int, Unicode
 
@@ -12,6 +12,18 @@ from hasim.lab.model.branches import BranchError, BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.session import Session, VerbError
+
+
+@contextmanager
+def pause_garbage_collection() -> Iterator[None]:
+    """Postpone garbage collection while the user waits. It takes an eighth of the time, and a full one 100 ms."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
 
 
 class ObservableBoardState(HasTraits):
@@ -52,7 +64,6 @@ class ObservableBoardState(HasTraits):
         self.lang = lang
         self.outcome = StepOutcome()
         self._shown_world = self._last_revealed_world = session.world
-        self._has_paused_gc = False
         self.is_in_step = False
         """Whether `run_step` is calling its action. A refresh will follow."""
         self.is_ticking = False
@@ -110,12 +121,6 @@ class ObservableBoardState(HasTraits):
     def show_progress(self) -> None:
         """Notify the widgets that the first frame of a running step is available."""
         self.progress += 1
-        self._resume_gc()
-
-    def _resume_gc(self) -> None:
-        if self._has_paused_gc:
-            self._has_paused_gc = False
-            gc.enable()
 
     def show_outcome(self, outcome: StepOutcome) -> None:
         """Show the outcome of inputs that were applied elsewhere, for example by a cell."""
@@ -126,6 +131,7 @@ class ObservableBoardState(HasTraits):
         """Log an unexpected exception and return the message for the user."""
         return translate("board.error", self.lang, error=report_error(error))
 
+    @pause_garbage_collection()
     def run_step(
         self, note: str, action: Callable[[], object], *, grouped: bool = False, keep_panel: bool = False
     ) -> None:
@@ -136,9 +142,6 @@ class ObservableBoardState(HasTraits):
         """
         self.outcome = StepOutcome([note] if note else [])
         was_in_step, self.is_in_step = self.is_in_step, True
-        if gc.isenabled():  # With many nodes, a full collection would delay the first frame by 150 ms.
-            self._has_paused_gc = True
-            gc.disable()
         try:
             with self.session.undo_group() if grouped else nullcontext():
                 action()
@@ -152,7 +155,6 @@ class ObservableBoardState(HasTraits):
             self.outcome.error = self.handle_error(error)
         finally:
             self.is_in_step = was_in_step
-            self._resume_gc()
         self.refresh(keep_panel=keep_panel)
 
     def replace_branches(self, branches: BranchSet, note: str = "") -> None:

@@ -10,6 +10,7 @@ from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
+from hasim.lab.model.state import pause_garbage_collection
 from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ObservingView
 from hasim.lab.widgets.cluster_view import ClusterAnimator
@@ -77,7 +78,7 @@ class PlotsPanel(ObservingView):
 
     def create_reply(self, request: PlotRequest) -> PlotReply:
         """Return the image, the reason it is unavailable, or a request to retry."""
-        with RENDER_LOCK:
+        with RENDER_LOCK, pause_garbage_collection():
             lang, moments, (session, snapshot) = self._controller.lang, self._animator.moments, self._source
             reply = PlotReply(
                 request=request,
