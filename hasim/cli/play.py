@@ -20,6 +20,7 @@ from hasim.cli.input_files import (
 )
 from hasim.cluster.status.cluster_status import read_unsimulated_settings
 from hasim.cluster.support.settings import format_setting_warnings
+from hasim.i18n.notices import translate_notices
 from hasim.linux.time_formats import to_local_time
 from hasim.session import ReplayError, Session, SessionError
 
@@ -61,7 +62,8 @@ def _print_transcript(session: Session) -> None:
         fields = step.input.to_json()
         if "run" in fields:
             print(escape_control_characters(f"[root@{fields['at']} ~]# {fields['run']}"))
-            print(escape_control_characters(step.result.stdout + step.result.stderr), end="")
+            output = translate_notices(step.result.stdout + step.result.stderr, session.lang)
+            print(escape_control_characters(output), end="")
         else:
             summary = {name: value for name, value in fields.items() if name != "text"}
             print(f"-- {json.dumps(summary, ensure_ascii=False)}")

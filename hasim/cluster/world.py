@@ -51,7 +51,6 @@ class World(world.World):
     holds the status that an imported cluster started from. ``disks`` maps paths to the shared SBD disks.
     ``setup_transitions`` records the transitions that started the scenario's resources before time 0, and the
     operations that failed in them. ``has_implicit_pcsd`` lets pcs reach every machine without pcsd or authentication.
-    ``lang`` is the language of the hints that the shell prints.
     """
 
     stacks: Mapping[str, NodeDaemonStates] = field(default_factory=dict)
@@ -60,7 +59,6 @@ class World(world.World):
     disks: Mapping[str, SbdDisk] = field(default_factory=dict)
     setup_transitions: tuple[EventRecord, ...] = ()
     has_implicit_pcsd: bool = False
-    lang: str = field(default="en", compare=False)
 
 
 class Simulation(mutable_world.MutableWorld):

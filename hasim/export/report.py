@@ -14,6 +14,7 @@ from hasim.cluster.status.event_text import describe_record
 from hasim.explain.live_cluster import explain_problems
 from hasim.export.templating import render_table, render_template
 from hasim.i18n import translate
+from hasim.i18n.notices import translate_notices
 from hasim.linux.time_formats import to_local_time
 from hasim.plotting.rendering import render_plot
 from hasim.replay.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
@@ -215,7 +216,7 @@ def _format_action(action: Action, before: World, lang: str) -> str:
 def _format_output(step: Step, lang: str) -> str:
     """Return the text that a step wrote or printed, followed by its exit status unless that is 0."""
     output = step.input.action.text if isinstance(step.input.action, WriteAction) else ""
-    output += step.result.stdout + step.result.stderr
+    output += translate_notices(step.result.stdout + step.result.stderr, lang)
     lines = [output[:MAX_OUTPUT_LENGTH].rstrip("\n")]
     if len(output) > MAX_OUTPUT_LENGTH:
         lines.append(translate("report.truncated", lang, count=len(output) - MAX_OUTPUT_LENGTH))

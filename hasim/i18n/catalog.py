@@ -20,6 +20,16 @@ LANGUAGES = ("en", *(lang for lang in PO_FILES if lang != "en"))
 """The codes of the languages that have a catalog, English first."""
 
 
+class Catalog(GNUTranslations):
+    """The compiled messages of one language."""
+
+    _catalog: dict[str | tuple[str, int], str]
+
+    def list_keys(self) -> list[str]:
+        """Return the keys of the messages that have no plural forms."""
+        return [key for key in self._catalog if isinstance(key, str)]
+
+
 def get_mo_path(po_file: Path) -> Path:
     """Return the path of the compiled catalog for the current content of `po_file`."""
     return po_file.with_suffix(f".{zlib.crc32(po_file.read_bytes()):08x}.mo")
@@ -36,7 +46,7 @@ def compile_catalog(po_file: Path) -> bytes:
 
 
 @cache
-def load_catalog(lang: str) -> GNUTranslations:
+def load_catalog(lang: str) -> Catalog:
     """Load the catalog of a language, compiling it if necessary. Raise ValueError for an unknown language."""
     if lang not in PO_FILES:
         raise ValueError(f"unknown language {lang!r}; choose from: {', '.join(LANGUAGES)}")
@@ -47,7 +57,7 @@ def load_catalog(lang: str) -> GNUTranslations:
         compiled = compile_catalog(PO_FILES[lang])
         with suppress(OSError):  # The installation may be read-only.
             _replace_mo_files(mo_file, compiled)
-    return GNUTranslations(BytesIO(compiled))
+    return Catalog(BytesIO(compiled))
 
 
 def _replace_mo_files(mo_file: Path, compiled: bytes) -> None:

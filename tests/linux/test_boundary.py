@@ -9,6 +9,7 @@ import pytest
 
 from hasim import Session
 from hasim.data import load_toml
+from hasim.i18n.notices import translate_notices
 from hasim.linux.programs.registry import lookup
 from hasim.replay.terminal.shell_input import split_commands
 from tests.support import require_program
@@ -138,7 +139,7 @@ def test_ordinary_line_prints_no_hint(line: str) -> None:
 
 @pytest.mark.parametrize("line", ["# pcs status", "[root@node1 ~]# ls", "ls\u3000/", "\uff4c\uff53"])
 def test_hint_is_in_session_language(line: str) -> None:
-    assert Session("bare", lang="ja").run("node1", line).stderr.endswith("ください\n")
+    assert translate_notices(Session("bare").run("node1", line).stderr, "ja").endswith("ください\n")
 
 
 @pytest.mark.parametrize(

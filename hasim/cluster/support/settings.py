@@ -177,15 +177,7 @@ def _find_unsimulated(configuration: Element) -> dict[SettingUse, SettingSupport
 
 def format_setting_warnings(uses: Mapping[SettingUse, SettingSupport], lang: str = "en") -> list[str]:
     """Return one line for each kind of warning about the results of `find_unsimulated_settings`."""
-    return [
-        translate(
-            "import.note",
-            lang,
-            done=translate(f"import.{key}.handling", lang, settings=settings),
-            means=translate(f"import.{key}.consequence", lang),
-        )
-        for key, settings in group_setting_uses(uses).items()
-    ]
+    return [translate(f"notice.{key}", lang, settings=names) for key, names in group_setting_uses(uses).items()]
 
 
 def group_setting_uses(uses: Mapping[SettingUse, SettingSupport]) -> dict[str, str]:

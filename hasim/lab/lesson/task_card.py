@@ -7,6 +7,7 @@ from textwrap import indent
 from typing import Any
 
 from hasim.i18n import translate
+from hasim.i18n.notices import translate_notices
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
 from hasim.lab.panels.terminal import TerminalPane
@@ -62,7 +63,8 @@ class TaskCard(TerminalPane, Card):
         live = self._terminals[self._node].live_output if self._node in self._terminals else ""
         for step in attempts:
             command, _, rest = format_inputs([step.input.to_json()], self._lang).partition("\n")
-            output, is_last = step.result.stdout + step.result.stderr, step is attempts[-1]
+            output = translate_notices(step.result.stdout + step.result.stderr, self._lang)
+            is_last = step is attempts[-1]
             if is_last and not output:
                 output = live
             output = to_plain_text(f"{rest}\n{output}"[-MAX_OUTPUT_LENGTH:]).strip("\n")

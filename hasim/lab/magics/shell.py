@@ -8,6 +8,7 @@ from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
 from hasim.i18n import translate
+from hasim.i18n.notices import translate_notices
 from hasim.lab import kernel
 from hasim.lab.magics import cell_output, completion
 from hasim.lab.model.user_actions import StepOutcome
@@ -129,7 +130,7 @@ def on(line: str, cell: str) -> None:
                 result = session.run(node, command)
                 if kernel.CURRENT.view is not None:
                     kernel.CURRENT.view.controller.show_progress()
-                answer = result.stdout + result.stderr
+                answer = translate_notices(result.stdout + result.stderr, session.lang)
                 print(typed, answer, sep="\n", end="" if answer.endswith("\n") or not answer else "\n")
         _finish()
 

@@ -12,6 +12,7 @@ from hasim.cluster.status.event_text import describe_record
 from hasim.course.notebooks import detect_command_language
 from hasim.course.predictions import PredictionLog
 from hasim.i18n import format_list, translate
+from hasim.i18n.notices import translate_notices
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.clock import RealTimeClock
@@ -324,7 +325,7 @@ class BoardController(ObservableBoardState):
         self.outcome.lines.append(action.describe(self.session.world))
 
     def _log_result(self, result: CommandResult) -> None:
-        self.outcome.printed = result.stdout + result.stderr
+        self.outcome.printed = translate_notices(result.stdout + result.stderr, self.lang)
         self.outcome.failed = bool(result.exit)
         if result.exit:
             self.outcome.printed += "# " + translate("board.exit", self.lang, status=result.exit)

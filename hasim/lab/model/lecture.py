@@ -20,6 +20,7 @@ from typing import Any
 from hasim.core.errors import SessionError
 from hasim.host_files import read_text
 from hasim.i18n import LANGUAGES, translate
+from hasim.i18n.notices import translate_notices
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.state import ObservableBoardState
 from hasim.replay.inputs import FaultAction, SettleAction, WaitAction, parse_input, parse_session_file
@@ -186,7 +187,7 @@ class Lecture:
             # The animation already shows settling and faults.
             if not isinstance(step.input.action, SettleAction | FaultAction):
                 state.outcome.lines.append(describe_input(step, before, state.lang))
-            state.outcome.printed += step.result.stdout + step.result.stderr
+            state.outcome.printed += translate_notices(step.result.stdout + step.result.stderr, state.lang)
         self._checkpoints[position + 1 :] = [state.session.history]
 
     def resume(self) -> None:

@@ -16,6 +16,7 @@ from hasim.analysis.dry_run import (
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
+from hasim.i18n.notices import translate_notices
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled, update_traits
@@ -108,7 +109,7 @@ def _render_section(title: str, body: str, lang: str) -> str:
 
 def _render_output(title: str, text: str, lang: str) -> str:
     """Render the output of a tool, or "" if there is none."""
-    printed = text.strip("\n")
+    printed = translate_notices(text, lang).strip("\n")
     return (
         _render_section(title, f'<pre style="{OUTPUT_STYLE}">{escape(printed)}</pre>', lang) if printed.strip() else ""
     )

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
 from hasim.engine import on
+from hasim.i18n.notices import format_notice
 from hasim.linux.events import MachineBooted, NetworkChanged, UnitChanged
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.packet_filter import SERVICES, FilterRule, parse_rule
@@ -195,9 +196,9 @@ def enforce_rules(sim: MutableWorld, node: str, settings: ZoneSettings) -> str:
     machine = sim.machines[node]
     if not machine.files.is_file(OPEN_MARKER):
         return ""
-    notice = f"hasim: firewalld on {node} was not filtering traffic until now and has started to enforce its rules"
+    notice = format_notice("firewall-enforced", node=node)
     if machine.is_active("corosync.service") and _would_block(sim, node, settings, f"{COROSYNC_PORT}/udp"):
-        notice += f"; they block the running cluster until you run: {ALLOW_CLUSTER}"
+        notice = format_notice("firewall-blocks", node=node, command=ALLOW_CLUSTER)
     sim.machines[node] = machine.without_file(OPEN_MARKER)
     apply_settings(sim, node, settings)
     return notice + "\n"
@@ -209,10 +210,7 @@ def describe_bypass(sim: MutableWorld, node: str, port: str) -> str:
     is_open = machine.is_active("firewalld.service") and machine.files.is_file(OPEN_MARKER)
     if not is_open or not _would_block(sim, node, machine.zones, port):
         return ""
-    return (
-        f"hasim: firewalld on {node} filters nothing until you change it; a fresh real server would block {port} "
-        f"until you run there: {ALLOW_CLUSTER}\n"
-    )
+    return format_notice("firewall-bypassed", node=node, port=port, command=ALLOW_CLUSTER) + "\n"
 
 
 def _would_block(sim: MutableWorld, node: str, settings: ZoneSettings, port: str) -> bool:

@@ -15,6 +15,7 @@ from typing import Protocol, Self
 
 from hasim.cib import Dialect
 from hasim.cib.cluster_connection import ClusterConnection
+from hasim.i18n.notices import format_notice
 from hasim.linux.shell.tty import FollowRequest, TerminalWait, Tty
 from hasim.linux.time_formats import DAYS, MONTHS
 from hasim.util.fast_replace import replace
@@ -127,13 +128,13 @@ class ProgramContext:
         self.err(line + "\n")
         return status
 
-    def report_notice(self, text: str) -> None:
-        """Write one line to standard error, marked as coming from hasim and not from the simulated program."""
-        self.err(f"hasim: {text}\n")
+    def report_notice(self, key: str, /, **fields: object) -> None:
+        """Write the message ``notice.<key>`` to standard error, marked as coming from hasim."""
+        self.err(format_notice(key, **fields) + "\n")
 
-    def report_no_effect(self, subject: str) -> int:
+    def report_no_effect(self, name: str = "", *, kind: str = "command") -> int:
         """Print a notice that a command or setting has no effect in the simulation, and return exit status 0."""
-        self.report_notice(f"{subject} has no effect in this simulation")
+        self.report_notice(f"no-effect.{kind}", name=name)
         return 0
 
     def capture_output(self) -> tuple[ProgramContext, list[str], list[str]]:

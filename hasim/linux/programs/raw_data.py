@@ -108,7 +108,7 @@ def _copy_data(context: MachineContext, source: str, target: str, limit: int | N
         return size
     context.files.write(target, text)
     if source in ENDLESS_DEVICES and size > _MAX_STORED_BYTES and context.tree.is_file(target):
-        context.report_notice(f"only the first {_MAX_STORED_BYTES} bytes of {target} are stored")
+        context.report_notice("truncated", size=_MAX_STORED_BYTES, target=target)
     return size
 
 

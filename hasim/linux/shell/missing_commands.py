@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 from hasim.cib import Unsupported
 from hasim.data import load_toml
+from hasim.i18n.notices import format_notice
 from hasim.linux.machine import Machine
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.spellings import reject_skipped_package
@@ -53,7 +54,7 @@ def explain_missing_command(machine: Machine, command: str) -> str:
         return ""
     if is_real or name.startswith(tuple(real["command_prefixes"])):
         raise Unsupported(f"the program {command}")
-    return f"hasim: check the spelling; if {name} is a real program, hasim does not simulate it\n"
+    return format_notice("unknown-program", name=name) + "\n"
 
 
 def _is_mistyped(name: str, known: Iterable[str]) -> bool:

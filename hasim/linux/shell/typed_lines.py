@@ -53,13 +53,13 @@ def is_commented_command(line: str) -> bool:
     return any(match["program"] in names for names in (programs["tools"], *programs["modules"].values()))
 
 
-def format_paste_hint(text: str, lang: str, *, has_failed: bool) -> str:
+def format_paste_hint(text: str, *, has_failed: bool) -> str:
     """Return a line of advice if a command has a prompt or typographic characters, or else an empty string."""
     lines = text.replace("\\\n", " ").strip().split("\n")
     if all(line.lstrip().startswith("#") for line in lines) and any(map(is_commented_command, lines)):
-        return translate("paste-hint.comment", lang)
+        return translate("paste-hint.comment", "en")
     if has_failed and (prompt := _PROMPT.match(text)):
-        return translate(f"paste-hint.{'crm-prompt' if 'crm(' in prompt[1] else 'prompt'}", lang, prompt=prompt[1])
+        return translate(f"paste-hint.{'crm-prompt' if 'crm(' in prompt[1] else 'prompt'}", "en", prompt=prompt[1])
     command = _JAPANESE.sub("", _LITERAL.sub("", text.partition("<<")[0]))
     if found := next((char for char in command if char in _LOOKALIKES), ""):
         if found.isspace():
@@ -68,5 +68,5 @@ def format_paste_hint(text: str, lang: str, *, has_failed: bool) -> str:
             key = "dash"
         else:
             key = "character"
-        return translate(f"paste-hint.{key}", lang, found=found, code=f"U+{ord(found):04X}", plain=_LOOKALIKES[found])
+        return translate(f"paste-hint.{key}", "en", found=found, code=f"U+{ord(found):04X}", plain=_LOOKALIKES[found])
     return ""

@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from hasim.i18n.notices import format_notice
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.storage import drbd
 from hasim.linux.storage.disks import (
@@ -61,10 +62,7 @@ def explain_missing_disk(machine: Machine, device: str) -> str:
     match = _HARDWARE.fullmatch(device)
     if not machine.os.name or not match or machine.files.exists(disk := match["disk"]):
         return ""
-    return (
-        f"\nhasim: the simulated hardware has no {disk}. The data disks are {' and '.join(SHARED_DISKS)} (shared) and"
-        f" /dev/sdd (local); use one of them, or give it this name on each node: ln -s {SHARED_DISKS[-1]} {disk}"
-    )
+    return "\n" + format_notice("no-disk", disk=disk, first=SHARED_DISKS[0], second=SHARED_DISKS[1])
 
 
 def list_reachable_groups(sim: MutableWorld, node: str) -> list[VolumeGroup]:

@@ -100,7 +100,7 @@ def build_initial_world(header: Mapping[str, Any]) -> World:
     """Build the world that a header describes. Raises ValueError or CibError."""
     register_subsystems()
     options = parse_header(header)
-    return replace(start_client(_builders[options.scenario](options)), lang=_parse_text(header, "lang", "en"))
+    return start_client(_builders[options.scenario](options))
 
 
 def parse_header(header: Mapping[str, Any]) -> ScenarioOptions:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cluster import Simulation, World
 from hasim.i18n import translate
+from hasim.i18n.notices import translate_notices
 from hasim.linux.accounts import mask_password
 from hasim.linux.shell.tty import (
     CTRL_C,
@@ -108,7 +109,7 @@ class Terminal:
         """Append a command that was run elsewhere, and its output."""
         self._recall[""].append(line)
         state = state.with_output(format_prompt(before, self.node) + line)
-        return state.with_output(self._shorten(step.result.stdout + step.result.stderr))
+        return state.with_output(self._format_output(step.result.stdout + step.result.stderr))
 
     @property
     def text(self) -> str:
@@ -219,7 +220,7 @@ class Terminal:
         completion = complete_line(self.session.world, job.login.node if job else self.host, line, cursor, checkpoint)
         if completion.candidates and completion.line == line:
             rows = [row.rstrip() for row in format_columns(completion.candidates)]
-            self._update(self._state.with_output(self._shorten("\n".join([mode.prompt + line, *rows]))))
+            self._update(self._state.with_output(self._format_output("\n".join([mode.prompt + line, *rows]))))
         return completion
 
     def save(self, text: str) -> None:
@@ -286,7 +287,8 @@ class Terminal:
         if not (state.job and state.job.wait and state.job.is_following):
             self._live = None
         elif not (self._live and self._live[0] is state.job.wait and self._live[1] is world):
-            self._live = state.job.wait, world, to_plain_text(render_live_output(world, state.job.wait))
+            output = translate_notices(render_live_output(world, state.job.wait), self.lang)
+            self._live = state.job.wait, world, to_plain_text(output)
 
     def _get_stream(self) -> str:
         """Return the output of a live program that appends to the scrollback."""
@@ -341,7 +343,7 @@ class Terminal:
         waiting = replace(job, wait=tty.wait)
         request = tty.wait and tty.wait.request
         if not (isinstance(request, EditRequest) and request.error):  # The editor shows the error.
-            state = state.with_output(self._shorten("".join([*tty.notices, *tty.screen])))
+            state = state.with_output(self._format_output("".join([*tty.notices, *tty.screen])))
         if isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint:
             self._update(replace(state, job=waiting))
             return
@@ -391,7 +393,9 @@ class Terminal:
             state = TerminalState(state.logins[:count], state.scrollback, before_drop=before)
         return state if state.logins else replace(state, logins=self._log_in(world))
 
-    def _shorten(self, text: str) -> str:
+    def _format_output(self, text: str) -> str:
+        """Translate hasim's notices, and omit the middle of a long output."""
+        text = translate_notices(text, self.lang)
         if len(text) <= MAX_OUTPUT_LENGTH:
             return text
         half = MAX_OUTPUT_LENGTH // 2

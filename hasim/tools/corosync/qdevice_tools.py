@@ -136,10 +136,10 @@ def corosync_qnetd_certutil(context: ProgramContext, arguments: list[str]) -> in
     context = require_node_context(context)
     if "-i" in arguments:
         context.sim.machines[context.node] = context.machine.with_file(qdevice.QNETD_DATABASE, "", now=context.now)
-    return context.report_no_effect("a certificate of corosync-qnetd")
+    return context.report_no_effect("corosync-qnetd", kind="certificate")
 
 
 @program("corosync-qdevice-net-certutil")
 def corosync_qdevice_net_certutil(context: ProgramContext, arguments: list[str]) -> int:
     """Accept any request, since TLS is not simulated."""
-    return context.report_no_effect("a certificate of corosync-qdevice")
+    return context.report_no_effect("corosync-qdevice", kind="certificate")

@@ -32,7 +32,7 @@ def check_health(shell: CrmShell, arguments: list[str]) -> bool:
         shell.console.warning(problem)
     if not problems and len(hosts) == len(names):
         shell.console.out("All nodes are reachable, run the cluster services, and have the same packages and files.")
-    shell.context.report_notice("crmsh's checks of uptime, load, disk usage, log rotation and the logs are left out")
+    shell.context.report_notice("crm-health")
     return len(hosts) == len(names)
 
 

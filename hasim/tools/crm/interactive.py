@@ -6,6 +6,7 @@ import shlex
 from dataclasses import dataclass, field
 
 from hasim.cib import CibError
+from hasim.i18n.notices import format_notice
 from hasim.linux.shell.tty import ReplCheckpoint, Reply, TerminalInterrupt, Tty
 from hasim.tools.crm.preferences import Preferences
 from hasim.tools.crm.shell import CrmShell, QuitShell
@@ -79,7 +80,7 @@ class _CommandLoop:
         elif shell.shadow == shadow and self._copy_settings() != settings:
             self.settings += [" ".join([*path, line]), *answers]
         elif not succeeded and terminal.is_replaying:  # The cluster has changed since the line was typed.
-            terminal.notices += [*terminal.screen, f"hasim: discarded an uncommitted change: {line}\n"]
+            terminal.notices += [*terminal.screen, format_notice("uncommitted", line=line) + "\n"]
 
     def _copy_settings(self) -> dict[str, object]:
         return dict(vars(self.shell.scratch_status))

@@ -57,6 +57,8 @@ class CrmMessageWriter:
         aside = self.context.dialect.has_crmsh_2 or message.level is Severity.ERROR
         write = self.context.err if aside else self.context.out
         write(f"{level}: {place}{message.text}\n")
+        if message.hint and self.context.node:
+            self.context.err(f"{message.hint}\n")
         self.recent.append(f"{message.level}: {place}{message.text}")
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.cib import Dialect, Unsupported
 from hasim.linux.programs.context import ProgramContext
-from hasim.linux.shell.tty import TERMINAL_HINT, TerminalWait
+from hasim.linux.shell.tty import TerminalWait
 from hasim.tools.common.options import (
     OptionArity,
     UsageError,
@@ -117,7 +117,7 @@ def _run(shell: CrmShell, words: list[str], file: str) -> int:
     if not file and not text and shell.live.live:
         if terminal is not None:
             return run_interactively(shell, terminal)
-        shell.context.report_notice(f"crm has no commands to read. {TERMINAL_HINT}")
+        shell.context.report_notice("crm-no-input")
     if file and file != "-":
         try:
             text = shell.context.files.read(shell.context.resolve_path(file))

@@ -6,7 +6,14 @@ CANNOT_CONTINUE = "Errors have occurred, therefore pcs is unable to continue"
 
 
 class PcsError(Exception):
-    """Raised when a command fails. The message is printed after `Error: `, and the exit status is 1."""
+    """Raised when a command fails. The message is printed after `Error: `, and the exit status is 1.
+
+    On a simulated node, `hint` follows as a line of advice from hasim.
+    """
+
+    def __init__(self, message: str, hint: str = "") -> None:
+        super().__init__(message)
+        self.hint = hint
 
 
 class PcsExit(Exception):

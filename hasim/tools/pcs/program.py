@@ -23,7 +23,7 @@ def pcs(context: ProgramContext, arguments: list[str]) -> int:
     release = PcsRelease.from_dialect(context.dialect)
     status = _run(context, release, arguments)
     if status == 1 and (spelling := release.find_spelling(_format_command(arguments))):
-        context.report_notice(f"this is pcs {release}, which uses: {spelling}")
+        context.report_notice("pcs-spelling", release=release, spelling=spelling)
     return status
 
 
@@ -101,7 +101,7 @@ def _dispatch(context: ProgramContext, options: dict[str, str], words: list[str]
             raise PcsError("Cannot use '-f' together with '--wait'")
         command.function(run, rest)
     except PcsError as failure:
-        return context.fail(f"Error: {failure}")
+        return context.fail(f"Error: {failure}" + (f"\n{failure.hint}" if failure.hint and context.node else ""))
     except PcsUsageError as fault:
         return _report_usage_error(context, command, fault)
     except PcsExit as stop:

@@ -18,6 +18,7 @@ from hasim.cluster.agents.script import ScriptRequest, ScriptRun
 from hasim.cluster.world import Simulation, World
 from hasim.engine import ScheduledEvent, on
 from hasim.i18n.display import display_text, truncate
+from hasim.i18n.notices import format_notice
 from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import LoginShell, PowerState
 from hasim.linux.network.reachability import ConnectFailure
@@ -146,7 +147,7 @@ def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None)
             if line != typed:
                 streams.err(f"{line}\n")
             status = run_text(sim, node, line, state, streams, is_login=True)
-            if hint := format_paste_hint(line, sim.world.lang, has_failed=status != 0):
+            if hint := format_paste_hint(line, has_failed=status != 0):
                 streams.err(f"hasim: {hint}\n")
     except BudgetExceeded:
         err.append("^C\n")
@@ -210,7 +211,7 @@ def render_live_output(world: World, wait: TerminalWait) -> str:
         sim.event_count != world.number
         or any(machine.processes is not world.machines[name].processes for name, machine in sim.machines.items())
     ):
-        screen.append("hasim: a repeated command runs on a copy of the cluster, so its changes have no effect\n")
+        screen.append(format_notice("repeated-command") + "\n")
     return "".join(screen)
 
 

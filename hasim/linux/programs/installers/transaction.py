@@ -102,7 +102,7 @@ def select_packages(context: MachineContext, offered: Sequence[Package], operand
         if _REPOSITORY_PACKAGE.fullmatch(name) and not any(
             package.repository == "file" for package in catalog if package.name == name
         ):
-            context.report_no_effect(f"the repository package {name}")
+            context.report_no_effect(name, kind="repository")
         elif not found and (not name or _is_mistake(context, name)):
             selection.missing.append(operand)
         elif not found and not (found := _find_stand_in(context, catalog if is_file else offered, name)):
@@ -112,7 +112,7 @@ def select_packages(context: MachineContext, offered: Sequence[Package], operand
             if package not in group:
                 group.append(package)
     if skipped:
-        context.report_notice(f"skipping what is not in this simulation's package catalog: {' '.join(skipped)}")
+        context.report_notice("package-skipped", names=" ".join(skipped))
         names = context.machine.skipped_packages.union(skipped)
         context.sim.machines[context.node] = replace(context.machine, skipped_packages=names)
         _add_stub_units(context, skipped)
@@ -132,7 +132,7 @@ def _find_stand_in(context: MachineContext, offered: Sequence[Package], name: st
     """Return the substitute for a versioned or vendor-specific name and print a notice, or return an empty list."""
     for plain in list_plain_names(name):
         if found := manager.find_newest(offered, plain) or list_installed(context, [plain]):
-            context.report_notice(f"using {' '.join(package.name for package in found)} in place of {name}")
+            context.report_notice("package-replaced", names=" ".join(package.name for package in found), name=name)
             return found
     return []
 
@@ -147,7 +147,7 @@ def _read_package_name(context: MachineContext, operand: str) -> str:
     """Return the name of the package in a file or at a URL, or "" if there is no such package file."""
     full_name = operand.rpartition("/")[2]
     if is_assumed_download(context, operand):
-        context.report_notice(f"assuming that {full_name} was downloaded")
+        context.report_notice("package-assumed", name=full_name)
     elif "://" not in operand:
         path = resolve_operand(context, operand)
         text = context.tree.read(path) if context.tree.is_file(path) else ""

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Unsupported
+from hasim.i18n.notices import format_notice
 from hasim.linux.packages import manager
 from hasim.linux.packages.distributions import GROUPS
 from hasim.linux.packages.manager import MissingDependencyError, Package
@@ -108,7 +109,7 @@ def run_repoquery(context: MachineContext, arguments: list[str]) -> int:
     else:
         lines = [package.full_name for package in found]
     context.out("".join(f"{line}\n" for line in sorted(set(lines))))
-    return context.fail("hasim: the answer covers only this simulation's package catalog", 0)
+    return context.fail(format_notice("catalog-only"), 0)
 
 
 def _expand_group(name: str) -> Sequence[str]:

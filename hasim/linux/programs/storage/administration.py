@@ -72,7 +72,7 @@ def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
         context.out(f"{portal},1 {target}\n")
     context.sim.machines[context.node] = machine
     disks = " and ".join(disk for disk in SHARED_DISKS if context.sim.storage.is_shared(disk)) or "none"
-    return context.report_no_effect(f"iSCSI (disks that all nodes share already: {disks})")
+    return context.report_no_effect(disks, kind="iscsi")
 
 
 @command("dlm_tool")

@@ -109,7 +109,7 @@ def _create(context: MachineContext, name: str, options: frozenset[str]) -> int:
     context.out("initializing activity log\nWriting meta data...\nNew drbd meta data block successfully created.\n")
     context.sim.machines[context.node] = drbd.create(context.machine, name, context.now)
     if "fence-peer" in config.options:
-        context.report_notice("DRBD's handlers are not run, so fence-peer adds no constraint in this simulation")
+        context.report_notice("drbd-handlers")
     return 0
 
 
@@ -128,7 +128,7 @@ def _set_net_options(context: MachineContext, name: str, options: frozenset[str]
 
 
 def _tune(context: MachineContext, name: str, options: frozenset[str]) -> int:
-    return context.report_no_effect("the synchronization rate")
+    return context.report_no_effect(kind="sync-rate")
 
 
 def _is_busy(context: MachineContext, name: str) -> bool:

@@ -32,7 +32,7 @@ def read_answers(context: MachineContext) -> Ask:
 
 def report_local_disk(context: MachineContext, disk: str) -> None:
     """Tell the user that a disk is no longer shared."""
-    context.report_notice(f"{disk} is used as a local disk, so from now on each node has its own instead of sharing it")
+    context.report_notice("local-disk", disk=disk)
 
 
 def claim_device(context: MachineContext, device: str) -> None:
@@ -215,10 +215,7 @@ def _partition_whole_disk(editor: TableEditor, label: str = "msdos") -> int:
     editor.table = PartitionTable(editor.table.label or label)
     editor.add_sectors(1, "", "")
     editor.write()
-    context.err(
-        f"hasim: {editor.program} cannot prompt in a cell, so it created one partition that fills {editor.disk};"
-        " for another layout, use fdisk in the Terminal tab, or parted -s\n"
-    )
+    context.report_notice("one-partition", program=editor.program, disk=editor.disk)
     return 0
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from hasim.cib import Unsupported
+from hasim.i18n.notices import format_notice
 from hasim.linux.machine import ZoneSettings
 from hasim.linux.network import firewall
 from hasim.linux.network.packet_filter import SERVICES
@@ -51,7 +52,7 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
         if (answer := _query(context, new, zone, name, value)) is not None:
             context.out(answer + "\n")
             if context.tree.is_file(firewall.OPEN_MARKER):
-                notify("hasim: unlike on a real server, firewalld filters nothing until you change or start it\n")
+                notify(format_notice("firewall-open") + "\n")
             return int(answer == "no")
         new = _change(context, new, zone, name, value)
     if new != old and "permanent" in given:
@@ -102,7 +103,7 @@ def _change_setting(
     except ValueError as error:
         raise CommandUsageError(f"Error: {error}", _STATUSES.get(str(error).partition(":")[0], 2)) from None
     if kind == "masquerade":
-        context.report_no_effect("masquerading")
+        context.report_no_effect(kind="masquerading")
     if verb == "remove":
         return settings - {setting}
     if kind in ("interface", "source"):

@@ -21,14 +21,14 @@ def _fetch(context: MachineContext, url: str) -> tuple[str, int, HttpResponse | 
     """Return a URL's host, port, and response or connection error. Returns None for an unknown host."""
     match = _URL.fullmatch(url)
     if match is not None and _AGENT_URL.fullmatch(url):
-        context.report_notice("nothing was downloaded; the file runs hasim's model of ocf:heartbeat:haproxy")
+        context.report_notice("haproxy-agent")
         return (
             match[2],
             443,
             HttpResponse(200, render_agent_file("heartbeat", "haproxy"), "OK", "text/plain", server=""),
         )
     if match and resolve(context.sim, context.node, match[2]) is None and (stand_in := render_download(url)):
-        context.report_no_effect(f"downloading from {match[2]}")
+        context.report_no_effect(match[2], kind="download")
         return match[2], 80, HttpResponse(200, stand_in, "OK")
     if match is None or (match[1] or "http") != "http":
         raise CommandUsageError(f"not simulated by hasim: fetching {url}", 3)

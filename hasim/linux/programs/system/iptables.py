@@ -49,7 +49,7 @@ def iptables(context: MachineContext, arguments: list[str]) -> int:
             raise CommandUsageError(f"iptables: {verb} requires a chain and a rule or policy", 2)
         _edit_chain(context, verb, rest[0], rest[1:])
     if verb in ("-F", "-L", "-S") and (others := context.machine.chains.keys() & {"firewalld", "ufw"}):
-        context.report_notice(f"iptables does not list or flush the rules of {min(others)}")
+        context.report_notice("other-rules", owner=min(others))
     return 0
 
 

@@ -18,7 +18,7 @@ def modprobe(context: MachineContext, arguments: list[str]) -> int:
         raise CommandUsageError("modprobe: ERROR: missing parameters. See -h.")
     name = parsed.operands[0].replace("-", "_")
     if name.startswith(_UNRELATED):
-        return context.report_no_effect(f"the module {name}")
+        return context.report_no_effect(name, kind="module")
     if name not in KNOWN:
         raise CommandUsageError(f"modprobe: FATAL: Module {parsed.operands[0]} not found.")
     machine = context.machine

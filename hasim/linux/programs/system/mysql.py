@@ -123,7 +123,7 @@ def _execute(context: MachineContext, connection: ServerConnection, statement: s
     elif (match := _DATABASE_STATEMENT.fullmatch(statement)) and not config.is_replicated:
         _change_database(context, connection, match[3], drop=match[1].lower() == "drop", lenient=bool(match[2]))
     elif config.is_replicated and re.match(r"show (global )?status .*wsrep", text):
-        context.err(f"{config.notice.rstrip()}, so there is no wsrep status\n")
+        context.report_notice("no-wsrep")
     elif text.startswith("use "):
         if (name := statement[4:].strip("`")) not in databases:
             raise CommandUsageError(f"ERROR 1049 (42000): Unknown database '{name}'")

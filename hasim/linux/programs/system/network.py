@@ -298,7 +298,7 @@ def ping(context: MachineContext, arguments: list[str]) -> int:
     address = resolve(context.sim, context.node, host)
     if is_internet_host(context.sim, context.node, host):
         gateway = context.sim.network.gateway
-        context.err(f"hasim: the internet is not simulated; the gateway {gateway} answers in place of {host}\n")
+        context.report_notice("no-internet", gateway=gateway, host=host)
         address = address or gateway
     else:
         reject_internet_host(context.sim, context.node, host)

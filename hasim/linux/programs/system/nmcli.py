@@ -55,7 +55,7 @@ def nmcli(context: MachineContext, arguments: list[str]) -> int:
     elif verb in ("connect", "disconnect") and len(names) == 1:
         return _connect(context, names[0]) if verb == "connect" else _disconnect(context, names[0])
     elif verb == "reapply" and len(names) == 1:
-        return context.report_no_effect(f"reapplying the settings of {_get_device(context, names[0]).name}")
+        return context.report_no_effect(_get_device(context, names[0]).name, kind="reapply")
     elif verb in ("sh", "show"):
         return _show_details(context, names)
     elif verb in ("", "s", "status") and not names:

@@ -24,7 +24,7 @@ for _paths in NO_EFFECT_PROGRAMS.values():
 @program("targetcli")
 def targetcli(context: ProgramContext, arguments: list[str]) -> int:
     """Accept any targetcli command without effect, because the nodes already share their data disks."""
-    return context.report_no_effect("targetcli (every node already sees the shared disks /dev/sdb and /dev/sdc)")
+    return context.report_no_effect(kind="targetcli")
 
 
 @program("openssl")
@@ -38,4 +38,4 @@ def openssl(context: ProgramContext, arguments: list[str]) -> int:
             context.files.write(context.resolve_path(path), "# A placeholder: hasim does not simulate TLS.\n")
         except OSError as error:
             return context.fail(f'Can\'t open "{path}" for writing, {error.strerror}')
-    return context.report_no_effect(f"the output of openssl {arguments[0]}")
+    return context.report_no_effect(arguments[0], kind="openssl")

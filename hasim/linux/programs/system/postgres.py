@@ -207,7 +207,7 @@ def psql(context: MachineContext, arguments: list[str]) -> int:
     selected = re.fullmatch(r"select (.+) from pg_stat_replication", query)
     columns = selected[1].replace("*", ",".join(simulated)).replace(" ", "").split(",") if selected else []
     if re.match(r"(create|alter|drop|grant) (?!system\b)", query):
-        return context.report_no_effect(f"the SQL statement {' '.join(query.upper().split()[:2])}")
+        return context.report_no_effect(" ".join(query.upper().split()[:2]), kind="sql")
     if re.fullmatch(r"select (\* from )?pg_is_in_recovery ?\( ?\)", query):
         is_standby = postgres.get_role(context.sim.machines[node], data) == postgres.STANDBY
         context.out(_format_rows(parsed, ["pg_is_in_recovery"], [["t" if is_standby else "f"]]))
@@ -215,7 +215,7 @@ def psql(context: MachineContext, arguments: list[str]) -> int:
         rows = [[getattr(row, name) for name in columns] for row in postgres.list_standbys(context.sim, node, data)]
         context.out(_format_rows(parsed, columns, rows))
         if "*" in query:
-            context.report_notice("the other columns of pg_stat_replication are omitted")
+            context.report_notice("replication-columns")
     else:
         raise Unsupported(f"SQL in psql: {text or 'an interactive session'}")
     return 0

@@ -9,7 +9,6 @@ from hasim.linux.services.servers import haproxy, nginx
 from hasim.linux.services.servers.config import ServerError
 from hasim.linux.services.servers.lifecycle import find_server, start_server
 
-_PARTIAL_CHECK = "hasim: only the syntax and the directives that hasim simulates were checked\n"
 _NGINX_SIGNALS = {"stop": TERM, "quit": SIGNALS["QUIT"], "reload": HUP, "reopen": SIGNALS["USR1"]}
 
 
@@ -37,7 +36,7 @@ def run_nginx(context: MachineContext, arguments: list[str]) -> int:
     if "t" in parsed and "q" not in parsed:
         context.err(f"nginx: the configuration file {path} syntax is ok\n")
         context.err(f"nginx: configuration file {path} test is successful\n")
-        context.err(_PARTIAL_CHECK)
+        context.report_notice("partial-check")
     elif signal:
         process = find_server(context.machine, config.pid_file)
         if process is None:
@@ -67,5 +66,5 @@ def run_haproxy(context: MachineContext, arguments: list[str]) -> int:
     context.err(config.notice)
     if "c" in parsed and "q" not in parsed:
         context.out("Configuration file is valid\n")
-        context.err(_PARTIAL_CHECK)
+        context.report_notice("partial-check")
     return 0

@@ -20,7 +20,7 @@ def ssh_keygen(context: MachineContext, arguments: list[str]) -> int:
     if kind not in _TYPES:
         raise CommandUsageError(f"unknown key type {kind}", 255)
     if parsed.has("A", "R"):
-        return context.report_no_effect("managing SSH host keys")
+        return context.report_no_effect(kind="host-keys")
     say = (lambda text: None) if "q" in parsed else context.out
     say(f"Generating public/private {kind} key pair.\n")
     default = f"{KEY_DIRECTORY}/id_{kind}"
@@ -37,7 +37,7 @@ def ssh_keygen(context: MachineContext, arguments: list[str]) -> int:
     comment = parsed.get("C", f"root@{context.node}")
     context.disk.change(tree.write(f"{path}.pub", f"ssh-{kind} {key} {comment}\n", now=context.now))
     say(f"Your identification has been saved in {path}\nYour public key has been saved in {path}.pub\n")
-    return context.report_no_effect("an SSH key")
+    return context.report_no_effect(kind="ssh-key")
 
 
 @command("ssh-copy-id")
@@ -55,13 +55,13 @@ def ssh_copy_id(context: MachineContext, arguments: list[str]) -> int:
     try:
         node = connect_to_host(context, host).node
     except FenceDeviceLoginError:
-        return context.report_no_effect("an SSH key on a fence device")
+        return context.report_no_effect(kind="device-key")
     machine, path = context.sim.machines[node], f"{KEY_DIRECTORY}/authorized_keys"
     known = machine.files.read(path) if machine.files.is_file(path) else ""
     if key not in known:
         context.sim.machines[node] = machine.with_file(path, known + key, now=context.now, mode=0o600)
     context.out(f"Number of key(s) added: {int(key not in known)}\n")
-    return context.report_no_effect("an SSH key")
+    return context.report_no_effect(kind="ssh-key")
 
 
 @command("sshpass")

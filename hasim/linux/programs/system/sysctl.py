@@ -38,5 +38,5 @@ def sysctl(context: MachineContext, arguments: list[str]) -> int:
         if not (is_assignment and "q" in parsed):
             context.out(f"{value}\n" if "n" in parsed else f"{name} = {value}\n")
     if ineffective:
-        context.report_no_effect(f"setting {', '.join(ineffective)}")
+        context.report_no_effect(", ".join(ineffective), kind="sysctl")
     return status

@@ -18,7 +18,7 @@ def date(context: MachineContext, arguments: list[str]) -> int:
     """Print the date and time (``date [-u] [+FORMAT] [-d @SECONDS]``)."""
     parsed = getopt("date", arguments, "ud:RIs:", ("utc", "date=", "iso-8601", "set="), refused="r=")
     if parsed.has("s", "set"):
-        return context.report_no_effect("setting the clock")
+        return context.report_no_effect(kind="clock")
     name = "UTC" if parsed.has("u", "utc") else resolve_tz_variable(context.environment.get("TZ", context.sim.timezone))
     date_spec = parsed.get("d") or parsed.get("date")
     if date_spec and not re.fullmatch(r"@\d+|now", date_spec):
@@ -58,7 +58,7 @@ def _set_hostname(context: MachineContext, name: str) -> int:
     if name.partition(".")[0] != context.node.partition(".")[0] and not is_alias:
         raise Unsupported(f"renaming {context.node} to {name} (choose the names with Session(nodes=[...]))")
     context.files.write("/etc/hostname", name + "\n")
-    return 0 if name == context.node else context.report_no_effect(f"another name for {context.node}")
+    return 0 if name == context.node else context.report_no_effect(context.node, kind="hostname")
 
 
 @command("hostname")

@@ -25,7 +25,7 @@ def passwd(context: MachineContext, arguments: list[str]) -> int:
     context.out(f"Changing password for user {user}.\n")
     password = _read_new_password(context, once="stdin" in parsed)
     if password is None:
-        context.report_notice(f"passwd cannot prompt here, so any password is accepted for {user}")
+        context.report_notice("any-password", user=user)
     context.sim.machines[context.node] = with_password(context.machine, user, password, context.now)
     context.out("passwd: all authentication tokens updated successfully.\n")
     return 0
@@ -218,7 +218,7 @@ def _run_as(context: MachineContext, row: list[str], words: list[str], *, is_log
     if words not in ([], ["bash"], ["/bin/bash"], ["sh"]) or context.stdin:
         return context.execute(["env", *words] if words and "=" in words[0] else words or ["bash"], context.stdin)
     if row[0] != "root":
-        context.report_no_effect(f"switching from root to {row[0]}")
+        context.report_no_effect(row[0], kind="user")
     shell = context.shell
     if not shell.is_script and (row[0] != "root" or shell.outer_logins):
         shell.outer_logins += ((shell.cwd, shell.variables.get("HOME", "/root")),)

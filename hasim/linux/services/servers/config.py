@@ -8,6 +8,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from hasim.cib import is_number
+from hasim.i18n.notices import format_notice
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.shell.globbing import expand_pathnames, is_pattern
 
@@ -62,7 +63,7 @@ class ServerConfig:
 def format_routing_notice(directives: Iterable[str]) -> str:
     """Return the notice about routing directives that are ignored, or "" if there are none."""
     names = ", ".join(dict.fromkeys(directives))
-    return f"hasim: these directives are not simulated and do not affect requests: {names}\n" if names else ""
+    return format_notice("ignored-directives", names=names) + "\n" if names else ""
 
 
 def parse_endpoint(text: str, default_port: int = 0) -> Endpoint | None:

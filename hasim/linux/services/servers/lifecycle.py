@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from hasim.engine import on
+from hasim.i18n.notices import format_notice
 from hasim.linux.events import ProcessSignaled
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
@@ -183,9 +184,9 @@ def is_stub_unit(machine: Machine, unit: str) -> bool:
 def describe_placeholder(machine: Machine, unit: str) -> str:
     """Return the notice to print when a placeholder service starts, or "" for any other unit."""
     if is_stub_unit(machine, unit):
-        return f"hasim: {unit} is a placeholder that starts and stops but does nothing else\n"
+        return format_notice("placeholder", unit=unit) + "\n"
     port = find_placeholder_port(machine, unit)
-    return f"hasim: {unit} is a placeholder that listens on port {port} but does not answer requests\n" if port else ""
+    return format_notice("placeholder-port", unit=unit, port=port) + "\n" if port else ""
 
 
 def find_mysqld(machine: Machine) -> str:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from hasim.cib import is_number
+from hasim.i18n.notices import format_notice
 from hasim.linux.filesystem import FileSystem, normalize_path
 from hasim.linux.machine import Machine
 from hasim.linux.services.servers.config import (
@@ -42,7 +43,7 @@ class MysqlConfig(ServerConfig):
     @property
     def notice(self) -> str:
         """A notice that replication is not simulated, if the settings enable it."""
-        text = "hasim: replication is not simulated; the database servers run but do not share their data\n"
+        text = format_notice("no-replication") + "\n"
         return text if self.is_replicated else ""
 
 

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from hasim.i18n.notices import format_notice
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.machine import Machine
 from hasim.linux.services.httpd import HttpRequest, HttpResponse
@@ -192,7 +193,7 @@ def _make_error(text: str, place: str) -> ServerError:
 
 def _parse_file(files: FileSystem, path: str, depth: int, opened: list[str]) -> tuple[NginxDirective, ...]:
     if len(opened) >= MAX_CONFIG_FILES:
-        raise ServerError(f"hasim: the nginx configuration reads over {MAX_CONFIG_FILES} files; use fewer includes")
+        raise ServerError(format_notice("nginx-includes", limit=MAX_CONFIG_FILES))
     opened.append(path)
     if not files.is_file(path) or depth > MAX_INCLUDE_DEPTH:
         raise ServerError(f'nginx: [emerg] open() "{path}" failed (2: No such file or directory)')

@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.duration import parse_duration
+from hasim.i18n.notices import format_notice
 from hasim.tools.common.options import Option, ParsedArgs, UsageError, format_usage, parse_args
 from hasim.tools.crm.command_tree import CommandError
 from hasim.tools.crm.hosts import get_local_host
@@ -79,7 +80,7 @@ class Dialog:
         if value:
             return value
         if "yes" not in self.options and not self.is_interactive:
-            error += "\nhasim: a cell cannot answer questions. Add the option, or use the Terminal tab."
+            error += "\n" + format_notice("no-answers")
         raise CommandError(error)
 
     def _read(self, prompt: str) -> str:

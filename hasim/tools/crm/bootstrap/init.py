@@ -96,7 +96,7 @@ def init_cluster(shell: CrmShell, arguments: list[str]) -> bool:
     _validate_stage(dialog, stage)
     others = _validate_options(dialog, stage)
     if not stage and "yes" not in options and not dialog.is_interactive:
-        shell.context.report_notice("a cell accepts the default answers, as with -y. Use the Terminal tab to be asked.")
+        shell.context.report_notice("default-answers")
     for name in [stage] if stage else _STAGES:
         _STAGES[name](dialog)
     dialog.finish()

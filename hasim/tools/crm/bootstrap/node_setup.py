@@ -56,7 +56,7 @@ def start_node(dialog: Dialog) -> None:
         dialog.warn("Hawk not installed - not configuring web management interface.")
     else:
         url = f"https://{list_default_addresses(dialog)[0]}:{_HAWK_PORT}/"
-        local.context.report_no_effect(f"the Hawk web interface ({url})")
+        local.context.report_no_effect(url, kind="hawk")
     if not has_password:
         dialog.warn(f"The password of hacluster is now '{_PASSWORD}'. Change it with 'passwd hacluster'.")
     dialog.inform("Starting pacemaker")

@@ -6,6 +6,7 @@ import re
 
 from hasim.cluster.sbd.disk import STORAGE_HOSTS, find_initialized_disk, resolve_disk_path
 from hasim.cluster.sbd.state import PATH, read_settings, read_sysconfig
+from hasim.i18n.notices import format_notice
 from hasim.linux.kernel_modules import AT_BOOT, WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.linux.storage.device_paths import explain_missing_disk
 from hasim.tools.crm.bootstrap.corosync_setup import get_failure_detection_time, load_conf
@@ -81,7 +82,7 @@ def validate_disks(host: Host, paths: list[str]) -> None:
         raise CommandError("Maximum number of SBD device is 3")
     for path in paths:
         if not path or resolve_disk_path(host.context.sim, host.name, path) is None:
-            hint = f"hasim: the shared disks for SBD are {', '.join(STORAGE_HOSTS)}."
+            hint = format_notice("sbd-disks", disks=", ".join(STORAGE_HOSTS))
             problem = "is not a shared disk" if path and host.files.exists(path) else "doesn't look like a block device"
             raise CommandError(f"{path} {problem}\n{hint}{explain_missing_disk(host.machine, path)}")
 

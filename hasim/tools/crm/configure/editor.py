@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from hasim.cib import Unsupported
-from hasim.linux.shell.tty import TERMINAL_HINT, EditRequest
+from hasim.linux.shell.tty import EditRequest
 from hasim.tools.crm.configure import selection
 from hasim.tools.crm.configure.commit import commit_pending
 from hasim.tools.crm.configure.level import LEVEL
@@ -21,7 +21,7 @@ def edit(shell: CrmShell, arguments: list[str]) -> bool:
     if terminal is None:
         shell.console.info("edit not allowed in batch mode")
         if shell.context.node:
-            shell.context.report_notice(TERMINAL_HINT)
+            shell.context.report_notice("use-terminal")
         return False
     if arguments[:1] == ["xml"]:
         raise Unsupported("crm configure edit xml")

@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 
 from hasim.cib import Element, write_xml_line
+from hasim.i18n.notices import format_notice
 from hasim.tools.crm.language import constraint_references, object_kinds
 from hasim.tools.crm.language.agents import get_agent, get_agent_name
 from hasim.tools.crm.language.delete import remove
@@ -116,12 +117,11 @@ def add(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Eleme
     """Add an object and return False on failure. For a container, move its members and their constraints to it."""
     present = draft.inventory.find(id_)
     if present is not None and [kind.keyword, present.kind.keyword].count("node") != 1:
-        if draft.dialect.has_crmsh_2:
-            draft.messages.error(f"{id_}: id is already in use")
-            return False
-        draft.messages.error(
-            f"Cannot create {kind.keyword} with ID '{id_}': Found existing {present.kind.keyword} with same ID."
-        )
+        error = f"Cannot create {kind.keyword} with ID '{id_}': Found existing {present.kind.keyword} with same ID."
+        # Deleting an object of another kind would not be a correction, and crm refuses to delete a running resource.
+        key = "existing.crm-resource" if kind.keyword == "primitive" else "existing.crm"
+        hint = format_notice(key, id=id_) if present.kind.keyword == kind.keyword != "node" else ""
+        draft.messages.error(f"{id_}: id is already in use" if draft.dialect.has_crmsh_2 else error, hint)
         return False
     label = id_ if kind.keyword == "fencing_topology" else f"{kind.keyword}:{id_}"
     if not _check_members_unused(draft, element, id_, label):

@@ -21,6 +21,8 @@ class Diagnostic:
     level: Severity
     text: str
     line: int = 0
+    hint: str = ""
+    """A line of advice from hasim, which follows the message on a simulated node."""
 
 
 class DiagnosticList(list[Diagnostic]):
@@ -29,9 +31,9 @@ class DiagnosticList(list[Diagnostic]):
     line = 0
     """The current input line number, which is attached to new messages."""
 
-    def error(self, text: str) -> None:
+    def error(self, text: str, hint: str = "") -> None:
         """Add an error."""
-        self.append(Diagnostic(Severity.ERROR, text, self.line))
+        self.append(Diagnostic(Severity.ERROR, text, self.line, hint))
 
     def warning(self, text: str) -> None:
         """Add a warning."""

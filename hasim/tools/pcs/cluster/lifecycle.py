@@ -352,7 +352,7 @@ def destroy_on(run: Invocation, node: str) -> None:
 @command("cluster report", "[--from <time>] [--to <time>] <file>", options="--force --from --to", nargs=1)
 def report(run: Invocation, words: list[str]) -> None:
     """This command is accepted but does not write an archive."""
-    run.context.report_no_effect("pcs cluster report, which archives logs for a support request,")
+    run.context.report_no_effect(kind="report")
 
 
 register_unsupported("cluster config uuid generate", "Generate a UUID for the cluster.", "--corosync_conf --force")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from hasim.cib import Unsupported
+from hasim.i18n.notices import format_notice
 from hasim.linux.accounts import check_password
 from hasim.linux.network.firewall import describe_bypass
 from hasim.tools.pcs.cluster import pcsd_client
@@ -123,7 +124,7 @@ def _read_credentials(run: Invocation) -> tuple[str, str | None]:
     user = user if user is not None else next(piped, _USER)
     password = password if password is not None else next(piped, None)
     if password is None:
-        run.err(f"hasim: a cell cannot answer prompts, so the password that was set for {user} is used")
+        run.err(format_notice("known-password", user=user))
     return user, password
 
 
@@ -188,7 +189,7 @@ def authenticate_locally(run: Invocation, words: list[str]) -> None:
 @command("pcsd certkey|sync-certificates", "...", options="--force --skip-offline")
 def ignore_certificates(run: Invocation, words: list[str]) -> None:
     """This command has no effect because TLS is not simulated."""
-    run.context.report_no_effect("the TLS certificate of pcsd")
+    run.context.report_no_effect(kind="pcsd-certificate")
 
 
 register_unsupported("cluster certkey", "Deprecated alias for `pcsd certkey`.", "--force")

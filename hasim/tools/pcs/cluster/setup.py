@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from hasim.cib import Unsupported
 from hasim.cluster.corosync.conf import AUTHKEY
 from hasim.data import read_rootfs
+from hasim.i18n.notices import format_notice
 from hasim.linux.network.reachability import is_address, resolve
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.config import OPTION_PREFIXES
@@ -208,10 +209,10 @@ def report_site_differences(run: Invocation, nodes: Iterable[tuple[str, Sequence
     for name, links in nodes:
         own = owners.get(resolve(sim, run.context.node, name) or "", name)
         if own != name and not is_address(name):
-            run.err(f"hasim: the cluster will call this node {own}; to call it {name}, use Session(nodes=[...])")
+            run.err(format_notice("node-name", own=own, name=name))
         for link in links:
             if (address := resolve(sim, run.context.node, link)) and address not in owners:
-                run.err(f"hasim: no node has the address {address}; see the addresses and links arguments of Session")
+                run.err(format_notice("node-address", address=address))
 
 
 def _distribute_keys(run: Invocation, names: list[str], *, encrypted: bool) -> None:

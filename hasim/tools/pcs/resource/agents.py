@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from hasim.cluster.agents import is_stub
 from hasim.cluster.daemons.cibstore import create_empty_cib
 from hasim.cluster.support.agent_notices import describe_stub
+from hasim.i18n.notices import format_notice
 from hasim.tools.crm.language.agents import AgentMetadata, AgentParameter, list_agent_names
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import indent_lines
@@ -94,7 +95,7 @@ def _describe(run: Invocation, name: AgentName) -> None:
     for operation in list_advised_operations(create_empty_cib(run.dialect), resolved, defaults=True):
         lines += [f"  {operation.pop('name')}:", *(f"    {key}={value}" for key, value in operation.items())]
     run.out("\n".join(lines))
-    run.err("hasim: the agent's own descriptions and default values are not included; see its manual page")
+    run.err(format_notice("no-descriptions"))
     if is_stub(resolved.agent.name):
         run.err(f"hasim: {describe_stub(resolved.agent.name)}")
 

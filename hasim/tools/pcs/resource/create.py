@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.value_parsing import is_true
+from hasim.i18n.notices import format_notice
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.tools.pcs.cib_edits import make_nvset, replace_child, update_nvset
 from hasim.tools.pcs.command_registry import command
@@ -41,7 +42,7 @@ def create(run: Invocation, words: list[str]) -> None:
     elif run.release is PcsRelease.V0_12:
         _warn_about_future_syntax(run, words[2:])
     elif run.release is PcsRelease.V0_9 and words[2:3] == ["params"]:  # Many guides for EL 7.0 to 7.3 use this syntax.
-        run.err("hasim: ignoring 'params', as early releases of pcs 0.9 do; later ones reject it")
+        run.err(format_notice("pcs-params"))
         words = [*words[:2], *words[3:]]
     groups = group_by_keyword(words[2:], ("op", "meta", *containers))
     flat = {keyword: [word for word_list in lists for word in word_list] for keyword, lists in groups.items()}

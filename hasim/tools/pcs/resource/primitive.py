@@ -6,9 +6,11 @@ from collections.abc import Mapping, Sequence
 
 from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
+from hasim.i18n.notices import format_notice
 from hasim.tools.crm.language.agents import AgentAction
 from hasim.tools.pcs.cib_edits import make_nvset
 from hasim.tools.pcs.error_messages import format_invalid_options, format_invalid_value
+from hasim.tools.pcs.errors import PcsError
 from hasim.tools.pcs.ids import collect_used_ids, find_id_error, make_child_id
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
 from hasim.tools.pcs.resource.agent_metadata import ResolvedAgent, check_new
@@ -47,7 +49,11 @@ def make_primitive(
     """Validate and create a new primitive, aborting on any error."""
     used = collect_used_ids(run.cib)
     if id in used:
-        run.abort(f"'{id}' already exists")
+        present = next((element for element in run.cib.resources.walk() if element.id == id), None)
+        is_primitive = present is not None and present.tag == "primitive"
+        noun = "stonith" if present is not None and present.get("class") == "stonith" else "resource"
+        hint = format_notice("existing.pcs", id=id, noun=noun)
+        raise PcsError(f"'{id}' already exists", hint if is_primitive else "")
     problem = find_id_error(id, f"{kind} name")
     if problem:
         run.abort(problem)
