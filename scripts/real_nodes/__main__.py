@@ -5,6 +5,7 @@
     python -m scripts.real_nodes play FOLDER --lessons 1 quorum          record lessons, or "core" or "all" of them
     python -m scripts.real_nodes play FOLDER --tasks fencing/build       record the solutions of tasks, or "core"
     python -m scripts.real_nodes play FOLDER --incidents no-failover     record incidents and their repairs
+    python -m scripts.real_nodes play FOLDER --slips 1-40                record mistakes in the core lessons
     python -m scripts.real_nodes compare FOLDER                          compare every state, output and exit status
     python -m scripts.real_nodes copy FILE... FOLDER                     copy recordings for use as test data
     python -m scripts.real_nodes prune                                   delete the recordings of changed lessons
@@ -27,7 +28,8 @@ from scripts.real_nodes import course
 from scripts.real_nodes.compare import RESULT_KEYS, UNCHANGED, find_differences, read_evidence, read_recording
 from scripts.real_nodes.recorder import NondeterministicRunError, record
 from scripts.real_nodes.session_generator import generate_session
-from scripts.real_nodes.validation import UnplayableSessionError
+from scripts.real_nodes.validation import UnplayableSessionError, check_playable, check_slip
+from scripts.slips import generate_slip, parse_seeds
 
 DIFFERENT, UNPLAYABLE = 1, 2
 MAX_ATTEMPTS = 4
@@ -39,6 +41,7 @@ def main(argv: list[str] | None = None) -> int:
     play_parser = subparsers.add_parser("play", help="run sessions on real nodes and record the results")
     play_parser.add_argument("folder", type=Path)
     play_parser.add_argument("--seeds", default="", help="range of seeds for random sessions, as FIRST-LAST")
+    play_parser.add_argument("--slips", default="", help="range of seeds for slips in the core lessons, as FIRST-LAST")
     play_parser.add_argument("--files", type=Path, nargs="*", default=[], help="existing session files to run")
     play_parser.add_argument("--lessons", nargs="*", default=[], help='lesson numbers or names, "core", or "all"')
     play_parser.add_argument("--tools", choices=course.EDITIONS, help="the cluster shell to use (default: both)")
@@ -61,10 +64,9 @@ def _play(options: argparse.Namespace) -> int:
     options.folder.mkdir(parents=True, exist_ok=True)
     sessions = {path.name.partition(".")[0]: path.read_text().splitlines() for path in options.files}
     if options.seeds:
-        first, last = map(int, options.seeds.split("-"))
-        sessions |= {
-            f"{seed:05}": [json.dumps(line) for line in generate_session(seed)] for seed in range(first, last + 1)
-        }
+        sessions |= {f"{seed:05}": list(map(json.dumps, generate_session(seed))) for seed in parse_seeds(options.seeds)}
+    if options.slips:
+        sessions |= _generate_slip_sessions(parse_seeds(options.slips))
     try:
         sessions |= _read_course_sessions(options)
     except UnplayableSessionError as reason:
@@ -80,6 +82,22 @@ def _play(options: argparse.Namespace) -> int:
 def _exit_on_sigterm() -> None:
     """Make a worker remove its hosts' mounts and control groups when it is terminated."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(UNPLAYABLE))
+
+
+def _generate_slip_sessions(seeds: range) -> dict[str, list[str]]:
+    """Return the playable slips by file name, and print why the others are discarded."""
+    sessions = {}
+    for slip in map(generate_slip, seeds):
+        name, (header, *inputs) = f"slip-{slip.seed:05}", slip.lines
+        try:
+            check_slip(f"{slip.original}\n{slip.changed}")
+            check_playable(header, inputs)
+        except UnplayableSessionError as reason:
+            print(name, f"is discarded: {reason}", flush=True)
+            continue
+        details = {"kind": slip.kind, "line": slip.index + 1, "original": slip.original, "changed": slip.changed}
+        sessions[name] = list(map(json.dumps, (header | {"slip": details}, *inputs)))
+    return sessions
 
 
 def _read_course_sessions(options: argparse.Namespace) -> dict[str, list[str]]:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import Any
 
 CommandRunner = Callable[[str, str], str]
 """A function that runs a command on a node and returns its standard output."""
 VIP = "192.168.0.203"
 ROLES = ("Started", "Promoted", "Unpromoted")
+RESOURCE_TAGS = ("primitive", "group", "clone", "bundle")
 INFINITY = 1_000_000
 CHECK_WEB_SERVER = 'kill -0 "$(cat /run/httpd/httpd.pid)" && echo runs'
 
@@ -35,6 +37,29 @@ def read_cluster_state(run_command: CommandRunner, nodes: Iterable[str]) -> dict
         elif any(state[name] != value for name, value in view.items()):
             state.setdefault("others", {})[node] = view
     return state | {"running": running}
+
+
+def read_configuration(run_command: CommandRunner, nodes: Iterable[str]) -> list[str]:
+    """Return the resources and their defaults, one per line, as reported by the first node that responds."""
+    for node in nodes:
+        with suppress(ET.ParseError):
+            configuration = ET.fromstring(run_command(node, "cibadmin -Q -l -o configuration"))
+            defaults = (*configuration.iterfind("rsc_defaults"), *configuration.iterfind("op_defaults"))
+            return sorted(filter(None, map(_format_settings, (*configuration.iterfind("resources/*"), *defaults))))
+    return []
+
+
+def _format_settings(element: ET.Element) -> str:
+    """Format an element as one line, without generated IDs and empty sets. Only the order of group members counts."""
+    if element.tag == "nvpair":
+        return f"{element.get('name')}={element.get('value')}"
+    attributes = [
+        f"{name}={value}" for name, value in sorted(element.items()) if name != "id" or element.tag in RESOURCE_TAGS
+    ]
+    members = [_format_settings(child) for child in element if child.tag in RESOURCE_TAGS]
+    settings = sorted(_format_settings(child) for child in element if child.tag not in RESOURCE_TAGS)
+    content = " ".join(filter(None, (*attributes, *settings, *members)))
+    return content and f"{element.tag}({content})"
 
 
 def _parse_view(status_text: str, cib_text: str) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from typing import Any
 from hasim.cib.duration import parse_duration
 from hasim.replay.scenarios.config_files import TUTORIAL_CONFIG
 from hasim.session import Session
-from scripts.real_nodes.cluster_state import CHECK_WEB_SERVER, read_cluster_state
+from scripts.real_nodes.cluster_state import CHECK_WEB_SERVER, read_cluster_state, read_configuration
 from scripts.real_nodes.hosts import ARBITER, ARBITER_ADDRESS, TIMEOUT_MESSAGE, HostOutput, NamespaceHosts
 from scripts.real_nodes.provisioning import PCSD_PASSWORD
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
@@ -201,6 +201,7 @@ class SessionRecorder:
             self.settle()
             self._check_daemons()
             state = read_cluster_state(self._query, self.hosts.names)
+            state["configuration"] = read_configuration(self._query, self.hosts.names)
             return line | {"time": round(time.monotonic() - self._start_time, 1), "state": state}
         if "wait" in line:
             time.sleep(line["wait"])

@@ -24,6 +24,7 @@ HEADER_KEYS = frozenset(
         "course",
         "exercise",
         "os",
+        "slip",
         "start",
         "timezone",
     }
@@ -32,6 +33,8 @@ OPERATING_SYSTEMS = ("el9", "sles15")
 """The distributions whose paths and defaults the hosts can adopt. The programs are always those of Debian 12."""
 KERNEL_PROGRAMS = re.compile(r"\b(modprobe|sbd|pvcreate|vgcreate|mkfs|drbdadm|exportfs|nfs-server|iscsiadm)\b")
 """The programs that need disks or kernel modules, which a namespace cannot have."""
+PACKAGE_MANAGERS = re.compile(r"\b(dnf|yum|zypper)\b")
+"""The programs that do nothing on the hosts, where every package is already installed."""
 
 
 class UnplayableSessionError(Exception):
@@ -56,6 +59,12 @@ def check_playable(header: Mapping[str, Any], inputs: Sequence[Mapping[str, Any]
             raise UnplayableSessionError(f"line {number}: real nodes have no terminal for typed replies")
     if not any(isinstance(parse_input(dict(line), names).action, SettleAction) for line in inputs):
         raise UnplayableSessionError('no state would be recorded; add {"settle": true}')
+
+
+def check_slip(commands: str) -> None:
+    """Raise UnplayableSessionError if a slip in these commands would have no effect on the hosts."""
+    if program := PACKAGE_MANAGERS.search(commands):
+        raise UnplayableSessionError(f"{program[1]} does nothing on real nodes, which have every package")
 
 
 def _check_header(header: Mapping[str, Any]) -> list[str]:
