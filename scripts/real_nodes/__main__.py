@@ -21,11 +21,20 @@ import os
 import signal
 import sys
 import traceback
+from collections import Counter
 from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 from scripts.real_nodes import course
-from scripts.real_nodes.compare import RESULT_KEYS, UNCHANGED, find_differences, read_evidence, read_recording
+from scripts.real_nodes.compare import (
+    RESULT_KEYS,
+    RESULT_KINDS,
+    UNCHANGED,
+    count_matches,
+    find_differences,
+    read_evidence,
+    read_recording,
+)
 from scripts.real_nodes.recorder import NondeterministicRunError, record
 from scripts.real_nodes.session_generator import generate_session
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable, check_slip
@@ -146,13 +155,17 @@ def _record_session(name: str, lines: list[str], folder: Path) -> bool:
 
 def _compare(options: argparse.Namespace) -> int:
     groups = [sorted(path.glob("*.session.jsonl")) if path.is_dir() else [path] for path in options.recordings]
-    statuses = [_compare_recording(path, options.output) for paths in groups for path in paths]
+    totals: Counter[tuple[str, bool]] = Counter()
+    statuses = [_compare_recording(path, options.output, totals) for paths in groups for path in paths]
+    for kind in RESULT_KINDS:
+        if total := totals[kind, True] + totals[kind, False]:
+            print(f"{totals[kind, True]} of {total} {kind} match ({totals[kind, True] / total:.1%})")
     print(f"{statuses.count(0)} of {len(statuses)} sessions match")
     return max(statuses) if all(groups) else UNPLAYABLE
 
 
-def _compare_recording(path: Path, with_output: bool) -> int:
-    """Print the differences between the simulation and one recording, and return the resulting exit status."""
+def _compare_recording(path: Path, with_output: bool, totals: Counter[tuple[str, bool]]) -> int:
+    """Print the differences from one recording, add its results to `totals`, and return the resulting exit status."""
     try:
         differences = list(find_differences(path))
     except (UnplayableSessionError, OSError, ValueError) as reason:
@@ -163,6 +176,7 @@ def _compare_recording(path: Path, with_output: bool) -> int:
         differences = [item for item in differences if with_output or item[1] != "stdout"]
         states = {number for number, line in enumerate(lines, 1) if "state" in line}
         print(f"{path.name}: {len(states - {item[0] for item in differences})} of {len(states)} states match")
+    totals.update(count_matches(lines, (item[:2] for item in differences)))
     for number, field, real, simulated in differences:
         context = "".join(f" ({lines[number - 1][key]})" for key in ("cell", "run") if key in lines[number - 1])
         print(f"{path.name} line {number}{context}: {field}\n  real      {real!r}\n  simulated {simulated!r}")
@@ -170,11 +184,8 @@ def _compare_recording(path: Path, with_output: bool) -> int:
 
 
 def _copy(options: argparse.Namespace) -> int:
-    """Copy recordings, omitting standard error because it depends on the machine and is never compared."""
     for path in options.recordings:
-        lines = [json.loads(line) for line in path.read_text().splitlines()]
-        for line in lines:
-            line.get("answer", {}).pop("stderr", None)
+        lines = read_recording(path)
         if "course" in lines[0]:
             lines = _compact(path)
         (options.folder / path.name).write_text("".join(json.dumps(line) + "\n" for line in lines))
@@ -194,7 +205,7 @@ def _prune(_: argparse.Namespace) -> int:
 
 
 def _compact(path: Path) -> course.Lines:
-    """Return a course recording without times, repeated states, and output other than the evidence of an incident.
+    """Return a course recording without times, repeated states, and standard output other than evidence.
 
     Each line on which the simulation differs lists the fields under `differs`, for the tests and the accuracy page.
     """
@@ -204,7 +215,7 @@ def _compact(path: Path) -> course.Lines:
             line.pop(key, None)
         if "answer" in line:
             evidence = {"evidence": read_evidence(line)} if "match" in line else {}
-            line["answer"] = {"exit": line["answer"]["exit"], **evidence}
+            line["answer"] = {key: value for key, value in line["answer"].items() if key != "stdout"} | evidence
         if "state" in line:
             line["state"], previous = UNCHANGED if line["state"] == previous else line["state"], line["state"]
     for number, field, _, _ in find_differences(path):

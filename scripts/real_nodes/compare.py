@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -13,7 +15,7 @@ from hasim.cluster import World
 from hasim.replay.inputs import parse_input
 from hasim.replay.steps import run_step
 from hasim.session import Session
-from scripts.real_nodes.cluster_state import read_cluster_state
+from scripts.real_nodes.cluster_state import read_cluster_state, read_configuration
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 
 PENDING_REPLIES = re.compile(r"^(\.\.\. got reply.*|Waiting for \d+ repl.*)\n", re.MULTILINE)
@@ -23,8 +25,18 @@ DATES = re.compile(
 )
 RUN_DETAILS = re.compile(r" *\[\d+\]|(?<=call=)\d+|(?<=CIB update )\d+|(?<=DATE),\d+|(?<= after )[\d.]+m?s$")
 """A pattern that matches process IDs, call and update numbers, the milliseconds of dates, and durations."""
+NOTICES = re.compile(r"^hasim: .*\n", re.MULTILINE)
+"""A pattern that matches hasim's own notices and hints. It does not match the refusal of what is not simulated."""
+HOST_DETAILS = re.compile(
+    r"^-?bash: (line \d+: )?|/usr(?=/lib/systemd/)|^ +% Total .*\n.*\n(\r[ \d].*\n?)*", re.MULTILINE
+)
+"""A pattern that matches what differs because the hosts run Debian and have no terminal.
+
+These are the prefix of the shell's messages, the folder of the unit files, and the progress meter of curl.
+"""
 FENCE_DELAYS = re.compile(r'name="(delay|pcmk_delay_base|priority-fencing-delay)"')
 """A pattern that matches the settings that decide a fence race in advance."""
+RESULT_KINDS = ("states", "configurations", "exit statuses", "error messages")
 RESULT_KEYS = ("state", "answer", "time", "differs")
 UNCHANGED = "unchanged"
 """The value that a compact recording has in place of a state that equals the previous one."""
@@ -32,13 +44,15 @@ OTHER_CHECKS = ("contains", "expect", "lines")
 """The check keys that only `tests/data/recorded-sessions` uses. This script does not evaluate them."""
 
 
-def read_state(world: World) -> dict[str, Any]:
+def read_state(world: World, with_configuration: bool = False) -> dict[str, Any]:
     """Read the state of a simulated world without advancing its time."""
+    run_command = partial(_query, world)
+    configuration = {"configuration": read_configuration(run_command, world.nodes)} if with_configuration else {}
+    return read_cluster_state(run_command, world.nodes) | configuration
 
-    def run_command(at: str, line: str) -> str:
-        return run_step(world, parse_input({"at": at, "run": line}, world.nodes)).result.stdout
 
-    return read_cluster_state(run_command, world.nodes)
+def _query(world: World, at: str, line: str) -> str:
+    return run_step(world, parse_input({"at": at, "run": line}, world.nodes)).result.stdout
 
 
 def read_recording(path: Path) -> list[dict[str, Any]]:
@@ -63,11 +77,41 @@ def read_evidence(line: dict[str, Any]) -> list[str]:
     return select_evidence(line["match"], answer["stdout"] + answer["stderr"])
 
 
+def normalize_error(text: str) -> str:
+    """Return standard error without hasim's notices and the parts that depend on the host or the run."""
+    return RUN_DETAILS.sub("#", _mask_dates(HOST_DETAILS.sub("", NOTICES.sub("", text)))).strip()
+
+
+def count_matches(
+    lines: Sequence[Mapping[str, Any]], differences: Iterable[tuple[int, str]]
+) -> Counter[tuple[str, bool]]:
+    """Count the results of a recording by their kind and by whether they match, given the differing (line, field).
+
+    A command has an error message if it writes to standard error on either side. In a slip, the inputs before the
+    mistake are not counted, because they only repeat the lesson.
+    """
+    different = set(differences)
+    different_states = {number for number, field in different if field != "configuration"}
+    first = lines[0].get("slip", {}).get("line", 1)
+    counts: Counter[tuple[str, bool]] = Counter()
+    for number, line in enumerate(lines[first - 1 :], first):
+        if "state" in line:
+            counts["states", number not in different_states] += 1
+        if "configuration" in line.get("state", ()):
+            counts["configurations", (number, "configuration") not in different] += 1
+        if "answer" in line:
+            counts["exit statuses", (number, "exit") not in different] += 1
+        if (number, "stderr") in different or normalize_error(line.get("answer", {}).get("stderr", "")):
+            counts["error messages", (number, "stderr") not in different] += 1
+    return counts
+
+
 def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
     """Yield every difference in a state, an output or an exit status as (line, field, real value, simulated value).
 
     A lesson or task is simulated with its own timing rather than that of the recording, and dates are masked. A fence
-    race without a delay is given the winner that it had on the real nodes.
+    race without a delay is given the winner that it had on the real nodes. Standard error and the resource
+    configuration are compared if the recording has them.
     Raises UnplayableSessionError if the file is not a complete recording.
     """
     header, *lines = read_recording(recording)
@@ -90,6 +134,10 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
                 real = line["answer"].get(name, value) if is_course else line["answer"][name]
                 if mask(_normalize_output(real)) != mask(_normalize_output(value)):
                     yield number, name, real, value
+        if "stderr" in line.get("answer", ()):
+            real, message = normalize_error(line["answer"]["stderr"]), normalize_error(step.result.stderr)
+            if real != message:
+                yield number, "stderr", real, message
         if "match" in line:
             real, selected = (
                 read_evidence(line),
@@ -102,7 +150,7 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
             lag_seconds = line.get("time", 0) - world.time / 1000
             if lag_seconds > 0 and not is_course:  # Catch up with the recording so that the same timers have expired.
                 world = run_step(world, parse_input({"wait": lag_seconds}, world.nodes)).world
-            simulated = read_state(world)
+            simulated = read_state(world, "configuration" in line["state"])
             for name in sorted({*simulated, *line["state"]}):
                 if mask(simulated.get(name)) != mask(line["state"].get(name)):
                     yield number, name, line["state"].get(name), simulated.get(name)
@@ -111,8 +159,7 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
 def _find_race_loser(world: World, state: dict[str, Any]) -> str:
     """Return the node that lost a fence race by chance, given the real state after a partition, or ""."""
     first, *others = world.nodes
-    query = parse_input({"at": first, "run": "cibadmin -Q -l -o configuration"}, world.nodes)
-    if len(others) != 1 or FENCE_DELAYS.search(run_step(world, query).result.stdout):
+    if len(others) != 1 or FENCE_DELAYS.search(_query(world, first, "cibadmin -Q -l -o configuration")):
         return ""
     views = {first: state, **state.get("others", {})}
     losers = [node for node, view in views.items() if not view.get("quorate")]

@@ -120,12 +120,12 @@ def test_incident_is_playable(tools: str) -> None:
     ("stderr", "fields"),
     [
         ("Dec 28 10:00:00 app[7]: error 1\n", []),
-        ("Dec 28 10:00:00 app[7]: error 2\n", ["evidence"]),
-        ("", ["evidence"]),
+        ("Dec 28 10:00:00 app[7]: error 2\n", ["stderr", "evidence"]),
+        ("", ["stderr", "evidence"]),
     ],
 )
 def test_evidence_is_compared_without_dates_and_pids(tmp_path: Path, stderr: str, fields: list[str]) -> None:
-    command = {"at": "node1", "run": "echo 'Mar 10 01:02:03 app[1234]: error 1'", "match": "error"}
+    command = {"at": "node1", "run": "echo 'Mar 10 01:02:03 app[1234]: error 1' >&2", "match": "error"}
     answer = {"stdout": "unrelated\n", "stderr": stderr, "exit": 0}
     lines = [SECTION[0], command | {"answer": answer}, SECTION[2] | {"state": STATE}]
     path = tmp_path / "evidence.session.jsonl"
