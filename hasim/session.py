@@ -935,13 +935,13 @@ class Session(Replay):
         if viewpoint is None:
             if node is not None:
                 raise SessionError(translate("session.cluster_down", lang))
-            return explain_stopped_cluster(world, resource, lang, records)
+            return explain_stopped_cluster(world, resource, lang, records).with_tools(self.tools)
         if node is not None:
             now, terms = int(world.now), ScoreBreakdown(resource, node, None)
             if cluster_status.unpack_cached(viewpoint.cib, now, world.timezone).node(node) is not None:
                 terms = break_down_score(viewpoint.cib, now, resource, node, zone=get_timezone(world.timezone))
             return replace(terms, lang=lang, seen_from=viewpoint.label)
-        return explain_subject(world, records, resource, lang, seen_from)
+        return explain_subject(world, records, resource, lang, seen_from).with_tools(self.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
         """Explain every resource and node that is not in its expected state, and every option that is ignored.
@@ -967,9 +967,10 @@ class Session(Replay):
 
         lang = self._choose_language(lang)
         if (viewpoint := choose_viewpoint(self.world, seen_from, lang)) is None:
-            return [explain_stopped_cluster(self.world, self.nodes[0], lang, self.records())]
+            return [explain_stopped_cluster(self.world, self.nodes[0], lang, self.records()).with_tools(self.tools)]
         known = explain_problems(self.world, self.records(), lang, seen_from)
-        return [*known, *explain_hidden_problems(self.world, self.records(), known, lang, viewpoint)]
+        hidden = explain_hidden_problems(self.world, self.records(), known, lang, viewpoint)
+        return [explanation.with_tools(self.tools) for explanation in (*known, *hidden)]
 
     def remedies(
         self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""
@@ -1011,12 +1012,12 @@ class Session(Replay):
         viewpoint = _require_subject(self.world, resource, node, seen_from, lang)
         if viewpoint is None:
             return list(self.why(resource, lang=lang).remedies)
-        if node is None or needs_setup(self.world, viewpoint, node):
+        if node is None or needs_setup(self.world, self.records(), viewpoint, node):
             remedies = list(self.why(node or resource, seen_from=seen_from, lang=lang).remedies)
         else:
             facts = collect_runtime_facts(self.world, viewpoint.node)
             remedies = suggest_remedies(viewpoint.cib, now, resource, node, lang=lang, facts=facts, zone=zone)
-        return [replace(remedy, seen_from=viewpoint.label) for remedy in remedies]
+        return [replace(remedy, seen_from=viewpoint.label, tools=self.tools) for remedy in remedies]
 
     def _choose_language(self, lang: str) -> str:
         check_name("language", lang or self.lang, LANGUAGES, self.lang)

@@ -10,6 +10,7 @@ remote       Pacemaker Remote nodes and guest nodes
 sbd          Self-fencing with a watchdog and shared disks
 faults       Fault injection
 status       The status on each node, service availability, and event records
+observation  What an agent saw when its operation failed
 support      Errors and notices for features that are not simulated
 live_cluster The connection through which the command-line tools reach the daemons
 settle       Advancing the time until the cluster is idle

@@ -160,8 +160,8 @@ class EvidenceFinder:
                 )
                 name, journal = failure.resource.configured_id, self._facts.journals.get(failure.node.name, "")
                 yield from find_agent_error(str(journal), name, operation.exit_reason)
-                if error := self._facts.device_errors.get(name):
-                    yield translate("evidence.fence-device", lang, resource=name, error=error)
+                if failure.resource.is_fence_device and (seen := self._facts.find_observation(failure)):
+                    yield translate("evidence.fence-device", lang, resource=name, error=seen.text)
                 return
         if self._statements is None:
             self._statements = StatementIndex(self._cluster.cib)

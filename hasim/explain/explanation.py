@@ -104,7 +104,8 @@ class Explanation:
         Explanation
         """
         key = "actual_state.fenced" if reason else "actual_state.fenced.no_reason"
-        return replace(self, actual_state=translate(key, self.lang, subject=self.subject, when=when, reason=reason))
+        sentence = translate(key, self.lang, subject=self.subject, when=when, reason=reason)
+        return replace(self, actual_state=join_sentences([self.actual_state, sentence], self.lang))
 
     def with_history(self, when: str, then: Explanation) -> Explanation:
         """Return a copy that mentions the earlier causes that placed the resource, if they differ.
@@ -174,6 +175,20 @@ class Explanation:
         key = "actual_state.unfenced" if is_unfenced else key
         sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))
         return replace(self, actual_state=sentence)
+
+    def with_tools(self, tools: str) -> Explanation:
+        """Return a copy whose remedies show only the commands of one tool.
+
+        Parameters
+        ----------
+        tools : {"crm", "pcs", ""}
+            The tool, or "" for both.
+
+        Returns
+        -------
+        Explanation
+        """
+        return replace(self, find_remedies=lambda: [replace(remedy, tools=tools) for remedy in self.remedies])
 
     @property
     def is_problem(self) -> bool:

@@ -18,7 +18,15 @@ from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
 from hasim.explain.cause import Cause, merge_causes
 from hasim.explain.causes.agent_error import describe_agent_error
-from hasim.explain.causes.membership import diagnose_link, diagnose_node, diagnose_pcsd, diagnose_quorum
+from hasim.explain.causes.fencing_loop import add_fencing_loop, find_fencing_loop
+from hasim.explain.causes.membership import (
+    diagnose_link,
+    diagnose_node,
+    diagnose_packaged,
+    diagnose_pcsd,
+    diagnose_quorum,
+    is_starting,
+)
 from hasim.explain.causes.unnoticed_failure import describe_enabled_unit, describe_hidden_cause, find_unnoticed_failure
 from hasim.explain.checks.options import check_options
 from hasim.explain.explanation import Explanation
@@ -31,9 +39,6 @@ from hasim.i18n import join_sentences, translate
 from hasim.linux.time_formats import get_timezone
 
 PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
-CONTROLLERS = ("pacemaker-controld", "crmd")
-LOOP_MS = 600_000
-"""The period within which three alternating fencings count as a loop."""
 MEMBERSHIP_CAUSES = ("no-quorum", "offline", "unclean", "unfenced", "pending", "absent")
 """The prefixes of the keys of the causes that result from a missing node."""
 
@@ -122,9 +127,11 @@ def explain_subject(
     """Explain a resource or node. Raises KeyError if the name is unknown or no CIB manager is running."""
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         raise KeyError("no configuration is available because the cluster is not running on any node")
+    if is_starting(world, viewpoint):
+        return _explain_startup(world, records, viewpoint, name, lang)
     explanation = _explain_from(viewpoint, world, records, name, lang)
     explanation = _add_obstacles(explanation, _find_obstacles(world, viewpoint, name))
-    explanation = _add_fencing_loop(explanation, world, records, viewpoint)
+    explanation = add_fencing_loop(explanation, world, find_fencing_loop(world, records, viewpoint))
     if name in world.nodes:
         notes = explanation.describe_omitted(merge_causes(diagnose_pcsd(world)))
         explanation = replace(explanation, notes=(*explanation.notes, *notes))
@@ -133,10 +140,21 @@ def explain_subject(
     return replace(explanation, notes=(viewpoint.describe(lang), *explanation.notes))
 
 
+def _explain_startup(
+    world: World, records: Sequence[EventRecord], view: Viewpoint, name: str, lang: str
+) -> Explanation:
+    """Explain a cluster whose status means nothing yet, and name what will keep nodes from joining."""
+    obstacles = _find_obstacles(world, view, name)
+    explanation = _add_obstacles(
+        Explanation(name, "electing.blocked" if obstacles else "electing", lang=lang), obstacles
+    )
+    return add_fencing_loop(explanation, world, find_fencing_loop(world, records, view))
+
+
 def _explain_from(
     viewpoint: Viewpoint, world: World, records: Sequence[EventRecord], name: str, lang: str
 ) -> Explanation:
-    cib, facts = viewpoint.cib, collect_runtime_facts(world, viewpoint.node)
+    cib, facts = viewpoint.cib, collect_runtime_facts(world, viewpoint.node, records)
     now, timezone = int(world.now), get_timezone(world.timezone)
     if name in world.nodes and cib.by_id(name) is None:
         if unpack_cached(cib, now, world.timezone).node(name) is None:
@@ -176,6 +194,8 @@ def explain_problems(
     """Explain every resource and node that has a problem. Return an empty list if no CIB manager is running."""
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         return []
+    if is_starting(world, viewpoint):
+        return [_explain_startup(world, records, viewpoint, viewpoint.node, lang)]
     cib, status = viewpoint.cib, read_cib_status(viewpoint.cib, int(world.now), world.timezone)
     names = find_unsettled_resources(schedule(cib, int(world.now), zone=get_timezone(world.timezone)))
     names += [name for name, state in status.nodes.items() if state != "online"]
@@ -201,7 +221,8 @@ def explain_hidden_problems(
 def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequence[EventRecord] = ()) -> Explanation:
     """Explain why no node runs the cluster. If `name` is a node, its own problem comes first."""
     nodes = sorted(world.nodes, key=lambda node: node != name)
-    causes = merge_causes([*diagnose_pcsd(world), *(cause for node in nodes for cause in diagnose_node(world, node))])
+    causes = [*diagnose_pcsd(world), *diagnose_packaged(world)]
+    causes = merge_causes([*causes, *(cause for node in nodes for cause in diagnose_node(world, node))])
     explanation = Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang)
     for last in [record for record in records if isinstance(record, TransitionRecord)][-1:]:
         decided, zone = _to_epoch(world, last.time), get_timezone(world.timezone)
@@ -211,8 +232,10 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
     return _add_obstacles(explanation, causes)
 
 
-def needs_setup(world: World, viewpoint: Viewpoint, node: str) -> bool:
-    """Return whether a machine is not in the CIB, or needs a repair before it can join the partition."""
+def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, node: str) -> bool:
+    """Return whether a machine is not in the CIB, or needs time or a repair before it can join the partition."""
+    if is_starting(world, viewpoint) or ((loop := find_fencing_loop(world, records, viewpoint)) and node in loop.nodes):
+        return True
     if node not in world.nodes or node in viewpoint.members:
         return False
     is_absent = unpack_cached(viewpoint.cib, int(world.now), world.timezone).node(node) is None
@@ -222,7 +245,7 @@ def needs_setup(world: World, viewpoint: Viewpoint, node: str) -> bool:
 def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause]:
     """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    causes = [cause for cause in diagnose_pcsd(world) if cause.key == "join.pcsd"]
+    causes = [*(cause for cause in diagnose_pcsd(world) if cause.key == "join.pcsd"), *diagnose_packaged(world)]
     configured = {node.name for node in cluster.nodes if not node.is_remote}
     for node in [name] if name in world.nodes and name not in viewpoint.members else world.nodes:
         is_absent = node == name and cluster.node(node) is None and cluster.resource(node) is None
@@ -340,20 +363,6 @@ def _add_fencing(explanation: Explanation, world: World, records: Sequence[Event
         kind = "alive"
     sentence = translate(f"actual_state.fenced.{kind}", lang, node=node)
     return replace(explanation, actual_state=join_sentences([explanation.actual_state, sentence], lang))
-
-
-def _add_fencing_loop(
-    explanation: Explanation, world: World, records: Sequence[EventRecord], view: Viewpoint
-) -> Explanation:
-    """Start an explanation with the reason why two nodes have just fenced each other in turn, if they have."""
-    fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"][-3:]
-    recent = [r.target for r in fencings if r.client.startswith(CONTROLLERS) and world.time - r.time < LOOP_MS]
-    if len(recent) < 3 or not recent[0] == recent[2] != recent[1] or {*recent} <= {*view.members}:
-        return explanation
-    is_ignored = unpack_cached(view.cib, int(world.now), world.timezone).options.no_quorum_policy == "ignore"
-    key = "hidden_cause.loop.ignore" if is_ignored else "hidden_cause.loop"
-    sentence = translate(key, explanation.lang, node=min(recent), peer=max(recent))
-    return replace(explanation, hidden_cause=join_sentences([explanation.hidden_cause, sentence], explanation.lang))
 
 
 def _find_last_fencing(world: World, records: Sequence[EventRecord], node: str, lang: str) -> tuple[str, str]:

@@ -15,7 +15,7 @@ from hasim.explain.reason_text import describe_reason
 from hasim.explain.remedies import Remedy
 from hasim.explain.remedies.changes import adapt_changes
 from hasim.explain.runtime_facts import RuntimeFacts
-from hasim.i18n import format_list
+from hasim.i18n import format_list, translate
 
 
 def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: RuntimeFacts, zone: tzinfo) -> Explanation:
@@ -35,7 +35,10 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
     if not causes:
         running = [leaf.id for leaf in node.running]
         key = "node-busy" if running else "node-idle"
-        return Explanation(node.name, key, {"resources": format_list(running[:8], lang)}, notes=notes, lang=lang)
+        votes, fields = facts.votes, {"resources": format_list(running[:8], lang)}
+        is_alone = votes is not None and votes.two_node and (votes.present, votes.expected) == (1, 2)
+        quorum = translate("actual_state.two-node", lang) if is_alone and decision.cluster.quorate else ""
+        return Explanation(node.name, key, fields, notes=notes, lang=lang, actual_state=quorum)
     return Explanation(
         node.name,
         "node",

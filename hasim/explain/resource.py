@@ -15,7 +15,7 @@ from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
 from hasim.explain.causes.placement import MAX_OTHER_NODES, explain_placement
-from hasim.explain.checks import add_mistakes
+from hasim.explain.checks import add_mistakes, find_config_errors
 from hasim.explain.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
@@ -246,7 +246,7 @@ class ResourceExplainer:
         evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone, self._facts)
         if status.situation == "running":
             situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
-            reasons = tuple(causes)
+            reasons, cib = tuple(causes), self._scheduler.cib
             return Explanation(
                 status.leaf.name,
                 situation,
@@ -255,7 +255,7 @@ class ResourceExplainer:
                 lang=lang,
                 find_evidence=lambda: evidence.find_lines(reasons, lang),
                 find_remedies=lambda: [
-                    Remedy(adapt_changes([change], self._scheduler.cib), lang=lang)
+                    Remedy(adapt_changes([change], cib), risk=assess_risk(cib, [change]), lang=lang)
                     for change in dict.fromkeys(
                         change for cause in reasons if cause.key in REPAIRABLE_CAUSES for change in cause.remedies
                     )
@@ -373,6 +373,20 @@ class ResourceExplainer:
             changes = (*remedy.changes, *extension.changes)
             yield Remedy(changes, extension.effects, remedy.risk or assess_risk(cib, extension.changes), self._lang)
 
+    def correct_mistakes(self, node: str) -> Iterator[Remedy]:
+        """Yield the corrections of configuration mistakes that place the resource on `node`."""
+        cib, leaf, before = self._scheduler.cib, self._status.leaf, self._prediction.get_placement()
+        for error in find_config_errors(self._decision) if node not in self._status.state.planned else ():
+            if (
+                error.fix
+                and leaf.top.id in error.related
+                and (decision := self._scheduler.try_schedule(error.fix.edit))
+            ):
+                prediction = TransitionPrediction(decision)
+                if node in prediction.get_state(leaf.configured_id).planned:
+                    effects = tuple(find_side_effects(before, prediction.get_placement(), {leaf.name}))
+                    yield Remedy(adapt_changes([error.fix], cib), effects, lang=self._lang)
+
     @property
     def is_waiting(self) -> bool:
         """Whether the resource is only waiting for a node to be fenced."""
@@ -446,4 +460,5 @@ def suggest_remedies(
     extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]
     direct = find_remedies(cib, now, resource, node, zone=zone).remedies
     others = [replace(remedy, lang=lang) for remedy in direct]
-    return prefer_safe_remedies({remedy.changes: remedy for remedy in (*extended, *others)}.values())
+    remedies = (*explainer.correct_mistakes(node), *extended, *others)
+    return prefer_safe_remedies({remedy.changes: remedy for remedy in remedies}.values())

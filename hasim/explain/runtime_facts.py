@@ -2,26 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib
 from hasim.cluster.agents.node_attributes import find_external_attributes, list_resource_stubs
+from hasim.cluster.corosync.totem import can_communicate
 from hasim.cluster.corosync.votequorum import has_tie_breaker
 from hasim.cluster.fencing.devices import (
     FenceDevice,
     can_fence,
-    find_device_problem,
     list_capable_devices,
     list_configured_devices,
     read_devices,
     read_topology,
 )
+from hasim.cluster.observation import Observation
 from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.cluster.status.cluster_status import read_cib_status
+from hasim.cluster.status.records import OperationResultRecord
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.support.agent_notices import AgentNotice, find_agent_notices
 from hasim.cluster.world import Simulation, World
+from hasim.core.scheduler.working_set import FailedOperation
+from hasim.engine import EventRecord
 from hasim.linux.filesystem import FileContent
 
 
@@ -54,7 +58,7 @@ class RuntimeFacts:
     votes: QuorumVotes | None = None
     fencing: Mapping[str, FencingProblem] = field(default_factory=dict)
     missing_nodes: Mapping[str, str] = field(default_factory=dict)
-    """The actual reason why each missing node is absent: ``power``, ``software`` or ``network``."""
+    """The actual reason why each missing node is absent: ``power``, ``software``, ``network`` or ``joining``."""
     unknown_attributes: frozenset[str] = frozenset()
     """Node attributes that may be set on the real nodes although the CIB lacks them."""
     is_status_assumed: bool = False
@@ -63,15 +67,21 @@ class RuntimeFacts:
     """Notices about simulation limits, keyed by the id of the affected primitive."""
     journals: Mapping[str, FileContent] = field(default_factory=dict, compare=False, repr=False)
     """The systemd journal of each node."""
-    device_errors: Mapping[str, str] = field(default_factory=dict)
-    """What the agent of each fence device reports when it is run now, or "" if the device responds."""
+    observations: Mapping[tuple[str, str, str, int], Observation | None] = field(default_factory=dict)
+    """What the agent saw at the last failure of each operation, by node, resource, operation and interval."""
+
+    def find_observation(self, failure: FailedOperation) -> Observation | None:
+        """Return what the agent saw when an operation failed."""
+        operation = failure.operation
+        key = failure.node.name, failure.resource.configured_id, operation.operation, operation.interval_ms
+        return self.observations.get(key)
 
 
 NO_FACTS = RuntimeFacts()
 
 
-def collect_runtime_facts(world: World, seen_from: str = "") -> RuntimeFacts:
-    """Collect the facts as seen from a node, or from the default viewpoint."""
+def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[EventRecord] = ()) -> RuntimeFacts:
+    """Collect the facts as seen from a node, or from the default viewpoint. `records` provide the observations."""
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         return RuntimeFacts()
     node, cib = viewpoint.node, viewpoint.cib
@@ -85,13 +95,17 @@ def collect_runtime_facts(world: World, seen_from: str = "") -> RuntimeFacts:
     notices = find_agent_notices(sim, node, cib)
     missing = dict(_diagnose_missing_nodes(world, node))
     journals = {name: machine.journal for name, machine in world.machines.items()}
-    errors = {device.id: find_device_problem(sim, node, device) for device in read_devices(cib, int(world.now))}
+    seen = {
+        (record.node, record.resource.partition(":")[0], record.operation, record.interval): record.observation
+        for record in (*world.setup_transitions, *records)
+        if isinstance(record, OperationResultRecord) and record.failed
+    }
     votes = _count_votes(world, node)
-    return RuntimeFacts(votes, problems, missing, unknown, notices=notices, journals=journals, device_errors=errors)
+    return RuntimeFacts(votes, problems, missing, unknown, notices=notices, journals=journals, observations=seen)
 
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:
-    """Yield each node that is not a cluster member, with the reason: "power", "software" or "network"."""
+    """Yield each node that is not a cluster member, with the reason."""
     corosync = world.stacks[node].corosync
     for name in world.nodes:
         if corosync is None or name in corosync.members:
@@ -99,8 +113,11 @@ def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]
         stack = world.stacks[name]
         if not world.machines[name].on:
             yield name, "power"
+        elif stack.corosync is None or stack.launcher is None:
+            yield name, "software"
         else:
-            yield name, "software" if stack.corosync is None or stack.launcher is None else "network"
+            is_new = corosync is not None and not (corosync.ring[1] and stack.corosync.ring[1])
+            yield name, "joining" if is_new or can_communicate(Simulation(world), node, name) else "network"
 
 
 def _count_votes(world: World, node: str) -> QuorumVotes | None:

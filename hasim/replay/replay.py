@@ -81,6 +81,9 @@ class Replay:
     replay_mismatch: ReplayMismatch | None = None
     """The first difference between this replay and the saved session, or None."""
 
+    tools = ""
+    """The tool whose commands remedies show, "crm" or "pcs"; by default, both. A lesson sets it to its edition."""
+
     def __init__(self, header: Mapping[str, Any]) -> None:
         self.header = mask_header(header)
         self.name = ""
@@ -751,7 +754,7 @@ class Replay:
         """
         duplicate = object.__new__(type(self))
         duplicate.header = dict(self.header)
-        duplicate.name = name
+        duplicate.name, duplicate.tools = name, self.tools
         duplicate._scenario_world, duplicate._setup_steps, duplicate._initial_world = (
             self._scenario_world,
             self._setup_steps,

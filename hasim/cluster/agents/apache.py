@@ -9,7 +9,8 @@ from fnmatch import fnmatchcase
 from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
-from hasim.cluster.agents.status_page import fetch_page, has_match
+from hasim.cluster.agents.status_page import fetch_page, has_match, observe_failure
+from hasim.cluster.observation import Observation, summarize_errors
 from hasim.linux.filesystem import FileSystem
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
@@ -143,30 +144,34 @@ class Apache(ResourceAgent):
         layout = call.machine.os.apache
         return {"httpd": layout.program, "#httpd": layout.program, "configfile": layout.config}
 
-    def _check_status(self, call: AgentCall) -> int:
-        """Return the server's status, which is ERROR for an invalid status page and NO_RESPONSE without a response."""
+    def _check_status(self, call: AgentCall) -> tuple[int, Observation | None]:
+        """Return the server's status, and what is wrong with its status page.
+
+        The status is ERROR for an invalid status page and NO_RESPONSE without a response.
+        """
         process = call.machine.find_process(self.pid(call.machine, call.parameters))
         if process is None:
-            return NOT_RUNNING
+            return NOT_RUNNING, None
         address, port = [("", 80), *getattr(process.data.get("server"), "listen", ())][-1]
-        response = fetch_page(
-            call.sim, call.node, call.parameters.get("statusurl") or f"{address}:{port}/server-status"
-        )
+        url = call.parameters.get("statusurl") or f"{address or '127.0.0.1'}:{port}/server-status"
+        response = fetch_page(call.sim, call.node, url)
         if response is not None and response.status == 0:
-            return NO_RESPONSE
+            return NO_RESPONSE, None
         if not any(map(call.parameters.get, _PAGE_PARAMETERS)):  # The real agent then accepts any answer.
-            return ERROR if response is None else OK
-        return OK if has_match(response, call.parameters.get("testregex") or HTML_END) else ERROR
+            return ERROR if response is None else OK, None
+        if has_match(response, call.parameters.get("testregex") or HTML_END):
+            return OK, None
+        return ERROR, observe_failure(call.sim, call.node, url, response)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the process is alive and that its status page answers."""
-        state = self._check_status(call)
+        state, seen = self._check_status(call)
         if state == NO_RESPONSE:
             return ActionPending("silent", CHECK_INTERVAL_MS)
         if state == NOT_RUNNING and self._should_retry(call):
             return ActionPending(f"retry{call.phase.removeprefix('retry')}x", CHECK_INTERVAL_MS)
         reason = "Failed to access httpd status page." if state == ERROR and not call.probe else ""
-        return ActionResult(state, reason, MONITOR_MS)
+        return ActionResult(state, reason, MONITOR_MS, observation=seen)
 
     def _should_retry(self, call: AgentCall) -> bool:
         """Return whether a recurring monitor that finds no pid file should retry.
@@ -182,7 +187,7 @@ class Apache(ResourceAgent):
         if not call.phase and self.pid(call.machine, call.parameters):
             # The agent does not check the status page if httpd is already running.
             return ActionResult(OK, after=MONITOR_MS)
-        state = self._check_status(call)
+        state, seen = self._check_status(call)
         if state == OK:
             return ActionResult(OK, after=MONITOR_MS)
         if not call.phase:
@@ -190,11 +195,12 @@ class Apache(ResourceAgent):
             if started.status and not call.by_hand:
                 message = " ".join(started.stderr.split())
                 syslog(call.sim, call.node, f"apache({call.request.resource})", f"ERROR: {message}")
-            return ActionPending("check", FIRST_CHECK_MS)
+            error = summarize_errors(started.stderr.splitlines()) if started.status else ""
+            return ActionPending("check", FIRST_CHECK_MS, observation=Observation("error", error) if error else None)
         if state in (NOT_RUNNING, NO_RESPONSE):
             return ActionPending("check", CHECK_INTERVAL_MS)
         kill(call.sim, call.node, self.pid(call.machine, call.parameters), KILL)
-        return ActionResult(ERROR, "Failed to access httpd status page.", RETRY_INTERVAL_MS)
+        return ActionResult(ERROR, "Failed to access httpd status page.", RETRY_INTERVAL_MS, observation=seen)
 
     def _arguments(self, call: AgentCall) -> list[str]:
         path = self._config(call.machine, call.parameters)

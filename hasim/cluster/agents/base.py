@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from hasim.cluster.agents.ocf import ERROR, EXIT_REASON_PREFIX, OK, UNIMPLEMENTED
 from hasim.cluster.agents.validation import CheckRule, iter_failed_rules, merge_values
 from hasim.cluster.fencing.catalog import AGENT_CLASSES
+from hasim.cluster.observation import Observation
 from hasim.data import load_table
 from hasim.linux.log import syslog
 from hasim.linux.packages.agent_files import format_model_call, read_agent_script
@@ -43,6 +44,8 @@ class ActionResult:
         Whether the next monitor can return a different result even if its machine does not change.
     log : tuple of str
         The messages that a built-in agent writes before its exit reason, such as ``INFO: apache stopped.``.
+    observation : Observation, optional
+        What made the action fail. Only explanations show it.
     """
 
     rc: int
@@ -53,6 +56,7 @@ class ActionResult:
     stderr: str = ""
     is_volatile: bool = False
     log: tuple[str, ...] = ()
+    observation: Observation | None = None
 
     def format_stderr(self, prefix: str = "") -> str:
         """Return what the agent writes to standard error when a user runs it, with `prefix` before each log message."""
@@ -76,12 +80,15 @@ class ActionPending:
         An immutable value that is passed to the next call as `AgentCall.progress`.
     note : str
         The exit reason to report if the action times out.
+    observation : Observation, optional
+        What will have made the action fail, unless a later call observes something else.
     """
 
     phase: str
     after: int
     progress: Any = None
     note: str = ""
+    observation: Observation | None = None
 
 
 ActionOutcome = ActionResult | ActionPending

@@ -24,6 +24,7 @@ from hasim.cluster.fencing.agents import (
 from hasim.cluster.fencing.operation import log
 from hasim.cluster.fencing.stubs import find_fence_agent
 from hasim.cluster.fencing.validation import format_errors
+from hasim.cluster.observation import Observation
 from hasim.linux.machine import Machine
 from hasim.linux.time_formats import to_local_time
 from hasim.util.fast_replace import replace
@@ -83,7 +84,7 @@ class StonithResource(ResourceAgent):
             return ActionResult(ERROR, NO_FENCER, NO_OP_MS, NOT_EXECUTED)
         effect = self._check(call)
         if effect.reason:
-            return ActionResult(ERROR, after=effect.after)
+            return _fail(effect)
         self._mark(call, started=True)
         return ActionResult(OK, after=effect.after)
 
@@ -101,4 +102,8 @@ class StonithResource(ResourceAgent):
         if call.probe:
             return ActionResult(OK, after=NO_OP_MS)
         effect = self._check(call)
-        return ActionResult(ERROR if effect.reason else OK, after=effect.after)
+        return _fail(effect) if effect.reason else ActionResult(OK, after=effect.after)
+
+
+def _fail(effect: FenceResult) -> ActionResult:
+    return ActionResult(ERROR, after=effect.after, observation=Observation("error", effect.reason.rstrip(".!")))

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.observation import Observation
 from hasim.linux.machine import Machine
 from hasim.linux.services import systemd
 from hasim.linux.services.unitfile import VENDOR
@@ -67,7 +68,8 @@ class SystemdUnit(ResourceAgent):
             systemd.start(call.sim, call.node, resolve_unit(call.machine, call.request.type))
         except systemd.MaskedUnitError:
             reason = "Unable to invoke systemd DBus method" if call.sim.dialect.explains_missing_agents else ""
-            return ActionResult(ERROR, reason, QUERY_MS, _EXECUTOR_ERROR)
+            seen = Observation("error", f"Unit {resolve_unit(call.machine, call.request.type)} is masked")
+            return ActionResult(ERROR, reason, QUERY_MS, _EXECUTOR_ERROR, observation=seen)
         return ActionPending("look", QUERY_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:

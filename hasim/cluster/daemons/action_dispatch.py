@@ -288,8 +288,5 @@ def _log_result(sim: Simulation, host: str, node: str, outcome: OperationResult,
     if outcome.status == COMPLETE or has_failed:
         text = f"{_describe_operation(request)} of {request.resource} on {node}: {summary}"
         operation = request.resource, request.operation, request.interval
-        sim.record(
-            record_type(
-                sim.time, node, text, *operation, outcome.rc, outcome.status, outcome.reason, has_failed, summary
-            )
-        )
+        result = outcome.rc, outcome.status, outcome.reason, has_failed, summary
+        sim.record(record_type(sim.time, node, text, *operation, *result, outcome.observation if has_failed else None))

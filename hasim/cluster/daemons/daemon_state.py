@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from hasim.cib import Cib, Element
+from hasim.cluster.observation import Observation
 from hasim.core.scheduler.transition import GraphAction, Transition
 from hasim.util.fast_replace import replace
 
@@ -122,6 +123,7 @@ class InFlightOperation:
 
     ``started_at`` is its start time in ms, and ``event`` is the ID of its next event. ``phase``, ``progress`` and
     ``note`` come from the agent's latest `ActionPending`. ``is_volatile`` is copied from the agent's result.
+    ``observation`` is the latest one that the agent made.
     """
 
     request: OperationRequest
@@ -132,6 +134,7 @@ class InFlightOperation:
     progress: object = None
     note: str = ""
     is_volatile: bool = False
+    observation: Observation | None = None
 
 
 @dataclass(frozen=True, slots=True)

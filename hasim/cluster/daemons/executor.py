@@ -31,6 +31,7 @@ from hasim.cluster.daemons.daemon_state import (
     RecurringMonitor,
     update_stack,
 )
+from hasim.cluster.observation import Observation
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
@@ -63,6 +64,7 @@ class OperationResult:
     started_at: int
     exec_ms: int
     repeat: bool = False
+    observation: Observation | None = None
 
 
 def get_executor(sim: Simulation, node: str) -> ExecutorState | None:
@@ -183,6 +185,8 @@ def _advance(sim: Simulation, node: str, flight: InFlightOperation) -> None:
         or _repeat_imported_failure(sim, node, request)
         or _call_agent(sim, node, flight)
     )
+    if outcome.observation:
+        flight = replace(flight, observation=outcome.observation)
     left = flight.started_at + request.timeout - sim.time
     if request.timeout and outcome.after > left:
         number = sim.schedule(left + KILL_DELAY_MS, events.OperationTimeout(request.resource), node)
@@ -306,7 +310,9 @@ def _complete_operation(
     rest = {key: operation for key, operation in executor.in_flight.items() if key != request.resource}
     update_stack(sim, node, executor=replace(executor, in_flight=rest))
     duration = sim.time - flight.started_at
-    result = OperationResult(request, rc, status, reason, flight.started_at, duration, flight.repeat)
+    result = OperationResult(
+        request, rc, status, reason, flight.started_at, duration, flight.repeat, flight.observation
+    )
     news = _update_recurring(sim, node, flight, result) if request.interval else True
     if news:
         sim.emit(events.OperationCompleted(result), node)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.cib import Cib
+from hasim.cluster.observation import Observation
 from hasim.engine import EventRecord
 
 
@@ -140,6 +141,7 @@ class OperationResultRecord(EventRecord):
     reason: str
     failed: bool
     result: str
+    observation: Observation | None = None
 
 
 class OperationRecord(OperationResultRecord):

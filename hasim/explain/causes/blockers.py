@@ -211,7 +211,7 @@ class BlockerSearch:
             yield self.lost_nodes.blame_unclean(node)
         elif not node.online:
             problem = self.facts.missing_nodes.get(node.name)
-            if node.pending:
+            if node.pending or problem == "joining":
                 key = "pending"
             elif problem:
                 key = f"offline-{problem}"

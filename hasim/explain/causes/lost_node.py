@@ -47,7 +47,7 @@ class LostNodeCauseBuilder:
         """Suggest a change that makes a node rejoin. Suggest nothing for a network fault, which no command repairs."""
         problem = self.facts.missing_nodes.get(node.name)
         is_member = problem is None and self.facts.votes is not None
-        if problem == "network" or is_member:
+        if problem in ("network", "joining") or is_member:
             return ()
         return (changes.power_on(node.name) if problem == "power" else changes.start_node(node.name),)
 
@@ -60,9 +60,17 @@ class LostNodeCauseBuilder:
                 f"unfenced-{problem.key}",
                 fields | {"devices": ", ".join(problem.devices), "reason": problem.reason},
             )
-        fix = changes.confirm_fencing(node.name)
-        fixes = (*self._suggest_device_changes(node), fix)
-        return Cause(key, fields, fix.edit, (node.name,), fixes, elements=problem.devices if problem else ())
+        edit = changes.confirm_fencing(node.name).edit
+        fixes = (*self._suggest_device_changes(node), *self._suggest_manual_fencing(node))
+        return Cause(key, fields, edit, (node.name,), fixes, elements=problem.devices if problem else ())
+
+    def _suggest_manual_fencing(self, node: Node) -> tuple[changes.RemedyChange, ...]:
+        """Suggest confirming the fencing only if the node is off. For a CIB file, the user has to verify that."""
+        state = self.facts.missing_nodes.get(node.name)
+        if state == "power" or self.facts.votes is None:
+            return (changes.confirm_fencing(node.name),)
+        is_stuck = node.name in self.facts.fencing and self.cluster.options.fencing_enabled
+        return (changes.power_off(node.name),) if is_stuck and state != "joining" else ()
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
         """Yield a change that adds the node to a fence device that does not cover it."""
@@ -75,7 +83,7 @@ class LostNodeCauseBuilder:
     def blame_unclean(self, node: Node) -> Cause:
         """Return the cause for an unclean node, including why it has not been fenced."""
         start, problem = changes.start_node(node.name), self.facts.fencing.get(node.name)
-        fixes = (*self._suggest_device_changes(node), changes.confirm_fencing(node.name), *self.suggest_rejoin(node))
+        fixes = (*self._suggest_device_changes(node), *self._suggest_manual_fencing(node), *self.suggest_rejoin(node))
         if not self.cluster.options.fencing_enabled:
             return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, elements=("stonith-enabled",))
         if not self.cluster.has_fence_device:

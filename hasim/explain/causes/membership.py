@@ -10,6 +10,8 @@ from itertools import permutations
 from hasim.cluster.corosync.conf import PATH, ConfError, is_loopback
 from hasim.cluster.corosync.startup import StartupError, read_files
 from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_entry_for, is_listed
+from hasim.cluster.daemons import cibstore
+from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
@@ -26,6 +28,31 @@ def _blame(key: str, node: str, command: str = "", **fields: str) -> Cause:
     return Cause(f"join.{key}", fields, fix.edit, (node,), (fix,))
 
 
+def is_starting(world: World, view: Viewpoint) -> bool:
+    """Return whether Pacemaker has started in a partition, but no node has joined a DC yet."""
+    launcher = world.stacks[view.node].launcher
+    has_joined = any(state.get("join") == "member" for state in view.cib.status.children)
+    return launcher is not None and not launcher.stopping and not has_joined
+
+
+def diagnose_packaged(world: World) -> Iterator[Cause]:
+    """Yield the machines whose one-node cluster from Debian's packages keeps pcs from setting up a cluster."""
+    for node in world.nodes if len(world.nodes) > 1 else ():
+        if _has_packaged_cluster(world, node):
+            yield _blame("packaged", node, "pcs cluster destroy")
+
+
+def _has_packaged_cluster(world: World, node: str) -> bool:
+    """Return whether a machine with pcs has the packaged corosync.conf and no resource that could be lost."""
+    machine = world.machines[node]
+    if not machine.on or "pcs" not in machine.packages or (file := machine.find_file(PATH)) is None:
+        return False
+    text, saved, live = str(file.content), machine.find_file(cibstore.PATH), world.stacks[node].cib
+    if "cluster_name: debian" not in text or re.findall(r"ring0_addr: *(\S+)", text) != ["127.0.0.1"]:
+        return False
+    return not live.resources.children if live else saved is None or "<primitive" not in str(saved.content)
+
+
 def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     """Yield the first thing that a machine lacks to run the cluster services, if any."""
     machine, stack, address = world.machines[node], world.stacks[node], world.network.addresses[node]
@@ -35,6 +62,8 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
         yield _blame("address", node, address=address)
     elif stack.corosync is not None and stack.launcher is not None:
         return
+    elif len(world.nodes) > 1 and _has_packaged_cluster(world, node):
+        return  # Starting its services would not help; see diagnose_packaged.
     elif not (machine.find_file("/usr/sbin/corosync") and machine.find_file("/usr/sbin/pacemakerd")):
         if "pacemaker-remote" not in machine.packages:
             yield _blame("packages", node)
@@ -62,6 +91,8 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
     """Yield the reasons why two nodes that both run Corosync do not form one cluster."""
     sim, own, other = Simulation(world), world.stacks[node].corosync, world.stacks[peer].corosync
     if own is None or other is None or can_communicate(sim, node, peer):
+        return
+    if _has_packaged_cluster(world, node) or _has_packaged_cluster(world, peer):
         return
     for (name, state), (target, _) in permutations(((node, own), (peer, other))):
         if not is_listed(sim, name, target):

@@ -11,6 +11,8 @@ from hasim.core.scheduler import Decision
 from hasim.explain.checks import dependencies, options, resources, roles
 from hasim.explain.checks.config_error import ConfigError, Symptom
 from hasim.explain.explanation import Explanation
+from hasim.explain.remedies import Remedy
+from hasim.explain.remedies.changes import adapt_changes
 from hasim.explain.what_if import CibEdit
 
 __all__ = ["ConfigError", "add_mistakes", "find_config_errors"]
@@ -62,8 +64,17 @@ def add_mistakes(
     # Omit the constraints and failures that the explanation already names.
     named = {name for cause in explanation.causes for name in cause.elements}
     named.update(re.findall(r"[\w.-]*\w", explanation.cause, re.ASCII))
-    warnings = tuple(error.describe(lang) for error in own if error.fields.get("element") not in named)
-    first = [remedy for error in deciding for remedy in error.list_remedies(lang)]
-    last = [remedy for error in own for remedy in error.list_remedies(lang)]
+    shown = [error for error in own if error.fields.get("element") not in named]
+    warnings = tuple(error.describe(lang, brief=True) for error in shown)
+    cib = decision.cluster.cib
+    first, last = (
+        [Remedy(adapt_changes([error.fix], cib), lang=lang) for error in group if error.fix]
+        for group in (deciding, shown)
+    )
     result = replace(explanation, mistake=deciding[0].describe(lang) if deciding else "", warnings=warnings)
-    return replace(result, find_remedies=lambda: list(dict.fromkeys([*first, *explanation.remedies, *last])))
+
+    def list_remedies() -> list[Remedy]:
+        remedies = {remedy.changes: remedy for remedy in (*first, *explanation.remedies)}
+        return [*remedies.values(), *dict.fromkeys(remedy for remedy in last if remedy.changes not in remedies)]
+
+    return replace(result, find_remedies=list_remedies)

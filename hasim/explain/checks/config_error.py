@@ -8,7 +8,7 @@ from enum import Enum, auto
 
 from hasim.explain.remedies import Remedy, RemedyChange
 from hasim.explain.what_if import CibEdit
-from hasim.i18n import translate
+from hasim.i18n import has_message, translate
 
 
 class Symptom(Enum):
@@ -58,11 +58,12 @@ class ConfigError:
         """Return the remedy that consists of `fix`, if there is one."""
         return [Remedy((self.fix,), lang=lang)] if self.fix else []
 
-    def describe(self, lang: str) -> str:
-        """Describe the mistake, its effect and the correction."""
+    def describe(self, lang: str, *, brief: bool = False) -> str:
+        """Describe the mistake, its effect and the correction. With `brief`, leave the commands to the remedy."""
+        message = f"{self.message}.brief" if brief and has_message(f"{self.message}.brief") else self.message
         places = {
             name: translate(f"check.option.{name}.{place}", lang, owner=self.fields["owner"])
             for name, place in self.fields.items()
             if name in ("where", "instead")
         }
-        return translate(self.message, lang, id=self.subject, **{**self.fields, **places})
+        return translate(message, lang, id=self.subject, **{**self.fields, **places})

@@ -19,6 +19,7 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.checks.config_error import ConfigError, Symptom
 from hasim.explain.checks.resources import is_exclusive_mount, list_enabled
+from hasim.explain.remedies import RemedyChange, changes
 
 LOCAL_STORAGE_AGENTS: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "drbd"})
 """Agent types that provide storage only to their own node."""
@@ -52,6 +53,10 @@ def _list_kinds(resources: Iterable[Resource]) -> set[str]:
         for leaf in resource.leaves()
         if not (leaf.is_fence_device or leaf.is_remote_connection or leaf.type in MONITORING_AGENTS)
     }
+
+
+def _colocate(cluster: WorkingSet, resource: Resource, other: Resource) -> RemedyChange:
+    return changes.add_colocation(cluster.cib, resource.top.id, other.top.id, promoted=other.top.promotable)
 
 
 def _is_replicated(resource: Resource) -> bool:
@@ -102,7 +107,11 @@ def check_drbd_colocation(cluster: WorkingSet) -> Iterator[ConfigError]:
         is_mount = leaf.type == "Filesystem" and not isinstance(leaf.top, Clone)
         if is_mount and get_parameters(leaf).get("device", "").startswith("/dev/drbd"):
             name, related = leaf.configured_id, frozenset({leaf.top.id})
-            yield ConfigError(f"resource:{name} colocation", name, related, "check.error.drbd", {}, Symptom.FAILURE)
+            key, fix = (
+                f"resource:{name} colocation",
+                _colocate(cluster, leaf, replicas[0]) if len(replicas) == 1 else None,
+            )
+            yield ConfigError(key, name, related, "check.error.drbd", {}, Symptom.FAILURE, fix=fix)
 
 
 def check_orders_and_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
@@ -139,6 +148,7 @@ def _check_orders(cluster: WorkingSet) -> Iterator[ConfigError]:
                     {"first": first.id, "then": then.id},
                     symptom if is_certain else None,
                     is_certain,
+                    fix=_colocate(cluster, then, first) if is_certain else None,
                 )
 
 
@@ -175,9 +185,8 @@ def find_stranded_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
         if servers and all(_find_separation(top, other) and not isinstance(other, Bundle) for other in intended):
             related, fields = frozenset({top.id, servers[0].id}), {"server": servers[0].id}
             fields["node"] = top.assigned_nodes[0].name
-            yield ConfigError(
-                f"resource:{top.id} stranded", top.id, related, "check.error.stranded", fields, Symptom.PLACEMENT
-            )
+            key, fix = f"resource:{top.id} stranded", _colocate(cluster, top, servers[0])
+            yield ConfigError(key, top.id, related, "check.error.stranded", fields, Symptom.PLACEMENT, fix=fix)
 
 
 def check_storage(cluster: WorkingSet) -> Iterator[ConfigError]:

@@ -25,6 +25,7 @@ from hasim.core.scheduler.constraint_targets import resolve
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.checks.config_error import ConfigError, Symptom
+from hasim.explain.remedies import changes
 from hasim.tools.equivalents.diff import is_cli_constraint
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
@@ -78,7 +79,8 @@ def check_locations(cluster: WorkingSet) -> Iterator[ConfigError]:
         related = frozenset(item.top.id for item in resolve(cluster, resource))
         if is_cli_constraint(constraint) and not any(item.tag == "date_expression" for item in constraint.walk()):
             fields = {"resource": resource, "element": name}
-            yield ConfigError(f"constraint:{name} leftover", name, related, "check.error.leftover", fields)
+            fix = changes.unmove(constraint, cib)
+            yield ConfigError(f"constraint:{name} leftover", name, related, "check.error.leftover", fields, fix=fix)
         if node and cluster.node(node) is None:
             fields = {"node": node}
             yield ConfigError(f"constraint:{name} node", name, related, "check.error.node", fields, is_certain=False)

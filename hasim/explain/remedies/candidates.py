@@ -19,6 +19,8 @@ from hasim.explain.transition_prediction import resolve_primitives
 
 _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
 """The rule expression operations that become false when the attribute is set to the expression's value."""
+_STATELESS_AGENTS = frozenset({"Dummy", "IPaddr", "IPaddr2", "apache", "haproxy", "httpd", "nginx", "ping"})
+"""The agent types that are known to write no shared data. Disabling fencing is suggested only for them."""
 
 
 def list_candidates(cluster: WorkingSet, resource: str, node: Node) -> list[RemedyChange]:
@@ -70,9 +72,12 @@ class CandidateGenerator:
             yield changes.set_property("maintenance-mode", "false")
         if not self.cluster.quorate and options.no_quorum_policy != "ignore":
             yield from (changes.start_node(node.name) for node in self._list_offline_nodes())
-            yield changes.set_property("no-quorum-policy", "ignore")
-        if options.fencing_enabled and not self.cluster.has_fence_device:
+        if options.fencing_enabled and not self.cluster.has_fence_device and not self._has_shared_data():
             yield changes.set_property("stonith-enabled", "false")
+
+    def _has_shared_data(self) -> bool:
+        """Return whether any resource may corrupt data if it is active, or promoted, on two nodes."""
+        return any(leaf.top.promotable or leaf.type not in _STATELESS_AGENTS for leaf in self.cluster.leaves())
 
     def _list_offline_nodes(self) -> list[Node]:
         return [node for node in self.cluster.nodes if not node.online and not node.is_remote]

@@ -6,13 +6,13 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from hasim.cib import Cib, Element, write_xml_line
+from hasim.cib import Cib, Dialect, Element, write_xml_line
 from hasim.cib.dialect import infer_dialect
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.explain.remedies import cib_edits
 from hasim.explain.what_if import CibEdit, compose_edits
-from hasim.i18n import translate
+from hasim.i18n import has_message, translate
 from hasim.tools.equivalents.diff import is_cli_constraint
 from hasim.tools.equivalents.pcs_releases import adapt_pcs_command
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
@@ -31,9 +31,12 @@ RANKS = (
     "manage",
     "end-maintenance",
     "stop-manually",
+    "disable-at-boot",
+    "end-loop",
     "power-on",
     "start-node",
     "add-fence-target",
+    "power-off",
     "confirm-off",
     "reconnect",
     "join",
@@ -86,20 +89,23 @@ class RemedyChange:
     node: str = ""
     pcs: str = ""
 
-    def describe(self, lang: str = "en") -> str:
+    def describe(self, lang: str = "en", tools: str = "") -> str:
         """Describe the change.
 
         Parameters
         ----------
         lang : str, default "en"
             Language of the text.
+        tools : {"crm", "pcs"}, optional
+            The tool whose commands the text may name.
 
         Returns
         -------
         str
             A sentence without a final period.
         """
-        return translate(f"fix.{self.key}", lang, count=len(self.fields.get("id", "").split()) or 1, **self.fields)
+        key = f"fix.{self.key}.{tools}" if has_message(f"fix.{self.key}.{tools}") else f"fix.{self.key}"
+        return translate(key, lang, count=len(self.fields.get("id", "").split()) or 1, **self.fields)
 
     @property
     def rank(self) -> int:
@@ -230,6 +236,11 @@ def start_node(node: str) -> RemedyChange:
     return replace(_build("start-node", "node.cluster-start", edit, {"node": node}), node=node)
 
 
+def disable_at_boot(node: str) -> RemedyChange:
+    """Keep the cluster software on a node from starting at boot."""
+    return replace(_build("disable-at-boot", "remedy.disable-at-boot", lambda cib: cib, {"node": node}), node=node)
+
+
 def power_on(node: str) -> RemedyChange:
     """Power on a node. This change has no command line."""
     return advise("power-on", {"node": node}, partial(cib_edits.mark_online, node=node))
@@ -287,6 +298,11 @@ def confirm_fencing(node: str) -> RemedyChange:
     return _build("confirm-off", "remedy.clearstate", edit, {"node": node}, target=node)
 
 
+def power_off(node: str) -> RemedyChange:
+    """Power off a node that cannot be fenced. There is no command, so that nobody confirms the fencing too early."""
+    return advise("power-off", {"node": node}, partial(cib_edits.mark_fenced, node=node))
+
+
 def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
     """Add a node to a fence device's host list or host map, or return None if the device has neither.
 
@@ -315,6 +331,17 @@ def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
 def repair(cleanup: RemedyChange, result: str, *, missing: bool = False) -> RemedyChange:
     """Return a change that asks for a manual repair (or an installation, if `missing`) before the cleanup."""
     return replace(cleanup, key="install" if missing else "repair", fields={**cleanup.fields, "result": result})
+
+
+def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = False) -> RemedyChange:
+    """Add a mandatory colocation of `resource` with `other`, or with its promoted instance."""
+    id_, dialect = cib_edits.find_free_id(cib, f"{resource}-with-{other}"), infer_dialect(cib)
+    role = "Master" if dialect is Dialect.V1_1 else "Promoted"
+    attributes = {"id": id_, "rsc": resource, "with-rsc": other, "score": "INFINITY"}
+    element = Element("rsc_colocation", attributes | ({"with-rsc-role": role} if promoted else {}))
+    edit, fields = partial(cib_edits.put_constraint, constraint=element), {"resource": resource, "other": other}
+    key, verb = ("colocate.promoted", "colocation-promoted") if promoted else ("colocate.only", "colocation")
+    return _build(key, f"remedy.{verb}", edit, fields, target=resource, id=id_, role=role, xml=write_xml_line(element))
 
 
 def add_dependency(
@@ -350,34 +377,39 @@ def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyCha
 
 
 UNSAFE_PROPERTIES = {
-    "stonith-enabled": "false",
-    "no-quorum-policy": "ignore",
-    "node-health-strategy": "none",
-    "symmetric-cluster": "true",
-    "placement-strategy": "default",
-    "shutdown-lock": "false",
+    ("stonith-enabled", "false"): "data",
+    ("node-health-strategy", "none"): "protection",
+    ("symmetric-cluster", "true"): "protection",
+    ("placement-strategy", "default"): "protection",
+    ("shutdown-lock", "false"): "protection",
 }
-"""Cluster properties, and the values that disable a protection."""
+"""The risk of each value of a cluster property that disables a safeguard."""
 
 
 def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
-    """Return "protection" if the changes disable a safeguard, otherwise "". The message is ``risk.<key>``."""
+    """Return "data" or "protection" if the changes disable a safeguard, otherwise "". The message is ``risk.<key>``."""
+    risks = set()
     for change in changes:
-        if change.key == "property" and UNSAFE_PROPERTIES.get(change.fields["name"]) == change.fields["value"]:
-            return "protection"
+        if change.key == "property":
+            risks.add(UNSAFE_PROPERTIES.get((change.fields["name"], change.fields["value"])))
         if change.key == "remove-constraint":
             constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
             if constraint is not None and _is_protective(constraint):
-                return "protection"
-    return ""
+                risks.add("data" if constraint.tag == "rsc_ticket" or _names_promotion(constraint) else "protection")
+    return next((risk for risk in ("data", "protection") if risk in risks), "")
+
+
+def _names_promotion(constraint: Element) -> bool:
+    """Return whether a constraint concerns the promoted role, as the one from DRBD's fence handler does."""
+    roles = (element.get(name) or "" for element in constraint.walk() for name in ("role", "with-rsc-role"))
+    return any(role.lower() in ("promoted", "master") for role in roles)
 
 
 def _is_protective(constraint: Element) -> bool:
     """Return whether a constraint is mandatory, concerns promotion, or depends on a custom attribute."""
     if constraint.tag == "rsc_location":
         attributes = {element.get("attribute") for element in constraint.walk() if element.tag == "expression"}
-        promoted = {"promoted", "master"} & {(element.get("role") or "").lower() for element in constraint.walk()}
-        return bool(promoted or attributes - BUILT_IN_ATTRIBUTES)
+        return _names_promotion(constraint) or bool(attributes - BUILT_IN_ATTRIBUTES)
     if constraint.tag == "rsc_colocation":
         return abs(parse_score(constraint.get("score"))) >= INFINITY
     return constraint.tag in ("rsc_order", "rsc_ticket")

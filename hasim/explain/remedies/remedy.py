@@ -9,6 +9,7 @@ from hasim.cluster.status.viewpoint import append_viewpoint
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import display_text
+from hasim.tools.equivalents.verbs import CRM, PCS
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,11 +50,14 @@ class Remedy:
     effects : tuple of SideEffect
         What happens to other resources.
     risk : str
-        "protection" if the changes disable a safeguard such as fencing, otherwise empty.
+        "data" if the changes disable a safeguard against data corruption, such as fencing, "protection" if they disable
+        another safeguard, otherwise empty.
     lang : str
         Language of ``str()``.
     seen_from : str
         The node whose CIB was read, if the cluster is partitioned.
+    tools : str
+        "crm" or "pcs" to show only the commands of that tool; by default, both.
 
     Examples
     --------
@@ -68,6 +72,7 @@ class Remedy:
     risk: str = ""
     lang: str = "en"
     seen_from: str = ""
+    tools: str = ""
 
     @property
     def commands(self) -> tuple[str, ...]:
@@ -86,7 +91,7 @@ class Remedy:
 
     def describe(self, lang: str) -> str:
         """Return the changes and their risk as a sentence without a final period, in the language `lang`."""
-        text = translate("check.then", lang).join(change.describe(lang) for change in self.changes)
+        text = translate("check.then", lang).join(change.describe(lang, self.tools) for change in self.changes)
         return text + (translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else "")
 
     def format_lines(self, lang: str) -> list[str]:
@@ -94,8 +99,8 @@ class Remedy:
         lines = [f"* {self.describe(lang)}"]
         for change in self.changes:
             if change.crm:
-                pcs = f"    |    {change.pcs}" if change.pcs != change.crm else ""
-                lines.append(f"    {change.node}# {change.crm}{pcs}")
+                commands = {CRM: [change.crm], PCS: [change.pcs]}.get(self.tools, [change.crm, change.pcs])
+                lines.append(f"    {change.node}# {'    |    '.join(dict.fromkeys(commands))}")
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)
             lines.append("    " + translate("remedy.side_effects", lang, effects=effects))

@@ -80,6 +80,7 @@ def open_lesson(lesson: Lesson, edition: Edition, checkpoints: Path | None = Non
     """Make a lesson the kernel's current one, and return the Board of its initial cluster."""
     OPEN_NOTEBOOK.edition = edition if lesson.folder else None
     session = lesson.setups[edition.tools].create_session(edition.lang)
+    session.tools = edition.tools
     cells = _read_checkpoints(checkpoints, session) if checkpoints else []
     kernel.CURRENT.lesson = follower = LessonFollower(lesson, cells, session.lang, edition.tools)
     register_cell_hook()

@@ -77,7 +77,7 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
     if name is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
     cib = viewpoint.cib
-    origins, explanation = StatementIndex(cib), session.why(name, lang=lang)
+    origins, explanation = StatementIndex(cib), session.why(name, lang=lang).with_tools(tools)
     parts = [
         f'<p class="hasim-cause">{escape(explanation.cause)}</p>',
         *(f"<p>{escape(note)}</p>" for note in explanation.details),

@@ -275,6 +275,8 @@ class HttpResponse:
     reason: str = ""
     kind: str = "text/html; charset=UTF-8"
     server: str = "Apache"
+    lacks_index: bool = False
+    """Whether the request was refused because it names a directory without an index page."""
 
 
 _REASONS = {200: "OK", 403: "Forbidden", 404: "Not Found"}
@@ -326,7 +328,9 @@ def _serve_document(machine: Machine, server: ApacheConfig, file: str, path: str
     if files.is_dir(file):
         names = [f"{file.rstrip('/')}/{name}" for name in server.index]
         index = next((name for name in names if files.is_file(name)), None)
-        return HttpResponse(200, files.read(index), "OK") if index else _build_error(403, path)
+        if index is None:
+            return replace(_build_error(403, path), lacks_index=True)
+        return HttpResponse(200, files.read(index), "OK")
     if files.is_file(file):
         kind = "text/html; charset=UTF-8" if file.endswith((".html", ".htm")) else "text/plain; charset=UTF-8"
         return HttpResponse(200, files.read(file), "OK", kind)

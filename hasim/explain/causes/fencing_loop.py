@@ -1,0 +1,99 @@
+"""Fencing that repeats whenever a node starts its cluster services, and the advice that ends it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from hasim.cluster.status.cluster_status import unpack_cached
+from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord
+from hasim.cluster.status.viewpoint import Viewpoint
+from hasim.cluster.world import World
+from hasim.engine import EventRecord
+from hasim.explain.explanation import Explanation
+from hasim.explain.remedies import Remedy, changes
+from hasim.i18n import join_sentences, translate
+from hasim.linux.services.unitfile import get_enablement, read_unit
+
+CONTROLLERS = ("pacemaker-controld", "crmd")
+LOOP_MS = 600_000
+"""The period within which three alternating fencings count as a loop."""
+
+
+@dataclass(frozen=True, slots=True)
+class FencingLoop:
+    """The nodes that are fenced repeatedly, and the resource whose failure causes this, if any.
+
+    Its message is ``hidden_cause.<key>``.
+    """
+
+    key: str
+    nodes: tuple[str, ...]
+    resource: str = ""
+
+
+def find_fencing_loop(world: World, records: Sequence[EventRecord], view: Viewpoint) -> FencingLoop | None:
+    """Return the fencing loop that the cluster is in, if any."""
+    fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"]
+    recent = [r.target for r in fencings[-3:] if r.client.startswith(CONTROLLERS) and world.time - r.time < LOOP_MS]
+    if len(recent) == 3 and recent[0] == recent[2] != recent[1] and not {*recent} <= {*view.members}:
+        is_ignored = unpack_cached(view.cib, int(world.now), world.timezone).options.no_quorum_policy == "ignore"
+        return FencingLoop("loop.ignore" if is_ignored else "loop", (min(recent), max(recent)))
+    for node in dict.fromkeys(record.target for record in reversed(fencings)):
+        if resource := _find_recurring_failure(records, node):
+            return FencingLoop("loop.failure", (node,), resource)
+    return None
+
+
+def _find_recurring_failure(records: Sequence[EventRecord], node: str) -> str:
+    """Return the resource that got a node fenced twice in a row without ever running there, and has not recovered."""
+    periods: list[list[OperationRecord]] = [[]]
+    for record in records:
+        if isinstance(record, FenceSuccessRecord) and record.target == node and record.action != "on":
+            periods.append([])
+        elif isinstance(record, OperationRecord) and record.node == node:
+            periods[-1].append(record)
+    if len(periods) < 3:
+        return ""
+    before, last, current = periods[-3:]
+    for resource in sorted(_list_unstoppable(before) & _list_unstoppable(last)):
+        results = [record.failed for record in current if record.resource == resource]
+        if not results or any(results):
+            return resource.partition(":")[0]
+    return ""
+
+
+def _list_unstoppable(operations: Sequence[OperationRecord]) -> set[str]:
+    """Return the resources that failed their probe or start, as well as their stop."""
+    failed = {(record.resource, record.operation) for record in operations if record.failed}
+    return {name for name, operation in failed if operation in ("monitor", "start") and (name, "stop") in failed}
+
+
+def add_fencing_loop(explanation: Explanation, world: World, loop: FencingLoop | None) -> Explanation:
+    """Start an explanation with a loop that concerns it, and replace the advice that would continue the loop."""
+    if loop is None:
+        return explanation
+    is_involved = explanation.subject in loop.nodes or explanation.primitive == loop.resource
+    is_involved |= any({*cause.nodes} & {*loop.nodes} for cause in explanation.causes)
+    if loop.resource and not is_involved:
+        return explanation
+    lang, fields = explanation.lang, {"node": loop.nodes[0], "peer": loop.nodes[-1], "resource": loop.resource}
+    fixes = [changes.disable_at_boot(node) for node in loop.nodes if _starts_at_boot(world, node)]
+    fixes.append(changes.advise("end-loop.failure" if loop.resource else "end-loop", fields, lambda cib: cib))
+
+    def list_remedies() -> list[Remedy]:
+        others = [
+            remedy
+            for remedy in explanation.remedies
+            if not any(c.key in ("start-node", "power-on") and c.fields["node"] in loop.nodes for c in remedy.changes)
+        ]
+        return [Remedy(tuple(fixes), lang=lang), *others]
+
+    sentences = [explanation.hidden_cause, translate(f"hidden_cause.{loop.key}", lang, **fields)]
+    return replace(explanation, hidden_cause=join_sentences(sentences, lang), find_remedies=list_remedies)
+
+
+def _starts_at_boot(world: World, node: str) -> bool:
+    files = world.machines[node].files
+    units = (read_unit(files, name) for name in ("corosync.service", "pacemaker.service"))
+    return any(unit and get_enablement(files, unit) == "enabled" for unit in units)
