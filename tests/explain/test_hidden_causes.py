@@ -185,4 +185,4 @@ def test_stopped_pcsd_precedes_default_one_node_clusters() -> None:
     run(session, "apt-get install -y pacemaker pcs; systemctl stop pcsd")
     assert session.diagnose()[0].causes[0].key == "join.pcsd"
     run(session, "systemctl start pcsd")
-    assert session.diagnose()[0].causes[0].key == "join.unlisted"
+    assert session.diagnose()[0].causes[0].key == "join.packaged"
