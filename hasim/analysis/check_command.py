@@ -14,7 +14,7 @@ from hasim.analysis.formatters.outages_json_junit import format_json, format_jun
 from hasim.analysis.formatters.outages_text import format_text
 from hasim.analysis.outage_report import OutageReport, build_report, build_static_report
 from hasim.analysis.outage_search import MAX_DEPTH, OutageSearch
-from hasim.analysis.verdict import CheckResult
+from hasim.analysis.verdict import DEFAULT_MAX_DOWNTIME_SECONDS, CheckResult
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig, ImportMode
 from hasim.replay.replay import Replay
@@ -35,6 +35,7 @@ class CheckOptions:
     baseline: str = ""
     save: str = ""
     verbose: bool = False
+    max_downtime: float = DEFAULT_MAX_DOWNTIME_SECONDS
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,7 +96,7 @@ def _search_outages(
     lang = options.lang
     try:
         status(translate("check.progress.start", lang))
-        search = OutageSearch(Replay(config.build_header(lang)), executor)
+        search = OutageSearch(Replay(config.build_header(lang)), executor, max_downtime=options.max_downtime)
     except KeyboardInterrupt:
         return OutageReport(config.nodes, (), (), (), CheckResult(gaps=(translate("check.gap.start", lang),)))
     trace_search = search.trace_search

@@ -2,8 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from dataclasses import dataclass
 from typing import Final
 
+from hasim.analysis.diagnosis import list_monitor_intervals
+from hasim.analysis.failover_table import FailoverRow
+from hasim.analysis.faults import Disturbance
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
 from hasim.cluster.primitive_lookup import list_primitives
@@ -12,13 +17,51 @@ from hasim.cluster.sbd.watchdog_checks import read_configured_timeout
 from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.checks import ConfigError
+from hasim.i18n import translate
+from hasim.i18n.display import format_seconds
 
 UNFENCED_MESSAGE: Final = "check.error.unfenced"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SlowRecoveryError(ConfigError):
+    """A service that recovers from the fault `event`, but not in time."""
+
+    event: Disturbance
+
+    def describe(self, lang: str) -> str:
+        """Describe the fault, the downtime and the limit."""
+        return translate(self.message, lang, id=self.subject, fault=self.event.describe(lang), **self.fields)
 
 
 def build_unfenced_error(node: str) -> ConfigError:
     """Return the error for a node that the cluster does not fence after it loses power."""
     return ConfigError(f"node:{node} unfenced", node, frozenset(), UNFENCED_MESSAGE)
+
+
+def find_slow_recoveries(world: World, rows: Iterable[FailoverRow], limit_seconds: float) -> list[ConfigError]:
+    """Return an error for each service and kind of fault whose recovery can take longer than a limit."""
+    slowest: dict[tuple[str, str], tuple[float, Disturbance]] = {}
+    for row in rows:
+        event = row.event
+        # The trial fails a resource at one moment, but a failure right after a monitor waits for a whole interval.
+        intervals = list_monitor_intervals(world, event.node, event.other) if event.kind == "fails" else ()
+        for outcome in row.outcomes:
+            if outcome.downtime and not outcome.verdict.is_outage:
+                seconds = max(outcome.downtime / event.times, min(intervals, default=0) / 1000)
+                if seconds > slowest.get((outcome.service, event.kind), (limit_seconds,))[0]:
+                    slowest[outcome.service, event.kind] = seconds, event
+    return [
+        SlowRecoveryError(
+            f"{kind}:* {service}=slow",
+            service,
+            frozenset({service}),
+            "check.error.slow",
+            {"seconds": format_seconds(seconds), "limit": f"{limit_seconds:g}"},
+            event=event,
+        )
+        for (service, kind), (seconds, event) in slowest.items()
+    ]
 
 
 def find_watchdog_errors(world: World, cib: Cib) -> tuple[ConfigError, ...]:

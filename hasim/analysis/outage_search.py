@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Final
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption, find_advisories
-from hasim.analysis.config_errors import build_unfenced_error, find_watchdog_errors
+from hasim.analysis.config_errors import build_unfenced_error, find_slow_recoveries, find_watchdog_errors
 from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceVerdict
@@ -18,7 +18,7 @@ from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_fau
 from hasim.analysis.fence_race import describe_fence_race
 from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
-from hasim.analysis.verdict import CheckResult, apply_baseline
+from hasim.analysis.verdict import DEFAULT_MAX_DOWNTIME_SECONDS, CheckResult, apply_baseline
 from hasim.cib import Cib
 from hasim.cluster.settle import is_busy
 from hasim.cluster.status.cluster_status import get_current_cib, read_unsimulated_settings
@@ -81,6 +81,8 @@ class OutageSearch:
     executor : concurrent.futures.Executor, optional
         Runs the simulations in processes that can import hasim, for example a ``ProcessPoolExecutor`` or
         ``distributed.Client(...).get_executor()``. The results do not depend on it.
+    max_downtime : float, default 300
+        The seconds within which each service must recover from a single fault.
 
     Attributes
     ----------
@@ -106,7 +108,10 @@ class OutageSearch:
     <Verdict.FAIL: 'fail'>
     """
 
-    def __init__(self, session: Replay, executor: Executor | None = None) -> None:
+    def __init__(
+        self, session: Replay, executor: Executor | None = None, *, max_downtime: float = DEFAULT_MAX_DOWNTIME_SECONDS
+    ) -> None:
+        self.max_downtime = max_downtime
         self.session = session = session.fork()
         session.wait(WARMUP_SECONDS)
         session.settle()
@@ -136,11 +141,12 @@ class OutageSearch:
 
     @property
     def config_errors(self) -> tuple[ConfigError, ...]:
-        """The errors found so far, such as invalid parameters and unfenced nodes. Each has ``describe(lang)``."""
+        """The errors found so far, such as invalid parameters and slow recoveries. Each has ``describe(lang)``."""
         if self._watchdog_errors:  # The watchdog errors already explain why no node is fenced.
             return self._static_errors
         unfenced = (event.node for event, summary in self._single_faults.items() if summary.hides_failed_fencing)
-        return (*self._static_errors, *map(build_unfenced_error, unfenced if self.services else ()))
+        slow = find_slow_recoveries(self.initial_world, self.failover_table, self.max_downtime)
+        return (*self._static_errors, *map(build_unfenced_error, unfenced if self.services else ()), *slow)
 
     @property
     def failover_table(self) -> tuple[FailoverRow, ...]:
@@ -220,6 +226,7 @@ class OutageSearch:
         sequences = tuple(finding.key for finding in findings if not finding.is_single_fault)
         gaps = (*self.list_import_gaps(lang), *self._iter_search_gaps(lang))
         result = apply_baseline(required, sequences, gaps, None if baseline is None else frozenset(baseline))
+        result = replace(result, max_downtime=self.max_downtime)
         # A possible race must not hide a proven failure. With two links, no single fault can cause a race.
         if not result.failures and self.initial_world.network.second is None:
             return replace(result, gaps=(*gaps, *describe_fence_race(self.initial_world, lang)))

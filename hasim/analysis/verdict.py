@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import Final
 
 from hasim.i18n import translate
+
+DEFAULT_MAX_DOWNTIME_SECONDS: Final = 300
+"""The longest recovery from a single fault that passes a check, unless another limit is given."""
 
 
 class Verdict(StrEnum):
@@ -34,6 +38,8 @@ class CheckResult:
         One sentence for each reason why the analysis is incomplete or may not describe the real cluster.
     accepted_count : int
         The number of findings that a baseline accepts.
+    max_downtime : float
+        The limit on the recovery from a single fault, in seconds.
 
     Examples
     --------
@@ -46,6 +52,7 @@ class CheckResult:
     failures: tuple[str, ...] = ()
     gaps: tuple[str, ...] = ()
     accepted_count: int = 0
+    max_downtime: float = DEFAULT_MAX_DOWNTIME_SECONDS
 
     @property
     def verdict(self) -> Verdict:
@@ -62,7 +69,7 @@ class CheckResult:
             return translate("check.verdict.fail", lang, count=len(self.failures))
         if self.accepted_count:
             return translate("check.verdict.accepted", lang, count=self.accepted_count)
-        return translate("check.verdict.pass", lang)
+        return translate("check.verdict.pass", lang, seconds=f"{self.max_downtime:g}")
 
 
 def apply_baseline(

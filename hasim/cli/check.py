@@ -7,7 +7,7 @@ from argparse import Namespace
 
 from hasim.analysis.check_command import DEFAULT_SEARCH_SECONDS, FORMATS, CheckOptions, run_check
 from hasim.analysis.formatters.outages_json_junit import parse_baseline
-from hasim.analysis.verdict import Verdict
+from hasim.analysis.verdict import DEFAULT_MAX_DOWNTIME_SECONDS, Verdict
 from hasim.cli import console
 from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.input_files import (
@@ -45,6 +45,13 @@ def add_arguments(parser: CommandParser) -> None:
         default=DEFAULT_SEARCH_SECONDS,
         help=f"time limit for event sequences; single faults are always tested (default: {DEFAULT_SEARCH_SECONDS})",
     )
+    parser.add_argument(
+        "--max-downtime",
+        metavar="SECONDS",
+        type=make_number_type(float),
+        default=DEFAULT_MAX_DOWNTIME_SECONDS,
+        help="longest acceptable recovery from a single fault (default: %(default)s)",
+    )
     parser.add_argument("--format", choices=FORMATS, default="text", help="output format (default: %(default)s)")
     parser.add_argument(
         "--baseline", metavar="FILE", default="", help="accept the findings in this earlier JSON report"
@@ -64,7 +71,9 @@ def add_arguments(parser: CommandParser) -> None:
 
 def run(args: Namespace) -> console.ExitStatus:
     """Print the report and return the exit status of its verdict."""
-    options = CheckOptions(args.seconds, args.lang, args.format, args.baseline, args.save, args.verbose)
+    options = CheckOptions(
+        args.seconds, args.lang, args.format, args.baseline, args.save, args.verbose, args.max_downtime
+    )
     with console.report_read_errors(args.baseline, ValueError):
         accepted = parse_baseline(read_text(args.baseline)) if args.baseline else None
     with console.report_read_errors(args.corosync_conf, ValueError):

@@ -13,8 +13,11 @@ from hasim.cluster.agents import list_agents
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
+from hasim.core.scheduler.configured_operations import read_op_options
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import split_toml
 from hasim.explain.checks import find_config_errors
+from hasim.explain.checks.resources import list_enabled
 from hasim.i18n import translate
 from hasim.replay.scenarios.host_requirements import get_agent_name
 
@@ -46,7 +49,7 @@ def iter_misspelled_agents(cib: Cib) -> Iterator[tuple[str, str]]:
 
 
 def list_remarks(cib: Cib, lang: str) -> list[str]:
-    """Describe disabled fencing, offline nodes, disabled resources, and possible mistakes."""
+    """Describe unsafe settings, offline nodes, disabled resources, and possible mistakes."""
     decision = schedule(cib, read_timestamp(cib))
     cluster = decision.cluster
     leaves = (leaf for leaf in cluster.leaves() if not leaf.removed)
@@ -59,13 +62,38 @@ def list_remarks(cib: Cib, lang: str) -> list[str]:
         "unknown-device": [name for text in levels for name in re.findall(r"[^,\s]+", text) if name not in devices],
         "disabled": [leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED],
     }
-    remarks = [] if cluster.options.fencing_enabled else [translate("check.assumption.unfenced", lang)]
+    remarks = list(_describe_unsafe_settings(cluster, lang))
     remarks += [error.describe(lang) for error in find_config_errors(decision) if not error.is_certain][:MAX_NAMES]
     return remarks + [
         translate(f"check.assumption.{key}", lang, names=abbreviate_names(names, lang))
         for key, names in groups.items()
         if names
     ]
+
+
+def _describe_unsafe_settings(cluster: WorkingSet, lang: str) -> Iterator[str]:
+    """Describe the settings that remove a safeguard against faults that a check does not try."""
+    options = cluster.options
+    properties = {
+        "unfenced": not options.fencing_enabled,
+        "startup-fencing": options.fencing_enabled and not options.startup_fencing,
+        "enable-startup-probes": not options.enable_startup_probes,
+        "stop-orphan-resources": not options.stop_removed_resources,
+        "no-quorum-policy": options.no_quorum_policy == "ignore"
+        and sum(not node.is_remote for node in cluster.nodes) > 2,
+    }
+    yield from (translate(f"check.assumption.{key}", lang) for key, is_unsafe in properties.items() if is_unsafe)
+    services = [leaf for leaf in list_enabled(cluster) if not (leaf.is_fence_device or leaf.in_clone or leaf.implied)]
+    resources = {
+        "ignored-stop": [leaf for leaf in services if read_op_options(leaf, "stop", 0).get("on-fail") == "ignore"],
+        "requires": [
+            leaf for leaf in services if options.fencing_enabled and leaf.meta.get("requires") in ("nothing", "quorum")
+        ],
+    }
+    for key, leaves in resources.items():
+        if leaves:
+            names = abbreviate_names([leaf.configured_id for leaf in leaves], lang)
+            yield translate(f"check.assumption.{key}", lang, names=names)
 
 
 def abbreviate_names(names: list[str], lang: str) -> str:

@@ -294,3 +294,42 @@ def test_ineffective_colocation_is_the_first_finding(tmp_path: Path, capsys: pyt
     assert "together" in capsys.readouterr().out.partition(" 1. ")[2].partition("\n\n")[0]
     assert check(tmp_path, text, options=("--format", "json")) == 1
     assert json.loads(capsys.readouterr().out)["findings"][0]["key"] == "constraint:together app=not-promotable"
+
+
+@pytest.mark.usefixtures("few_faults")
+@pytest.mark.parametrize(
+    ("interval", "options", "status"), [("24h", (), 1), ("330s", (), 1), ("330s", ("--max-downtime", "400"), 0)]
+)
+def test_pass_requires_recovery_within_the_stated_limit(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], interval: str, options: tuple[str, ...], status: int
+) -> None:
+    assert check(tmp_path, SAFE.replace("10s", interval), options=options) == status
+    output = " ".join(capsys.readouterr().out.split())
+    assert ("exceeds the limit of 300 s" if status else "every single fault within 400 s") in output
+
+
+@pytest.mark.parametrize(
+    ("parameters", "meta", "is_error"),
+    [("", "", True), ("", "clone-max=1", False), ("", "globally-unique=true", False), ("nic=lo", "", False)],
+)
+def test_cloned_address_is_an_error(parameters: str, meta: str, is_error: bool) -> None:
+    address = f"primitive vip IPaddr2 params ip=192.168.0.210 {parameters} op monitor interval=10s\n"
+    session = Session.from_config(f"{UNFENCED}{address}clone vips vip {meta and 'meta ' + meta}")
+    assert ("resource:vip cloned" in [error.key for error in OutageSearch(session).config_errors]) is is_error
+
+
+@pytest.mark.parametrize(
+    ("command", "warning"),
+    [
+        ("", ""),
+        ("pcs property set startup-fencing=false", "startup-fencing"),
+        ("pcs property set enable-startup-probes=false", "enable-startup-probes"),
+        ("pcs property set stop-orphan-resources=false", "stop-orphan-resources"),
+        ("pcs property set no-quorum-policy=ignore", "minority"),
+        ("pcs resource update app op stop on-fail=ignore", "failed stop"),
+        ("pcs resource defaults update requires=quorum", "(requires)"),
+    ],
+)
+def test_unsafe_setting_gets_a_warning(command: str, warning: str) -> None:
+    warnings = [text for text in parse_config(SAFE + command).list_assumptions() if text.startswith("warning")]
+    assert [warning in text for text in warnings] == [True] * bool(warning)

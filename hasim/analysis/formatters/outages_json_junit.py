@@ -39,6 +39,7 @@ def format_json(report: OutageReport, lang: str) -> str:
     ]
     data = {
         **serialize_result(report.result, report.assumptions),
+        "max_downtime": report.result.max_downtime,
         "nodes": report.nodes,
         "services": report.services,
         "silent": report.inactive,

@@ -26,6 +26,7 @@ _CHECKS = (
     resources.check_failed_stops,
     resources.check_parameters,
     resources.check_duplicate_addresses,
+    resources.check_cloned_addresses,
     dependencies.check_shared_devices,
     dependencies.check_drbd_colocation,
     dependencies.check_orders_and_addresses,

@@ -104,6 +104,25 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
             yield ConfigError(f"resource:{name} duplicate", name, related, "check.error.duplicate", fields)
 
 
+def check_cloned_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield an error for each anonymous clone that holds one address on several nodes.
+
+    A globally unique clone divides the clients among its instances, and a loopback address is not announced.
+    """
+    holders: dict[tuple[str, str], set[str]] = {}
+    for leaf in cluster.leaves():
+        is_cloned = leaf.type in ADDRESS_TYPES and leaf.in_clone and not (leaf.removed or leaf.unique)
+        for node in leaf.active_on if is_cloned else ():
+            values = get_parameters(leaf, node)
+            if not values.get("ip") or values.get("nic") == "lo" or is_true(values.get("lvs_support")):
+                continue
+            name, nodes = leaf.configured_id, holders.setdefault((leaf.configured_id, values["ip"]), set())
+            nodes.add(node.name)
+            if len(nodes) > 1:
+                related, fields = frozenset({leaf.top.id}), {"address": values["ip"]}
+                yield ConfigError(f"resource:{name} cloned", name, related, "check.error.cloned_address", fields)
+
+
 def check_fence_targets(cluster: WorkingSet) -> Iterator[ConfigError]:
     """Yield an error for each node whose power device would switch off another node."""
     owners: dict[Hashable, str] = {}

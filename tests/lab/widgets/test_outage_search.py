@@ -183,4 +183,4 @@ def test_cluster_without_single_point_of_failure_passes() -> None:
         board.view.panels.open("outages").toggle()
 
     asyncio.run(search())
-    assert translate("check.verdict.pass", "en") in get_status_text(board)
+    assert translate("check.verdict.pass", "en", seconds=300) in get_status_text(board)
