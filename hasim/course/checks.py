@@ -13,9 +13,10 @@ from typing import Final
 from hasim.cib import Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.primitive_lookup import list_primitives, read_parameters
+from hasim.cluster.fencing.devices import read_devices
+from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.records import MonitorFailureRecord
+from hasim.cluster.status.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
 from hasim.course.predicates import find_element, get_cib, get_site_node, has_event
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
@@ -174,10 +175,33 @@ def _leaves_process(session: Session, node: str) -> bool:
 
 
 def has_fencing_delay(session: Session, delay: str) -> bool:
-    """Return whether there are fence devices and each has this fixed delay."""
-    devices = [read_parameters(each) for each in list_primitives(get_cib(session)) if each.get("class") == "stonith"]
-    delays = {sum(parse_duration(device.get(name)) for name in ("pcmk_delay_base", "delay")) for device in devices}
+    """Return whether there are fence devices and each waits for exactly this time before it fences a node."""
+    delays = {
+        limit + parse_duration(device.parameters.get("delay"))
+        for device in read_devices(get_cib(session), int(session.world.now))
+        for node in session.nodes
+        if node in (device.hosts or device.aliases or session.nodes)
+        for limit in device.get_delay_range(node)
+    }
     return delays == {parse_duration(delay)}
+
+
+def recovers_in_order(session: Session, first: str, then: str) -> bool:
+    """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
+    # An optional order also applies when both resources move, so `first` must recover in place.
+    line = f"crm_resource -r {first} --meta -p migration-threshold -v INFINITY; crm_resource -r {first} --force-stop"
+    trial = simulate(session, *({"at": node, "run": line} for node in session.running().get(first, ())))
+    events = [
+        (record.resource, record.operation)
+        for step in trial.history[len(session.history) :]
+        for record in step.records
+        if isinstance(record, OperationStartRecord | OperationRecord)
+        and record.resource in (first, then)
+        and record.operation in ("stop", "start")
+    ]
+    # Each operation has one record for its start and one for its result, so overlapping operations do not match.
+    expected = [(then, "stop"), (first, "stop"), (first, "start"), (then, "start")]
+    return events == [event for event in expected for _ in range(2)]
 
 
 def has_same_resources(session: Session) -> bool:
@@ -226,6 +250,7 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "agent-misses-crash": lambda session: any(run_after_crash(session, node, "monitor") == 0 for node in session.nodes),
     "agent-fails-to-stop": lambda session: any(run_after_crash(session, node, "stop") for node in session.nodes),
     "fencing-delay": has_fencing_delay,
+    "recovers-in-order": recovers_in_order,
     "same-resources": has_same_resources,
     "unchanged": is_unchanged,
 }

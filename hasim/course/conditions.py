@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from functools import cached_property, reduce
 from itertools import combinations, product
 from typing import Any, Final, NamedTuple
@@ -18,7 +19,7 @@ from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import add, format_score, parse_score
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.status import http_client
-from hasim.cluster.status.records import FenceSuccessRecord, OperationStartRecord
+from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, OperationStartRecord
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -491,8 +492,13 @@ class ConditionChecker:
         yield self._report(met, "ran" if met else "not_run")
 
     def check_event(self, kind: str, **details: Any) -> Iterator[Finding]:
-        """Check that an event of a kind, such as "monitor-failed", has occurred with these attributes."""
-        records = (record for step in self._session.history for record in step.records if record.kind == kind)
+        """Check that an event of a kind, such as "monitor-failed", has occurred with these attributes.
+
+        A kernel crash or a hardware failure also counts as a power loss, because the cluster cannot tell them apart.
+        """
+        records = [record for step in self._session.history for record in step.records if record.kind == kind]
+        faults = [record for record in records if isinstance(record, FaultRecord)]
+        records += [replace(record, fault="power-off") for record in faults if record.fault in ("crash", "broken")]
         met = any(all(getattr(record, name) == value for name, value in details.items()) for record in records)
         yield self._report(met, "event" if met else "no_event")
 

@@ -37,6 +37,10 @@ class ShutdownCheckDue(NamedTuple):
     again: bool
 
 
+class MachineCrashed(NamedTuple):
+    """The kernel is about to stop without a shutdown."""
+
+
 class MachineOff(NamedTuple):
     """The machine has lost power."""
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib import Unsupported
 from hasim.engine import on
-from hasim.linux.events import MachineBooted
+from hasim.linux.events import MachineBooted, MachineCrashed
 from hasim.linux.power import power_off, power_reset
 from hasim.util.fast_replace import replace
 
@@ -94,4 +94,5 @@ def trigger_sysrq(sim: MutableWorld, node: str, key: str) -> None:
     if key not in "bcos":
         raise Unsupported(f"the SysRq key {key!r}")
     if key != "s":
+        sim.emit(MachineCrashed(), node)
         (power_reset if key == "b" or (key == "c" and restarts) else power_off)(sim, node)

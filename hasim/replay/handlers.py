@@ -9,6 +9,7 @@ HANDLER_MODULES = (
     "hasim.linux.services.systemd",
     "hasim.linux.power",
     "hasim.linux.services.httpd",
+    "hasim.cluster.faults.injection",
     "hasim.cluster.daemons.backlog",
     "hasim.cluster.corosync.totem",
     "hasim.cluster.daemons.pacemakerd",

@@ -7,8 +7,9 @@ from typing import Any
 
 from hasim.cluster.status.records import FaultRecord
 from hasim.cluster.world import Simulation
+from hasim.engine import ScheduledEvent, on
 from hasim.i18n import translate
-from hasim.linux.events import NetworkChanged
+from hasim.linux.events import MachineCrashed, NetworkChanged
 from hasim.linux.network.state import Network
 from hasim.linux.power import power_off, power_on
 from hasim.linux.storage.disks import SHARED_DISKS
@@ -42,6 +43,11 @@ def _power_off(sim: Simulation, where: Mapping[str, Any]) -> None:
     sim.record(FaultRecord(sim.time, node, f"{node} lost power", fault="power-off"))
     power_off(sim, node)
     sim.wake_dormant()
+
+
+@on(MachineCrashed)
+def _record_crash(sim: Simulation, event: ScheduledEvent[MachineCrashed]) -> None:
+    sim.record(FaultRecord(sim.time, event.node, f"{event.node} crashed", fault="crash"))
 
 
 def _break_down(sim: Simulation, where: Mapping[str, Any]) -> None:

@@ -11,7 +11,7 @@ from hasim.engine import EventRecord
 
 @dataclass(frozen=True, slots=True)
 class FaultRecord(EventRecord):
-    """A fault was injected or repaired; ``fault`` is its kind as in the session file."""
+    """A fault was injected or repaired; ``fault`` is its kind as in the session file, or "crash" for SysRq."""
 
     kind = "fault"
     fault: str

@@ -206,12 +206,13 @@ class EventCaptioner:
         self.faulty_nodes.add(record.node)
         return Caption("killed" if is_server else "killed.daemon", CAUSE, (), (record.node,), values)
 
-    def on_fault(self, record: records.FaultRecord) -> None:
-        """Track a power failure. The caption for the fault itself comes from `input_captions`."""
-        if record.fault in ("power-off", "broken"):
+    def on_fault(self, record: records.FaultRecord) -> Caption | None:
+        """Track a node failure, and caption a crash. The captions of injected faults come from `input_captions`."""
+        if record.fault in ("power-off", "broken", "crash"):
             self._mark_off(record.node)
         elif record.fault in ("unreachable", "disk-lost"):
             self.faulty_nodes.add(record.node)
+        return Caption("fault.crash", CAUSE, (), (record.node,)) if record.fault == "crash" else None
 
     def on_reset(self, record: records.PanicRecord | records.WatchdogRecord) -> Caption:
         """Caption a node that resets itself."""

@@ -173,7 +173,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
             priority = MINOR if has_cause else CAUSE
         else:
             continue
-        if key.startswith(("reset", "fault.power-off", "fault.broken")):
+        if key.startswith(("reset", "fault.power-off", "fault.broken", "fault.crash")):
             down.update(caption.nodes)
         has_cause = has_cause or (priority == CAUSE and key not in ("maintenance.off", "managed"))
         yield replace(caption, key=key, priority=priority)
