@@ -944,7 +944,11 @@ class Session(Replay):
         return explain_subject(world, records, resource, lang, seen_from).with_tools(self.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
-        """Explain every resource and node that is not in its expected state, and every option that is ignored.
+        """Explain everything that is wrong with the cluster.
+
+        The list starts with the reason why the website's client gets no page. It continues with the commands that
+        were refused and whose effect is still missing, failures that repeat, other resources and nodes that are not
+        in their expected state, mistakes in the configuration, and failures that have not been cleaned up.
 
         Parameters
         ----------
@@ -956,21 +960,26 @@ class Session(Replay):
         Returns
         -------
         list of Explanation
-            Empty if the cluster is healthy. If no node is running Pacemaker, one explanation gives the reason.
+            Empty if hasim finds no problem. If no node is running Pacemaker, one explanation gives the reason.
 
         Examples
         --------
         >>> Session("tutorial").diagnose()
         []
         """
-        from hasim.explain.live_cluster import explain_hidden_problems, explain_problems, explain_stopped_cluster
+        from hasim.explain.refusals import PastCommand
+        from hasim.explain.triage import diagnose_cluster
 
         lang = self._choose_language(lang)
-        if (viewpoint := choose_viewpoint(self.world, seen_from, lang)) is None:
-            return [explain_stopped_cluster(self.world, self.nodes[0], lang, self.records()).with_tools(self.tools)]
-        known = explain_problems(self.world, self.records(), lang, seen_from)
-        hidden = explain_hidden_problems(self.world, self.records(), known, lang, viewpoint)
-        return [explanation.with_tools(self.tools) for explanation in (*known, *hidden)]
+        worlds = (self._initial_world, *(step.world for step in self._steps))
+        commands = [
+            PastCommand(action.node, action.line, step.result, before)
+            for before, step in zip(worlds, self._steps, strict=False)
+            if isinstance(action := step.input.action, RunAction)
+        ]
+        viewpoint = choose_viewpoint(self.world, seen_from, lang)
+        findings = diagnose_cluster(self.world, self.records(), commands, viewpoint, lang)
+        return [finding.with_tools(self.tools) for finding in findings]
 
     def remedies(
         self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""

@@ -50,6 +50,8 @@ class Explanation:
         A sentence about the configuration mistake that decides the state, or "". It starts the `cause`.
     hidden_cause : str
         A sentence about a fault that the cluster cannot detect, or "". It starts the `cause`.
+    symptom : str
+        A sentence about what the website's client sees, or "". Only `Session.diagnose` sets it.
     warnings : tuple of str
         All configuration mistakes that concern the resource.
 
@@ -75,6 +77,7 @@ class Explanation:
     actual_state: str = ""
     mistake: str = ""
     hidden_cause: str = ""
+    symptom: str = ""
     warnings: tuple[str, ...] = ()
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
@@ -199,7 +202,8 @@ class Explanation:
     def cause(self) -> str:
         """The first line: the state and its cause, and the deciding mistake or a warning about a running resource."""
         warnings = self.warnings[:1] if self.situation.startswith("running") and not self.mistake else ()
-        return join_sentences([self.hidden_cause, self.mistake, self._describe_situation(), *warnings], self.lang)
+        situation = "" if self.situation == "config-error" else self._describe_situation()
+        return join_sentences([self.symptom, self.hidden_cause, self.mistake, situation, *warnings], self.lang)
 
     @property
     def details(self) -> list[str]:

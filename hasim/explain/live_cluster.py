@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, tzinfo
-from functools import partial
 
 from hasim.cib import Cib
 from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
@@ -28,7 +27,6 @@ from hasim.explain.causes.membership import (
     is_starting,
 )
 from hasim.explain.causes.unnoticed_failure import describe_enabled_unit, describe_hidden_cause, find_unnoticed_failure
-from hasim.explain.checks.options import check_options
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_scheduled_node
 from hasim.explain.remedies import Remedy
@@ -201,21 +199,6 @@ def explain_problems(
     names += [name for name, state in status.nodes.items() if state != "online"]
     names += [name for name in world.nodes if name not in status.nodes and world.stacks[name].corosync is not None]
     return [explain_subject(world, records, name, lang, seen_from) for name in names]
-
-
-def explain_hidden_problems(
-    world: World, records: Sequence[EventRecord], known: Sequence[Explanation], lang: str, viewpoint: Viewpoint
-) -> Iterator[Explanation]:
-    """Explain the problems that the cluster does not report and `known` omits: hidden faults and ignored options."""
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    for top in cluster.resources:
-        is_known = any(leaf.configured_id == item.primitive for leaf in top.leaves() for item in known)
-        if not is_known and describe_hidden_cause(world, viewpoint.cib, top.id, lang):
-            yield explain_subject(world, records, top.id, lang, viewpoint.node)
-    for error in check_options(cluster):
-        if (text := error.describe(lang)) not in {explanation.mistake for explanation in known}:
-            remedies = partial(error.list_remedies, lang)
-            yield Explanation(error.subject, "ignored-option", lang=lang, mistake=text, find_remedies=remedies)
 
 
 def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequence[EventRecord] = ()) -> Explanation:

@@ -18,7 +18,7 @@ def test_explanation_agrees_with_cluster_decision() -> None:
     assert session.why("d").cause.startswith("d is not running: the constraint l bans d from")
     assert session.why("d", "node1").score == -1_000_000
     assert set(session.scores()["score"]) == {-1_000_000}
-    assert [explanation.subject for explanation in session.diagnose()] == ["d"]
+    assert [explanation.subject for explanation in session.diagnose() if explanation.causes] == ["d"]
 
 
 def test_evidence_uses_local_time() -> None:

@@ -73,7 +73,8 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
     """Render the cause, evidence, remedies and scores of a resource or node. Commands use the syntax of `tools`."""
     viewpoint = find_viewpoint(session.world)
     if viewpoint is None:
-        return _wrap(escape(translate("panel.why.no_cluster", lang)), lang)
+        reasons = "".join(f"<p>{escape(finding.cause)}</p>" for finding in session.diagnose(lang=lang))
+        return _wrap(escape(translate("panel.why.no_cluster", lang)) + reasons, lang)
     if name is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
     cib = viewpoint.cib
@@ -88,6 +89,9 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
             "explanation.remedies", [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies], lang
         ),
     ]
+    urgent = [item for item in session.diagnose(lang=lang) if item.symptom or item.situation == "refused"]
+    others = [escape(item.cause) for item in urgent if not item.cause.endswith(explanation.cause)]
+    parts.append(_render_list("panel.why.other_problems", others, lang))
     if primitive := _find_primitive(session, name):
         scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))
         parts.append(_render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem))

@@ -1,0 +1,309 @@
+"""Commands that were refused and whose effect is still missing."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cache, lru_cache, partial
+from itertools import groupby, product
+
+from hasim.cib import Cib, write_xml_line
+from hasim.cib.secrets import mask_text
+from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.cluster.world import Simulation, World
+from hasim.data import load_toml
+from hasim.explain.explanation import Explanation
+from hasim.explain.remedies import Remedy, changes
+from hasim.i18n import translate
+from hasim.i18n.display import truncate
+from hasim.i18n.notices import translate_notices
+from hasim.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
+
+MAX_REFUSALS = 5
+"""The number of refused commands to examine, counted from the newest."""
+MAX_TRIALS = 6
+"""The number of corrections to try for one command."""
+MAX_ERROR_LENGTH = 300
+_FILTERS = ("tail", "head", "tee", "cat")
+_OPTIONS_WITH_VALUE = ("-f", "-u", "-p", "-t", "--name")
+_KEYWORDS = ("op", "meta", "params", "interval")
+PREPARATIONS = ("package", "unit", "firewall", "password", "file")
+"""The topics of the commands that every node needs."""
+_SAFEGUARD = re.compile(r"(?i)(stonith-enabled|startup-fencing)=(?!true)|no-quorum-policy=ignore")
+_ERROR = re.compile(r"(?i)error|not found|no match|no provider|no such|unable|cannot|failed|invalid")
+
+
+@dataclass(frozen=True, slots=True)
+class PastCommand:
+    """A command line from the history, with its result and the world in which it was entered."""
+
+    node: str
+    line: str
+    result: CommandResult
+    before: World
+
+
+@dataclass(frozen=True, slots=True)
+class _Change:
+    """What a simple command sets. `topic` is a table of ``changing_commands.toml``."""
+
+    topic: str
+    verbs: tuple[str, ...]
+    operands: tuple[str, ...]
+    edits_file: bool = False
+    """Whether it edits a copy of the CIB."""
+
+    def has_flag(self, name: str) -> bool:
+        return bool(load_toml("changing_commands")[self.topic].get(name))
+
+
+def explain_refusals(world: World, commands: Sequence[PastCommand], lang: str) -> Iterator[Explanation]:
+    """Explain the refused commands that no later command made up for and whose effect is missing, oldest first."""
+    pending: dict[tuple[str, str], PastCommand] = {}
+    succeeded: list[PastCommand] = []
+    for command in (command for command in commands if _parse_line(command.line)):
+        if not _was_refused(command):
+            pending = {key: past for key, past in pending.items() if not _supersedes(command, past, succeeded, world)}
+            succeeded.append(command)
+        elif not _is_repetition(command, succeeded):
+            pending[command.node, command.line] = command
+    for command in list(pending.values())[-MAX_REFUSALS:]:
+        if _is_in_place(command, world):
+            continue
+        line, after = _find_working_line(command, world)
+        if after is not None and _edits_cib(command) and _read_cib(after) == _read_cib(world):
+            continue
+        shown = mask_text(command.line)
+        is_risky = shown != command.line or any(change.has_flag("is_risky") for change in _parse_line(command.line))
+        error = mask_text(_summarize_error(command.result.stderr, lang))
+        fields = {"node": command.node, "error": error, "topic": _parse_line(command.line)[0].topic}
+        remedies = partial(_list_remedies, command, "" if is_risky else line, lang)
+        reason = "" if line else _describe_missing_step(command, succeeded, world, lang)
+        yield Explanation(shown, "refused", fields, lang=lang, actual_state=reason, find_remedies=remedies)
+
+
+def _describe_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], world: World, lang: str) -> str:
+    """Name a command that one node lacks, if the refused command succeeds after it on a copy of the world."""
+    done = {(past.node, past.line) for past in succeeded}
+    steps = [
+        (past, node)
+        for past in succeeded
+        for node in world.nodes
+        if _parse_line(past.line)[0].topic in PREPARATIONS and (node, past.line) not in done
+    ]
+    for past, node in steps[-MAX_TRIALS:]:
+        sim = Simulation(world)
+        if _succeeds(sim, node, past.line) and _succeeds(sim, command.node, command.line):
+            return translate("actual_state.missing-step", lang, command=mask_text(past.line), node=node, peer=past.node)
+    return ""
+
+
+def _succeeds(sim: Simulation, node: str, line: str) -> bool:
+    # A pipeline has the exit status of its last command, which hides a failure of the others.
+    return not run_line(sim, node, f"set -o pipefail; {line}").exit
+
+
+def _list_remedies(command: PastCommand, line: str, lang: str) -> list[Remedy]:
+    key = "repair.retry" if line == command.line else "repair.respell"
+    change = changes.advise(key, {"node": command.node}, lambda cib: cib, line)
+    return [Remedy((change,), risk="data" if _SAFEGUARD.search(line) else "", lang=lang)] if line else []
+
+
+def _summarize_error(stderr: str, lang: str) -> str:
+    """Return the first two lines that look like errors, or else the first line."""
+    lines = [" ".join(line.split()) for line in translate_notices(stderr, lang).splitlines() if line.strip()]
+    errors = [line for line in lines if _ERROR.search(line) and "Errors have occurred" not in line]
+    is_usage = lines[0].startswith("Usage")
+    return truncate(" ".join(lines[:1] if is_usage or not errors else errors[:2]), MAX_ERROR_LENGTH).rstrip(".")
+
+
+def _was_refused(command: PastCommand) -> bool:
+    result = command.result
+    if not result.stderr.strip() or result.exit == INTERRUPTED:
+        return False
+    if result.exit or "|" not in command.line:
+        return bool(result.exit)
+    return not _succeeds(Simulation(command.before), command.node, command.line)
+
+
+def _is_repetition(command: PastCommand, succeeded: Sequence[PastCommand]) -> bool:
+    """Return whether the last successful command on the same topic was the same command."""
+    change = _parse_line(command.line)[0]
+    for past in reversed(succeeded):
+        if _parse_line(past.line)[0].topic == change.topic and (past.node == command.node or not _is_local(change)):
+            return past.line.split() == command.line.split()
+    return False
+
+
+def _is_local(change: _Change) -> bool:
+    return change.has_flag("is_local") or change.edits_file
+
+
+def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[PastCommand], world: World) -> bool:
+    """Return whether a successful command corrects, replaces, or reverses a refused one."""
+    names = _list_names(world)
+    for new, old in product(_parse_line(command.line), _parse_line(refused.line)):
+        is_deleted = new.topic == "deletion" and old.operands[:1] and old.operands[0] in new.operands
+        is_same = (new.topic, new.edits_file) == (old.topic, old.edits_file)
+        if not (is_same or is_deleted) or (_is_local(old) and command.node != refused.node):
+            continue
+        if is_deleted or command.line == refused.line or (not old.operands and not new.operands):
+            return True
+        shared = [
+            any(word == other or (word not in names and _is_typo(word, other)) for other in new.operands)
+            for word in old.operands
+        ]
+        if old.topic == "resource":
+            settings = [
+                is_shared for word, is_shared in zip(old.operands, shared, strict=True) if word not in _KEYWORDS
+            ]
+            is_whole = len(settings) < 2 or any({"create", "primitive"} & {*item.verbs} for item in (old, new))
+            if all(shared[:1]) and (is_whole or any(settings[1:])):
+                return True
+        elif old.has_flag("creates"):
+            if sum(shared) > len(shared) * 2 / 3:
+                return True
+        elif all(shared[:1]) and (new.operands or old.topic != "firewall"):
+            return True
+        elif old.topic in ("package", "unit") and not (succeeded and succeeded[-1].before.time > refused.before.time):
+            return True  # The next attempt may use an entirely different name, such as httpd after apache.
+    return False
+
+
+def _is_in_place(command: PastCommand, world: World) -> bool:
+    """Return whether the cluster is already in the state that a command asked for."""
+    change, viewpoint = _parse_line(command.line)[0], find_viewpoint(world)
+    machine = world.machines[command.node]
+    if change.topic == "unit" and change.verbs[-1] in ("start", "stop") and change.operands:
+        units = (name if "." in name else f"{name}.service" for name in change.operands)
+        if "not " not in command.result.stderr:  # An unknown unit is inactive too.
+            return all(machine.is_active(unit) == (change.verbs[-1] == "start") for unit in units)
+    if viewpoint is None or change.edits_file:
+        return False
+    if change.topic == "cluster-services" and change.verbs[-1] == "start":
+        return set(world.nodes) <= set(viewpoint.members)
+    if change.topic in ("setup", "authentication"):
+        return set(world.nodes) <= set(viewpoint.members)
+    if change.topic == "deletion":
+        names = _list_names(world)
+        return not any(word == name or _is_typo(word, name) for word in change.operands for name in names)
+    if change.has_flag("creates") and change.operands and _matches_element(command.line, change, viewpoint.cib):
+        return True
+    return change.topic != "resource" and bool(re.search(r"already|[Dd]uplicate", command.result.stderr))
+
+
+def _matches_element(line: str, change: _Change, cib: Cib) -> bool:
+    """Return whether the element that a command defines exists and has all of the command's names and values."""
+    if (element := cib.by_id(change.operands[0])) is None or not re.search(r"\b(create|configure)\b", line):
+        return False
+    known = {*re.findall(r"[\w./-]+", write_xml_line(element).lower()), "params", "op", "meta", "inf", "-inf"}
+    tail = line.partition(f" {change.operands[0]} ")[2].partition(" --")[0]
+    return bool(tail) and set(re.findall(r"[\w./-]+", tail.lower())) <= known
+
+
+def _find_working_line(command: PastCommand, world: World) -> tuple[str, World | None]:
+    """Try a command on a copy of the world, as typed and then with one word corrected. Return what succeeds."""
+    vocabulary = _list_names(world) | {word for _, pattern in _list_patterns() for words in pattern for word in words}
+    lines = [command.line]
+    for match in re.finditer(r"[A-Za-z][\w-]+", command.line):
+        similar = [] if match[0] in vocabulary else [word for word in vocabulary if _is_typo(match[0], word)]
+        if len(similar) == 1:
+            lines.append(command.line[: match.start()] + similar[0] + command.line[match.end() :])
+    for line in lines[:MAX_TRIALS]:
+        sim = Simulation(world)
+        if _succeeds(sim, command.node, line):
+            return line, sim.freeze()
+    return "", None
+
+
+def _edits_cib(command: PastCommand) -> bool:
+    topics = ("resource", "group", "constraint", "setting", "target-role", "management", "placement", "standby")
+    return all(change.topic in topics and not change.edits_file for change in _parse_line(command.line))
+
+
+def _read_cib(world: World) -> list[str]:
+    return [write_xml_line(stack.cib.configuration) for stack in world.stacks.values() if stack.cib is not None]
+
+
+def _list_names(world: World) -> set[str]:
+    """Return the names of the nodes, resources, and constraints."""
+    viewpoint, names = find_viewpoint(world), set(world.nodes)
+    if viewpoint is not None:
+        names |= {item.id for item in viewpoint.cib.resources.walk() if item.tag in ("primitive", "group", "clone")}
+        names |= {item.id for item in viewpoint.cib.constraints.children}
+    return names
+
+
+def _is_typo(typed: str, word: str) -> bool:
+    """Return whether a word of three or more characters has one character added, dropped, changed, or transposed."""
+    if typed == word or len(word) < 3 or abs(len(typed) - len(word)) > 1:
+        return False
+    start = next((at for at, pair in enumerate(zip(typed, word, strict=False)) if pair[0] != pair[1]), len(word))
+    one, other = typed[start:], word[start:]
+    is_swapped = one[1::-1] + one[2:] == other
+    return is_swapped or one[1:] in (other, other[1:]) or one == other[1:] or word.startswith(typed)
+
+
+@cache
+def _list_patterns() -> list[tuple[str, list[list[str]]]]:
+    """Return the topic and the alternatives for each word of every pattern, longest pattern first."""
+    topics = load_toml("changing_commands")
+    patterns = [(topic, text.split()) for topic, table in topics.items() for text in table["commands"]]
+    patterns.sort(key=lambda item: -len(item[1]))
+    return [(topic, [word.split("|") for word in words]) for topic, words in patterns]
+
+
+@lru_cache(maxsize=1024)
+def _parse_line(line: str) -> tuple[_Change, ...]:
+    """Return the change of each pipeline, or nothing if a failure could come from a command that only reads."""
+    lexer = shlex.shlex(
+        re.sub(r"\\\n|2>&1|\d?> ?/dev/null", " ", line).strip().replace("\n", " ; "), posix=True, punctuation_chars=True
+    )
+    lexer.whitespace_split = True
+    try:
+        tokens = list(lexer)
+    except ValueError:
+        return ()
+    found = []
+    for pipeline in _split_words(tokens, (";", "&&", "||")):
+        commands = [words for words in _split_words(pipeline, ("|",)) if words[0] not in _FILTERS]
+        if not commands or (change := _parse_command(commands[-1])) is None:
+            return ()
+        found.append(change)
+    return tuple(found)
+
+
+def _split_words(words: Sequence[str], separators: Sequence[str]) -> list[list[str]]:
+    return [list(group) for is_separator, group in groupby(words, separators.__contains__) if not is_separator]
+
+
+def _parse_command(words: Sequence[str]) -> _Change | None:
+    edits_file = words[0].startswith("CIB_file=") or list(words[:2]) == ["pcs", "-f"]
+    while words and (words[0] == "sudo" or "=" in words[0]):
+        words = words[1:]
+    if "--help" in words:
+        return None
+    if redirects := [at for at, word in enumerate(words) if word in (">", ">>")]:
+        change = _parse_command(words[: redirects[0]]) if redirects[0] else None
+        words = [words[0], *words[redirects[0] :]]
+        if change is not None:
+            return change
+    verbs = {word for _, pattern in _list_patterns() for words in pattern for word in words}
+    kept: list[str] = []
+    for previous, word in zip(("", *words), words, strict=False):
+        name, _, value = word.partition("=")
+        if name in verbs and name.startswith("-"):
+            kept += filter(None, (name, value))
+        elif not word.startswith("-") and previous not in _OPTIONS_WITH_VALUE:
+            kept.append(name)
+    for tolerance, (topic, pattern) in product((0, 1), _list_patterns()):
+        pairs = list(zip(kept, pattern, strict=False))
+        wrong = [(word, choices) for word, choices in pairs if word not in choices and choices != ["*"]]
+        is_close = all(any(_is_typo(word, choice) for choice in choices if len(choice) > 2) for word, choices in wrong)
+        if len(pairs) == len(pattern) and len(wrong) == tolerance and is_close:
+            operands = [word for word, choices in pairs if choices == ["*"]] + kept[len(pattern) :]
+            named = [min(choices, key=lambda item: (item != word, not _is_typo(word, item))) for word, choices in pairs]
+            return _Change(topic, tuple(named), tuple(operands), edits_file)
+    return None
