@@ -136,7 +136,7 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
                     yield number, name, real, value
         if "stderr" in line.get("answer", ()):
             real, message = normalize_error(line["answer"]["stderr"]), normalize_error(step.result.stderr)
-            if real != message:
+            if sorted(real.splitlines()) != sorted(message.splitlines()):  # pcs contacts the nodes in parallel.
                 yield number, "stderr", real, message
         if "match" in line:
             real, selected = (

@@ -145,3 +145,22 @@ def test_list_all_shows_the_runtime_configuration() -> None:
     run_shell(sim, "firewall-cmd --add-service=http --add-port=7789/tcp; firewall-cmd --permanent --add-service=nfs")
     lines = run_shell(sim, "firewall-cmd --list-all").stdout.splitlines()
     assert {"public (active)", "  services: dhcpv6-client http ssh", "  ports: 7789/tcp"} <= set(lines)
+
+
+@pytest.mark.parametrize(
+    ("options", "message", "status"),
+    [
+        ("--add-service=ssh", "Warning: ALREADY_ENABLED: 'ssh' already in 'public'", 0),
+        ("--permanent --add-service=ssh", "Warning: ALREADY_ENABLED: ssh", 0),
+        ("--remove-port=80/tcp", "Warning: NOT_ENABLED: '80:tcp' not in 'public'", 0),
+        ("--add-service=htpt", "Error: INVALID_SERVICE: htpt", 101),
+        (
+            "--permanent --add-service=htpt",
+            "Error: INVALID_SERVICE: Zone 'public': 'htpt' not among existing services",
+            101,
+        ),
+    ],
+)
+def test_repeated_or_misspelled_setting_is_reported(options: str, message: str, status: int) -> None:
+    result = Session("bare", os="el9").run("node1", f"{FIREWALLD} {options}")
+    assert (result.stderr.splitlines()[-1], result.exit) == (message, status)

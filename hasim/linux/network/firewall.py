@@ -121,7 +121,7 @@ def translate_setting(files: FileSystem, kind: str, value: str) -> list[FilterRu
     if kind == "service":
         path = f"{FIREWALLD}/services/{value}.xml"
         if not files.is_file(path) and value not in SERVICES:
-            raise ValueError(f"INVALID_SERVICE: '{value}' not among existing services")
+            raise ValueError(f"INVALID_SERVICE: {value}")
         ports = [v for k, v in _read_elements(files, path) if k == "port"] if files.is_file(path) else SERVICES[value]
         return [rule for port in ports for rule in translate_setting(files, "port", port)]
     if kind == "port":

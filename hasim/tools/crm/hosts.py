@@ -97,7 +97,8 @@ def connect(shell: CrmShell, name: str) -> Host:
     address = resolve(sim, local.name, name)
     target = None if address is None else connect_ssh(sim, local.name, address)
     if target is None or isinstance(target, ConnectFailure):
-        raise CommandError(f'host "{name}" is unreachable: {target or "Name or service not known"}')
+        reason = target or f"ping: {name}: Name or service not known"
+        raise CommandError(f'host "{name}" is unreachable: {reason}')
     return Host(local.context, target)
 
 

@@ -59,7 +59,13 @@ def qdevice_cluster(pcs_cluster: Session) -> Session:
 def test_authentication_fails_with_bad_password_or_connection(servers: Session, mistake: str, message: str) -> None:
     run_command(servers, mistake, "elm")
     assert run_command(servers, AUTH, status=1).splitlines() == ["ash: Authorized", message]
-    assert "Host 'elm' is not known to pcs" in run_command(servers, SETUP, status=1)
+    assert run_command(servers, SETUP, status=1).splitlines() == [
+        "Error: Host 'elm' is not known to pcs, try to authenticate the host using 'pcs host auth elm' command",
+        "No addresses specified for host 'ash', using 'ash'",
+        "Error: At least 1 and at most 8 addresses must be specified for a node, 0 addresses specified for node 'elm'",
+        "Error: All nodes must have the same number of addresses; node 'ash' has 1 address; node 'elm' has 0 addresses",
+        "Error: Errors have occurred, therefore pcs is unable to continue",
+    ]
 
 
 @pytest.mark.parametrize("rule", ["--add-service=high-availability", "--add-port=2224/tcp"])

@@ -54,7 +54,7 @@ def firewall_cmd(context: MachineContext, arguments: list[str]) -> int:
             if context.tree.is_file(firewall.OPEN_MARKER):
                 notify(format_notice("firewall-open") + "\n")
             return int(answer == "no")
-        new = _change(context, new, zone, name, value)
+        new = _change(context, new, zone, name, value, "permanent" in given)
     if new != old and "permanent" in given:
         context.sim.machines[context.node] = firewall.with_permanent_settings(context.machine, new, context.now)
     elif new != old:
@@ -70,7 +70,9 @@ def _check_zone(zone: str) -> str:
     return zone
 
 
-def _change(context: MachineContext, settings: ZoneSettings, zone: str, name: str, value: str) -> ZoneSettings:
+def _change(
+    context: MachineContext, settings: ZoneSettings, zone: str, name: str, value: str, is_permanent: bool
+) -> ZoneSettings:
     """Perform one action and return the resulting settings."""
     sim, node = context.sim, context.node
     if name in ("reload", "complete-reload"):
@@ -86,22 +88,32 @@ def _change(context: MachineContext, settings: ZoneSettings, zone: str, name: st
     elif name == "set-target" and value in ("default", "ACCEPT", "DROP", "REJECT"):
         return frozenset(other for other in settings if other[:2] != (zone, "target")) | {(zone, "target", value)}
     elif match := _SETTING.fullmatch(name):
-        return _change_setting(context, settings, match[1], ("" if match[2] == "rule" else zone, match[2], value))
+        setting = ("" if match[2] == "rule" else zone, match[2], value)
+        return _change_setting(context, settings, match[1], setting, is_permanent)
     else:
         raise Unsupported(f"firewall-cmd --{name}")
     return settings
 
 
 def _change_setting(
-    context: MachineContext, settings: ZoneSettings, verb: str, setting: tuple[str, str, str]
+    context: MachineContext, settings: ZoneSettings, verb: str, setting: tuple[str, str, str], is_permanent: bool
 ) -> ZoneSettings:
-    _, kind, value = setting
+    zone, kind, value = setting
     if kind == "rule" and not re.match(r"ipv4 filter (INPUT|OUTPUT)(_direct)? \d+ ", value):
         raise Unsupported(f"the direct rule {value!r}")
     try:
         firewall.translate_setting(context.tree, kind, value)
     except ValueError as error:
-        raise CommandUsageError(f"Error: {error}", _STATUSES.get(str(error).partition(":")[0], 2)) from None
+        code, _, detail = str(error).partition(": ")
+        is_checked_by_zone = code == "INVALID_SERVICE" and is_permanent
+        message = f"{code}: Zone '{zone}': '{detail}' not among existing services" if is_checked_by_zone else error
+        raise CommandUsageError(f"Error: {message}", _STATUSES.get(code, 2)) from None
+    if kind in ("service", "port", "protocol") and (setting in settings) == (verb == "add"):
+        code, relation = ("ALREADY_ENABLED", "already in") if verb == "add" else ("NOT_ENABLED", "not in")
+        item = value.replace("/", ":")
+        context.err(
+            f"Warning: {code}: {item}\n" if is_permanent else f"Warning: {code}: '{item}' {relation} '{zone}'\n"
+        )
     if kind == "masquerade":
         context.report_no_effect(kind="masquerading")
     if verb == "remove":

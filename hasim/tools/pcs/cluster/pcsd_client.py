@@ -142,15 +142,22 @@ def _format_auth(run: Invocation, names: Iterable[str]) -> str:
 
 def require_known_hosts(run: Invocation, names: Sequence[str]) -> None:
     """Abort unless `pcs host auth` has succeeded for all these hosts."""
+    if report_unknown_hosts(run, names):
+        run.raise_if_failed()
+
+
+def report_unknown_hosts(run: Invocation, names: Sequence[str]) -> set[str]:
+    """Report an error for the hosts for which `pcs host auth` has not succeeded, and return them."""
     if get_simulation(run).world.has_implicit_pcsd:
-        return
+        return set()
     unknown = set(names) - set(get_known_hosts(run))
     if unknown:
         hosts, verb = ("hosts", "are") if len(unknown) > 1 else ("host", "is")
-        run.fail(
+        run.error(
             f"{hosts.capitalize()} {format_quoted_list(unknown)} {verb} not known to pcs, try to authenticate the "
             f"{hosts} using '{_format_auth(run, unknown)}' command"
         )
+    return unknown
 
 
 def select_reachable(run: Invocation, names: Sequence[str]) -> list[str]:

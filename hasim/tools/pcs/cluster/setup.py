@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
@@ -18,6 +19,7 @@ from hasim.tools.pcs.cluster.lifecycle import destroy_on, start_nodes, wait_for_
 from hasim.tools.pcs.cluster.pcsd_client import (
     get_known_hosts,
     get_simulation,
+    report_unknown_hosts,
     require_known_hosts,
     run_on_node,
     select_reachable,
@@ -142,11 +144,30 @@ def _parse_spec(run: Invocation, name: str, words: list[str]) -> ClusterSpec:
     duplicated = sorted({node_name for node_name in names if names.count(node_name) > 1})
     if duplicated:
         raise PcsUsageError(f"Node name '{duplicated[0]}' defined multiple times")
+    unknown = set() if "--corosync_conf" in run.options else report_unknown_hosts(run, names)
+    if unknown and unknown == set(names):
+        run.error("None of hosts is known to pcs.")
     for index, (node_name, addresses) in enumerate(nodes):
-        if not addresses:
+        if not addresses and node_name not in unknown:
             nodes[index] = (node_name, (choose_default_address(run, node_name),))
     transport, totem, quorum = _parse_options(run, words[at:])
+    _check_address_counts(run, {node_name: len(addresses) for node_name, addresses in nodes}, transport == "knet")
+    run.raise_if_failed()
     return ClusterSpec(name, tuple(nodes), transport, totem, quorum)
+
+
+def _check_address_counts(run: Invocation, counts: dict[str, int], is_knet: bool) -> None:
+    """Report the nodes that have no address and, for knet, nodes with different numbers of addresses."""
+    limit = "At least 1 and at most 8 addresses" if is_knet else "1 address"
+    for name in (name for name, count in counts.items() if not count):
+        run.error(f"{limit} must be specified for a node, 0 addresses specified for node '{name}'")
+    groups = []
+    for count, frequency in Counter(counts.values()).most_common():
+        names = format_quoted_list([name for name in counts if counts[name] == count])
+        subject = f"nodes {names} have" if frequency > 1 else f"node {names} has"
+        groups.append(f"{subject} {count} {'address' if count == 1 else 'addresses'}")
+    if is_knet and len(groups) > 1:
+        run.error("; ".join(["All nodes must have the same number of addresses", *groups]))
 
 
 def choose_default_address(run: Invocation, name: str) -> str:
@@ -179,7 +200,6 @@ def _parse_options(run: Invocation, words: list[str]) -> tuple[str, dict[str, st
             run.error(f"The udp/udpu transport does not support '{name}' options, use 'knet' transport")
         check_options(run, name or ("knet transport" if transport == "knet" else "udp/udpu transport"), given)
         totem |= {OPTION_PREFIXES.get(name, "") + key: value for key, value in given.items()}
-    run.raise_if_failed()
     return transport, totem, parse_assignments(options.get("quorum", []))
 
 
