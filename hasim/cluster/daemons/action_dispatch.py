@@ -287,6 +287,6 @@ def _log_result(sim: Simulation, host: str, node: str, outcome: OperationResult,
     record_type = MonitorFailureRecord if has_failed and request.interval else OperationRecord
     if outcome.status == COMPLETE or has_failed:
         text = f"{_describe_operation(request)} of {request.resource} on {node}: {summary}"
-        operation = request.resource, request.operation, request.interval
-        result = outcome.rc, outcome.status, outcome.reason, has_failed, summary
-        sim.record(record_type(sim.time, node, text, *operation, *result, outcome.observation if has_failed else None))
+        operation = request.resource, request.operation, request.interval, outcome.rc, outcome.status, outcome.reason
+        seen = outcome.observation if has_failed else None
+        sim.record(record_type(sim.time, node, text, *operation, has_failed, summary, seen))
