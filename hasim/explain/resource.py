@@ -404,6 +404,11 @@ def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:
     return [cause for cause in causes if cause.depth == depth]
 
 
+def suggest_corrections(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> list[Remedy]:
+    """Return the corrections of configuration mistakes that would place a resource on a node."""
+    return list(ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, "en", NO_FACTS).correct_mistakes(node))
+
+
 def suggest_remedies(
     cib: Cib,
     now: int,

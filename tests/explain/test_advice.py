@@ -133,3 +133,15 @@ def test_packaged_cluster_is_destroyed_only_while_it_has_no_resources() -> None:
         assert "warning" in str(remedy)
         run(session, remedy.pcs[0], node)
     assert session.run("node1", "pcs cluster setup demo node1 node2").exit == 0
+
+
+def test_fencing_in_progress_is_not_confirmed() -> None:
+    session = build(APP, fencing=True)
+    session.fault("cut", between=["node1", "node2"])
+    causes = set()
+    for _ in range(20):
+        explanation = session.why("node2")
+        causes.update(cause.key for cause in explanation.causes)
+        assert "confirm" not in str(explanation)
+        session.wait(0.5)
+    assert "unclean" in causes

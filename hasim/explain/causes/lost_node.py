@@ -65,11 +65,14 @@ class LostNodeCauseBuilder:
         return Cause(key, fields, edit, (node.name,), fixes, elements=problem.devices if problem else ())
 
     def _suggest_manual_fencing(self, node: Node) -> tuple[changes.RemedyChange, ...]:
-        """Suggest confirming the fencing only if the node is off. For a CIB file, the user has to verify that."""
-        state = self.facts.missing_nodes.get(node.name)
-        if state == "power" or self.facts.votes is None:
+        """Suggest confirming the fencing only if the cluster cannot fence the node, and the node is off.
+
+        For a CIB file, the user has to verify that it is off.
+        """
+        state, has_problem = self.facts.missing_nodes.get(node.name), node.name in self.facts.fencing
+        if self.facts.votes is None or (state == "power" and (has_problem or not can_fence(self.cluster, node))):
             return (changes.confirm_fencing(node.name),)
-        is_stuck = node.name in self.facts.fencing and self.cluster.options.fencing_enabled
+        is_stuck = has_problem and self.cluster.options.fencing_enabled
         return (changes.power_off(node.name),) if is_stuck and state != "joining" else ()
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:

@@ -107,6 +107,20 @@ class RemedyChange:
         key = f"fix.{self.key}.{tools}" if has_message(f"fix.{self.key}.{tools}") else f"fix.{self.key}"
         return translate(key, lang, count=len(self.fields.get("id", "").split()) or 1, **self.fields)
 
+    def get_command(self, tools: str) -> str:
+        """Return the command line for one of the tools.
+
+        Parameters
+        ----------
+        tools : {"crm", "pcs"}
+            The tool.
+
+        Returns
+        -------
+        str
+        """
+        return self.pcs if tools == PCS else self.crm
+
     @property
     def rank(self) -> int:
         """The sort key that breaks ties between changes. A lower rank is less invasive."""

@@ -92,14 +92,18 @@ class Remedy:
     def describe(self, lang: str) -> str:
         """Return the changes and their risk as a sentence without a final period, in the language `lang`."""
         text = translate("check.then", lang).join(change.describe(lang, self.tools) for change in self.changes)
-        return text + (translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else "")
+        return text + self.describe_risk(lang)
+
+    def describe_risk(self, lang: str) -> str:
+        """Return the warning that follows the description, or "", in the language `lang`."""
+        return translate("remedy.risk", lang, risk=translate(f"risk.{self.risk}", lang)) if self.risk else ""
 
     def format_lines(self, lang: str) -> list[str]:
         """Return the description, the commands, and the side effects as lines in the language `lang`."""
         lines = [f"* {self.describe(lang)}"]
         for change in self.changes:
             if change.crm:
-                commands = {CRM: [change.crm], PCS: [change.pcs]}.get(self.tools, [change.crm, change.pcs])
+                commands = map(change.get_command, [self.tools] if self.tools else [CRM, PCS])
                 lines.append(f"    {change.node}# {'    |    '.join(dict.fromkeys(commands))}")
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)

@@ -1,18 +1,21 @@
 """A widget that lists the changes that would make a resource run on a node and applies the selected one."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from html import escape
 from itertools import chain, count
 
 import ipywidgets as widgets
 
 from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
+from hasim.explain.resource import suggest_corrections
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.admin_node import require_admin_node
+from hasim.tools.equivalents.verbs import CRM
 from hasim.views.palette import THEME
 
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;overflow-wrap:anywhere"
@@ -70,7 +73,10 @@ class RemedyPicker:
         self._found = None
         if cib is not None and self._resource and self._node.value:
             now, where = int(session.timestamp()), get_timezone(session.world.timezone)
-            self._found = find_remedies(cib, now, self._resource, self._node.value, zone=where)
+            found = find_remedies(cib, now, self._resource, self._node.value, zone=where)
+            corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=where)
+            unique = {remedy.changes: remedy for remedy in (*corrections, *found.remedies)}
+            self._found = replace(found, remedies=tuple(unique.values()))
         remedies = self._found.remedies if self._found is not None else ()
         self._following = True
         try:
@@ -84,7 +90,8 @@ class RemedyPicker:
             return
         chosen = self._get_selected()
         update_traits(self._action_row.layout, display="none" if chosen is None else None)
-        page = render_remedies(self._found, self._offer.value, self._lang) if self._found is not None else ""
+        found, tools = self._found, self._controller.tools
+        page = render_remedies(found, self._offer.value, self._lang, tools) if found is not None else ""
         update_traits(self._page, value=page)
 
     def _get_selected(self) -> Remedy | None:
@@ -129,19 +136,21 @@ def _create_action(controller: BoardController, change: RemedyChange) -> UserAct
     """Return the action that runs a change on its node, or that powers the node on if it is off."""
     if change.node and controller.session.world.machines[change.node].power == "off":
         return create_power_action(change.node, True, controller.lang)
-    return create_run_action(change.node or require_admin_node(controller.session.world, controller.lang), change.crm)
+    node = change.node or require_admin_node(controller.session.world, controller.lang)
+    return create_run_action(node, change.get_command(controller.tools))
 
 
-def render_remedies(result: RemedySearchResult, chosen: int | None, lang: str) -> str:
+def render_remedies(result: RemedySearchResult, chosen: int | None, lang: str, tools: str = CRM) -> str:
     """Render the remedies, marking the selected one."""
-    parts = [_render_remedy(remedy, number, number == chosen, lang) for number, remedy in enumerate(result.remedies, 1)]
+    numbered = enumerate(result.remedies, 1)
+    parts = [_render_remedy(remedy, number, number == chosen, lang, tools) for number, remedy in numbered]
     parts += [f"<div>{escape(text)}</div>" for text in result.format_notes(lang)]
     return f'<div class="hasim-remedies" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
 
 
-def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str) -> str:
+def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str, tools: str) -> str:
     rows = "".join(
-        f'<li>{escape(item.describe(lang))}<div style="{MONO}">{escape(item.crm)}</div>'
+        f'<li>{escape(item.describe(lang))}<div style="{MONO}">{escape(item.get_command(tools))}</div>'
         f'<div style="{MONO};color:{THEME.muted}">{escape(item.low)}</div></li>'
         for item in remedy.changes
     )
@@ -149,5 +158,6 @@ def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str) -> str:
     besides = escape(translate("whatif.side_effects", lang, effects=format_list(moved, lang)))
     mark = " ◀" if chosen else ""
     style = OFFER.format(edge=CHOSEN if chosen else OTHER)
-    body = f'<b>{number}.{mark}</b><ul style="margin:0">{rows}</ul><div style="color:{THEME.muted}">{besides}</div>'
+    title = f"{number}.{mark}{escape(remedy.describe_risk(lang))}"
+    body = f'<b>{title}</b><ul style="margin:0">{rows}</ul><div style="color:{THEME.muted}">{besides}</div>'
     return f'<div class="hasim-remedy" style="{style}">{body}</div>'

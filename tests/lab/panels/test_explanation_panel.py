@@ -225,3 +225,16 @@ def test_panel_keeps_subject_until_selection_changes(failed_over: Session) -> No
     assert "vip on node2" in strip_tags(panel._answer.value)  # The scores of the group's first member.
     with pytest.raises(ValueError, match="wbe"):
         board.why("wbe")
+
+
+def test_picker_warns_about_a_risk_and_runs_the_commands_of_the_edition(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("HASIM_TOOLS", "pcs")
+    session = Session("two-servers", configure="property stonith-enabled=true\nprimitive app ocf:pacemaker:Dummy")
+    board = Board(session, autosave=False)
+    board.why("app")
+    view = board.view.panels.open("why")._remedies
+    view._node.value = "node1"
+    assert "warning: this disables a safeguard against data corruption" in view._page.value
+    assert "crm configure" not in view._page.value
+    view.apply()
+    assert "pcs property set stonith-enabled=false" in [step.input.to_json().get("run") for step in session.history]
