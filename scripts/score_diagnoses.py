@@ -44,16 +44,17 @@ DIRECT_EFFECTS = {
     r"passwd": r"password",
     r"firewall-cmd": r"firewall",
     r"pcs host auth": r"authenticat",
-    r"cluster (setup|init|join)": r"corosync.conf does not exist|not (part|a member) of the cluster",
+    r"cluster (setup|init|join)": r"corosync.conf does not exist|not (part of|in) the cluster|Cluster is inactive",
     r"cluster (start|enable)|systemctl (start|stop) pacemaker": r"cluster services",
     r"corosync-keygen|authkey": r"authkey",
     r"stonith-enabled": r"stonith-enabled",
     r"no-quorum-policy": r"no-quorum-policy|no quorum",
     r"maintenance-mode": r"maintenance",
-    r"fence_apc|pcmk_delay": r"fence device|\bswitch\b",
+    r"fence_apc|pcmk_delay": r"fence device|no STONITH resources|\bswitch\b",
     r"qdevice|quorum device": r"quorum",
     r"node (standby|unstandby|online)": r"standby",
-    r"resource (stop|start|enable|disable)": r"target-role",
+    r"resource (stop|start|enable|disable)": r"target-role|is running, can't delete",
+    r"op monitor": r"monitor operation is configured|no recurring monitor",
     r"resource (un)?manage": r"unmanaged|is-managed",
     r"resource (move|ban|clear)": r"cli-(ban|prefer)|move or ban",
     r"cleanup|failure-timeout|migration-threshold|pkill|ip address del|rm /run": r"fail",
@@ -68,6 +69,7 @@ DIRECT_EFFECTS = {
 }
 """For each kind of command, what a diagnosis says about the state that the command sets."""
 CIB_REFUSAL = re.compile(r"refused: (crm (configure|resource|node)|pcs (resource|constraint|property|node))")
+UNIT_REFUSAL = re.compile(r"refused: systemctl")
 ALREADY = re.compile(r"already (active|running)|Requested item already exists")
 DEFAULTS = (("target-role", "Started"), ("standby", "off"), ("is-managed", "true"), ("maintenance", "false"))
 FAULT_COMMAND = re.compile(r"\b(pkill|rm|ip address del|reboot)\b")
@@ -109,7 +111,9 @@ def score_slip(slip: Slip) -> Verdict:
         expected = _play(lesson)
         symptoms = _list_symptoms(session, slip) - _list_symptoms(expected, slip)
         is_same = _read_settings(session) == _read_settings(expected)
-        if symptoms and is_same and all(CIB_REFUSAL.match(symptom) for symptom in symptoms):
+        has_same_units = _list_units(session) == _list_units(expected)
+        is_undone = (CIB_REFUSAL.match(item) or (UNIT_REFUSAL.match(item) and has_same_units) for item in symptoms)
+        if symptoms and is_same and all(is_undone):
             return Verdict(slip, "undone", session)
         if symptoms:
             findings, own = session.diagnose(), {_identify(item) for item in expected.diagnose()}
@@ -173,8 +177,13 @@ def _list_symptoms(session: Session, slip: Slip) -> set[str]:
             is_error = step.result.stderr and (step.result.exit or "| tail" in action.line)
             if not is_error:
                 succeeded.add(action.line)
-            is_repeat = (slip.kind == "twice" and action.line in succeeded) or ALREADY.search(step.result.stderr)
-            if is_error and not (is_repeat or STATUS_COMMAND.match(action.line) or FAULT_COMMAND.search(action.line)):
+            is_in_place = (slip.kind == "twice" and action.line in succeeded) or ALREADY.search(step.result.stderr)
+            if slip.kind != "misspelled" and (deletion := re.search(r" delete (.*)", action.line)):
+                cib = step.world.stacks[action.node].cib
+                is_in_place = is_in_place or (
+                    cib and not any(cib.by_id(name) is not None for name in deletion[1].split())
+                )
+            if is_error and not (is_in_place or STATUS_COMMAND.match(action.line) or FAULT_COMMAND.search(action.line)):
                 symptoms.add(f"refused: {action.line}")
     view, cib = session.view(), session.cib()
     if view is None or cib is None:
@@ -201,12 +210,16 @@ def _read_settings(session: Session) -> list[str]:
     """Return the elements of the configuration, except for those that only restore a default."""
     elements = cib.configuration.walk() if (cib := session.cib()) else ()
     return [
-        element.id if element.children else write_xml_line(element)
+        write_xml_line(element).partition(">")[0].rstrip("/")
         for element in elements
         if not element.tag.endswith("_attributes")
         and (element.get("name"), element.get("value")) not in DEFAULTS
         and element.get("name") != "last-lrm-refresh"
     ]
+
+
+def _list_units(session: Session) -> list[set[str]]:
+    return [set(filter(machine.is_active, machine.units)) for machine in session.world.machines.values()]
 
 
 def _read_state(session: Session) -> object:

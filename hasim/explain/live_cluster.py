@@ -332,6 +332,8 @@ def _add_fencing(explanation: Explanation, world: World, records: Sequence[Event
     """Extend an explanation with the time and reason of the node's last fencing, and why Pacemaker exited on it."""
     node, lang = explanation.subject, explanation.lang
     when, reason = _find_last_fencing(world, records, node, lang)
+    if any(cause.key.startswith(("unclean", "unfenced")) for cause in explanation.causes):
+        when = ""  # An earlier fencing would be mistaken for the one that is due.
     explanation, machine = explanation.with_fencing(when, reason) if when else explanation, world.machines[node]
     latest = {record.kind: record.time for record in records if getattr(record, "target", "") == node}
     was_notified = latest.get("fenced-alive", machine.booted) > machine.booted

@@ -31,7 +31,6 @@ _OPTIONS_WITH_VALUE = ("-f", "-u", "-p", "-t", "--name")
 _KEYWORDS = ("op", "meta", "params", "interval")
 PREPARATIONS = ("package", "unit", "firewall", "password", "file")
 """The topics of the commands that every node needs."""
-_SAFEGUARD = re.compile(r"(?i)(stonith-enabled|startup-fencing)=(?!true)|no-quorum-policy=ignore")
 _ERROR = re.compile(r"(?i)error|not found|no match|no provider|no such|unable|cannot|failed|invalid")
 
 
@@ -102,13 +101,16 @@ def _describe_missing_step(command: PastCommand, succeeded: Sequence[PastCommand
 
 def _succeeds(sim: Simulation, node: str, line: str) -> bool:
     # A pipeline has the exit status of its last command, which hides a failure of the others.
-    return not run_line(sim, node, f"set -o pipefail; {line}").exit
+    before = _read_cib(sim)
+    result = run_line(sim, node, f"set -o pipefail; {line}")
+    # crmsh rejects some changes with an error message and exit status 0.
+    return not result.exit and not ("ERROR:" in result.stderr and _read_cib(sim) == before)
 
 
 def _list_remedies(command: PastCommand, line: str, lang: str) -> list[Remedy]:
     key = "repair.retry" if line == command.line else "repair.respell"
     change = changes.advise(key, {"node": command.node}, lambda cib: cib, line)
-    return [Remedy((change,), risk="data" if _SAFEGUARD.search(line) else "", lang=lang)] if line else []
+    return [Remedy((change,), risk=changes.assess_command_risk(line), lang=lang)] if line else []
 
 
 def _summarize_error(stderr: str, lang: str) -> str:
@@ -116,14 +118,15 @@ def _summarize_error(stderr: str, lang: str) -> str:
     lines = [" ".join(line.split()) for line in translate_notices(stderr, lang).splitlines() if line.strip()]
     errors = [line for line in lines if _ERROR.search(line) and "Errors have occurred" not in line]
     is_usage = lines[0].startswith("Usage")
-    return truncate(" ".join(lines[:1] if is_usage or not errors else errors[:2]), MAX_ERROR_LENGTH).rstrip(".")
+    shown = lines[:1] if is_usage or not errors else list(dict.fromkeys(errors))[:2]
+    return truncate("; ".join(line.rstrip(".。") for line in shown), MAX_ERROR_LENGTH)
 
 
 def _was_refused(command: PastCommand) -> bool:
     result = command.result
     if not result.stderr.strip() or result.exit == INTERRUPTED:
         return False
-    if result.exit or "|" not in command.line:
+    if result.exit or not ("|" in command.line or "ERROR:" in result.stderr):
         return bool(result.exit)
     return not _succeeds(Simulation(command.before), command.node, command.line)
 
@@ -143,7 +146,7 @@ def _is_local(change: _Change) -> bool:
 
 def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[PastCommand], world: World) -> bool:
     """Return whether a successful command corrects, replaces, or reverses a refused one."""
-    names = _list_names(world)
+    names, is_next = _list_names(world), not succeeded or succeeded[-1].before.time <= refused.before.time
     for new, old in product(_parse_line(command.line), _parse_line(refused.line)):
         is_deleted = new.topic == "deletion" and old.operands[:1] and old.operands[0] in new.operands
         is_same = (new.topic, new.edits_file) == (old.topic, old.edits_file)
@@ -165,9 +168,9 @@ def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[
         elif old.has_flag("creates"):
             if sum(shared) > len(shared) * 2 / 3:
                 return True
-        elif all(shared[:1]) and (new.operands or old.topic != "firewall"):
+        elif all(shared if old.topic == "unit" else shared[:1]) and (new.operands or old.topic != "firewall"):
             return True
-        elif old.topic in ("package", "unit") and not (succeeded and succeeded[-1].before.time > refused.before.time):
+        elif old.verbs == new.verbs and is_next and old.topic in ("package", "unit"):
             return True  # The next attempt may use an entirely different name, such as httpd after apache.
     return False
 
@@ -223,7 +226,7 @@ def _edits_cib(command: PastCommand) -> bool:
     return all(change.topic in topics and not change.edits_file for change in _parse_line(command.line))
 
 
-def _read_cib(world: World) -> list[str]:
+def _read_cib(world: World | Simulation) -> list[str]:
     return [write_xml_line(stack.cib.configuration) for stack in world.stacks.values() if stack.cib is not None]
 
 

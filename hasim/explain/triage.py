@@ -19,7 +19,7 @@ from hasim.explain.checks import find_config_errors
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject, is_starting
 from hasim.explain.refusals import PREPARATIONS, PastCommand, explain_refusals
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.time_formats import get_timezone
 
 TYPO_ERRORS = ("check.error.misspelled", "check.error.misplaced", "check.error.node", "check.error.attribute")
@@ -56,7 +56,10 @@ def diagnose_cluster(
     others = [item for item in problems if item not in missing]
     others.sort(key=lambda item: (item.subject not in looping, not _is_repeating(item)))
     findings = [*first, *_merge_refusals(refusals, missing), *others]
-    return [*findings, *_explain_config_errors(world, [*findings, *recovered], viewpoint, lang), *recovered]
+    mistakes = list(_explain_config_errors(world, [*findings, *recovered], viewpoint, lang))
+    # A move or ban was requested on purpose, unlike a failure.
+    leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
+    return [*findings, *(item for item in mistakes if item not in leftovers), *recovered, *leftovers]
 
 
 def _merge_refusals(refusals: Sequence[Explanation], missing: Sequence[Explanation]) -> list[Explanation]:
@@ -64,7 +67,10 @@ def _merge_refusals(refusals: Sequence[Explanation], missing: Sequence[Explanati
     keys = {cause.key for item in missing for cause in item.causes[:1]}
     is_obstructed = bool(keys - {"join.no-conf", "join.auth", "offline-software", "absent"})
     early = {*PREPARATIONS} - {"unit"} if is_obstructed else {*PREPARATIONS, "authentication", "setup"}
-    first = [item for item in refusals if item.fields["topic"] in early]
+    if nodes := {item.subject for item in missing if item.situation in ("missing", "node")}:
+        first = [item for item in refusals if item.fields["topic"] in early and item.fields["node"] in nodes]
+    else:
+        first = [item for item in refusals if item.fields["topic"] in early]
     return [*first, *missing, *(item for item in refusals if item not in first)]
 
 
@@ -131,7 +137,12 @@ def _explain_running_resources(
         else:
             recovered += [name for name in dict.fromkeys(names) if name in failed]
     explain = partial(explain_subject, world, records, lang=lang, seen_from=viewpoint.node)
-    return list(map(explain, hidden)), list(map(explain, recovered))
+    return list(map(explain, hidden)), [_mention_failure(explain(name)) for name in recovered]
+
+
+def _mention_failure(explanation: Explanation) -> Explanation:
+    sentence = translate("hidden_cause.not-cleaned", explanation.lang, resource=explanation.subject)
+    return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], explanation.lang))
 
 
 def _explain_config_errors(

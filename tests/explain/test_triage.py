@@ -50,6 +50,7 @@ def test_error_page_is_reported_although_the_monitor_succeeds() -> None:
         "pcs resource meta htpd migration-threshold=2",
         "crm configure primitive vip ocf:heartbeat:IPaddr2 params ip=192.168.0.204",
         "pcs resource delete httd",
+        "crm configure modgroup web add mailer",
         "hostname > /var/ww/index.html",
         "cp /etc/host /root | tail -n 1",
     ],
@@ -84,6 +85,8 @@ def test_risky_command_and_password_are_not_repeated() -> None:
 def test_disabling_a_safeguard_comes_with_a_warning() -> None:
     session = play("crm configure property no-quorum-policy=stop", "pcs proprety set no-quorum-policy=ignore")
     assert session.diagnose()[0].remedies[0].risk == "data"
+    (option,) = (item for item in play("crm_attribute -n stonith-enabled -v flase").diagnose() if item.subject == "vip")
+    assert option.remedies[0].risk == "data"
 
 
 def test_step_that_one_node_lacks_is_named() -> None:
@@ -93,7 +96,10 @@ def test_step_that_one_node_lacks_is_named() -> None:
 
 def test_failure_is_reported_until_it_is_cleaned_up() -> None:
     session = play("pkill -9 httpd")
-    assert [finding.cause for finding in session.diagnose()] == [session.why("httpd").cause]
+    (finding,) = session.diagnose()
+    assert (
+        finding.cause == f"httpd failed earlier, and the failure has not been cleaned up. {session.why('httpd').cause}"
+    )
     assert play("pkill -9 httpd", "pcs resource cleanup httpd").diagnose() == []
 
 

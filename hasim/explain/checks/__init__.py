@@ -69,7 +69,11 @@ def add_mistakes(
     warnings = tuple(error.describe(lang, brief=True) for error in shown)
     cib = decision.cluster.cib
     first, last = (
-        [Remedy(adapt_changes([error.fix], cib), lang=lang) for error in group if error.fix]
+        [
+            replace(item, changes=adapt_changes(item.changes, cib))
+            for error in group
+            for item in error.list_remedies(lang)
+        ]
         for group in (deciding, shown)
     )
     result = replace(explanation, mistake=deciding[0].describe(lang) if deciding else "", warnings=warnings)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 
 from hasim.explain.remedies import Remedy, RemedyChange
+from hasim.explain.remedies.changes import assess_command_risk
 from hasim.explain.what_if import CibEdit
 from hasim.i18n import has_message, translate
 
@@ -56,7 +57,7 @@ class ConfigError:
 
     def list_remedies(self, lang: str) -> list[Remedy]:
         """Return the remedy that consists of `fix`, if there is one."""
-        return [Remedy((self.fix,), lang=lang)] if self.fix else []
+        return [Remedy((self.fix,), risk=assess_command_risk(self.fix.crm), lang=lang)] if self.fix else []
 
     def describe(self, lang: str, *, brief: bool = False) -> str:
         """Describe the mistake, its effect and the correction. With `brief`, leave the commands to the remedy."""

@@ -392,6 +392,7 @@ def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyCha
 
 UNSAFE_PROPERTIES = {
     ("stonith-enabled", "false"): "data",
+    ("no-quorum-policy", "ignore"): "data",
     ("node-health-strategy", "none"): "protection",
     ("symmetric-cluster", "true"): "protection",
     ("placement-strategy", "default"): "protection",
@@ -411,6 +412,11 @@ def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
             if constraint is not None and _is_protective(constraint):
                 risks.add("data" if constraint.tag == "rsc_ticket" or _names_promotion(constraint) else "protection")
     return next((risk for risk in ("data", "protection") if risk in risks), "")
+
+
+def assess_command_risk(command: str) -> str:
+    """Return the risk of a command line that sets an unsafe cluster property, or ""."""
+    return next((risk for pair, risk in UNSAFE_PROPERTIES.items() if "=".join(pair) in command.lower().split()), "")
 
 
 def _names_promotion(constraint: Element) -> bool:
