@@ -14,10 +14,11 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.engine import EventRecord
 from hasim.explain.causes.fencing_loop import find_fencing_loop
+from hasim.explain.causes.membership import is_starting
 from hasim.explain.causes.unnoticed_failure import describe_hidden_cause, find_unnoticed_failure
 from hasim.explain.checks import find_config_errors
 from hasim.explain.explanation import Explanation
-from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject, is_starting
+from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject
 from hasim.explain.refusals import PREPARATIONS, PastCommand, explain_refusals
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.time_formats import get_timezone

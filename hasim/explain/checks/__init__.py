@@ -66,7 +66,7 @@ def add_mistakes(
     named = {name for cause in explanation.causes for name in cause.elements}
     named.update(re.findall(r"[\w.-]*\w", explanation.cause, re.ASCII))
     shown = [error for error in own if error.fields.get("element") not in named]
-    warnings = tuple(error.describe(lang, brief=True) for error in shown)
+    warnings = tuple(error.describe_briefly(lang) for error in shown)
     cib = decision.cluster.cib
     first, last = (
         [

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 
 from hasim.explain.remedies import Remedy, RemedyChange
@@ -59,12 +59,16 @@ class ConfigError:
         """Return the remedy that consists of `fix`, if there is one."""
         return [Remedy((self.fix,), risk=assess_command_risk(self.fix.crm), lang=lang)] if self.fix else []
 
-    def describe(self, lang: str, *, brief: bool = False) -> str:
-        """Describe the mistake, its effect and the correction. With `brief`, leave the commands to the remedy."""
-        message = f"{self.message}.brief" if brief and has_message(f"{self.message}.brief") else self.message
+    def describe_briefly(self, lang: str) -> str:
+        """Describe the mistake without commands, which its remedy provides."""
+        brief = f"{self.message}.brief"
+        return (replace(self, message=brief) if has_message(brief) else self).describe(lang)
+
+    def describe(self, lang: str) -> str:
+        """Describe the mistake, its effect and the correction."""
         places = {
             name: translate(f"check.option.{name}.{place}", lang, owner=self.fields["owner"])
             for name, place in self.fields.items()
             if name in ("where", "instead")
         }
-        return translate(message, lang, id=self.subject, **{**self.fields, **places})
+        return translate(self.message, lang, id=self.subject, **{**self.fields, **places})
