@@ -81,7 +81,7 @@ def test_session_matches_recording(path: Path, tmp_path: Path) -> None:
 
 def test_accuracy_page_quotes_recorded_check_count() -> None:
     checks = sum(len(CHECKS & line.keys()) for path in SESSIONS for line in read_lines(path))
-    assert (len(SESSIONS), checks) == (30, 185)
+    assert (len(SESSIONS), checks) == (42, 210)
     page = (ROOT / "docs" / "explanation" / "accuracy.md").read_text(encoding="utf-8")
     assert f"{checks} of {checks} checks in {len(SESSIONS)} sessions" in page
 

@@ -69,7 +69,9 @@ def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None
 def add_fencing(world: World) -> World | None:
     """Enable fencing with a power switch that controls every node."""
     address = world.network.power_switch
-    device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params ip={address} username=apc"
+    outlets = ";".join(f"{node}:{number}" for number, node in enumerate(world.nodes, 1))
+    parameters = f"ip={address} username=apc pcmk_host_map='{outlets}'"
+    device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params {parameters}"
     return run_commands(world, [("", device), ("", "crm configure property stonith-enabled=true")])
 
 

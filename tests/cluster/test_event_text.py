@@ -19,7 +19,7 @@ FENCED = """\
 property no-quorum-policy=ignore stonith-enabled=true stonith-timeout=20s
 primitive d ocf:pacemaker:Dummy op monitor interval=10s
 location l d 100: node2
-primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_list="node1 node2" op monitor interval=60s
+primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2" op monitor interval=60s
 """
 
 

@@ -16,7 +16,9 @@ property no-quorum-policy=ignore stonith-enabled=true stonith-timeout=20s
 primitive d ocf:pacemaker:Dummy op monitor interval=10s
 location l d 100: node2
 """
-SWITCH = 'primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_list="node1 node2" op monitor interval=60s\n'
+SWITCH = (
+    'primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2" op monitor interval=60s\n'
+)
 BMCS = """\
 primitive b1 stonith:fence_ipmilan params ip=192.168.0.101 username=a password=b pcmk_host_list=node1
 primitive b2 stonith:fence_ipmilan params ip=192.168.0.102 username=a password=b pcmk_host_list=node2
@@ -87,7 +89,7 @@ def test_node_stays_unclean_without_fence_device() -> None:
 
 
 def test_fencing_fails_once_if_target_is_not_in_host_list() -> None:
-    world = create_fenced_world(SWITCH.replace('"node1 node2"', "node1"), POWER_OFF)
+    world = create_fenced_world(SWITCH.replace("params", "params pcmk_host_list=node1"), POWER_OFF)
     assert [record.details["reason"] for record in filter_records(world, "fencing-failed")] == ["No fence device"]
     assert find_running(world)["d"] == []
 
@@ -101,8 +103,8 @@ def test_banned_device_is_not_used() -> None:
     ("conf", "devices"),
     [
         (SWITCH, ["sw"]),
-        ("primitive sw stonith:fence_apc params ip=192.168.0.250\n", ["sw"]),
-        ('primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2"\n', ["sw"]),
+        ("primitive sw stonith:fence_apc_snmp params ip=192.168.0.250\n", ["sw"]),
+        ("primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_host_list=node2 plug=2\n", ["sw"]),
         ("primitive v stonith:fence_virsh params ip=192.168.0.251 username=root\n", ["v"]),
         (BMCS, ["b2"]),
         ("primitive i stonith:external/ipmi params hostname=node2 ipaddr=192.168.0.102\n", ["i"]),
@@ -113,7 +115,7 @@ def test_each_device_type_fences_target(conf: str, devices: list[str]) -> None:
     assert operation.details["devices"] == devices
 
 
-LEVELS = BMCS + "primitive sw stonith:fence_apc params ip=192.168.0.250\n"
+LEVELS = BMCS + "primitive sw stonith:fence_apc_snmp params ip=192.168.0.250\n"
 
 
 def test_topology_levels_are_tried_in_order() -> None:
@@ -295,7 +297,7 @@ def test_action_limit_controls_concurrent_fencing() -> None:
 
     took = []
     for limit in ("1", "2"):
-        conf = f"primitive sw stonith:fence_apc params ip=192.168.0.250 pcmk_action_limit={limit}\n"
+        conf = f"primitive sw stonith:fence_apc_snmp params ip=192.168.0.250 pcmk_action_limit={limit}\n"
         concurrent = BASE.replace("20s\n", "20s concurrent-fencing=true\n")
         world = after(servers(nodes=nodes), commit(concurrent + conf), both)
         times = [record.time for record in filter_records(world, "fenced")]

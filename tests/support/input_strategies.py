@@ -34,7 +34,8 @@ order one-then-front Optional: one front
 
 FENCED = """\
 property stonith-enabled=true stonith-timeout=20s no-quorum-policy=stop
-primitive switch stonith:fence_apc params ip=192.168.0.250 pcmk_host_list="node1 node2 node3" op monitor interval=60s
+primitive switch stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2;node3:3" \
+    op monitor interval=60s
 primitive one ocf:pacemaker:Dummy op monitor interval=7s op stop on-fail=fence
 primitive two ocf:pacemaker:Dummy op monitor interval=9s on-fail=fence
 primitive state ocf:pacemaker:Stateful op monitor interval=10s role=Master op monitor interval=11s role=Slave

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
 ACTIONS = ("start", "stop", "monitor", "promote", "demote", "notify", "reload", "migrate_to", "migrate_from")
 DEFAULT_TIMEOUT = 20
+_OCF_RARUN_AGENTS = ("NodeUtilization", "VirtualDomain", "apache", "exportfs", "oraasm", "oracle", "oralsnr")
+"""The agents that dispatch their actions with ``ocf_rarun``, which gives an exit reason for an unknown action."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,14 +223,18 @@ class ResourceAgent:
 
     def execute(self, call: AgentCall) -> ActionOutcome:
         """Check the parameters and run the action. The exit status is ``UNIMPLEMENTED`` if the agent lacks it."""
+        action = call.request.operation
         if self.checks and not call.phase and (failure := self._run_checks(call)):
             return failure
-        method: Callable[[AgentCall], ActionOutcome] | None = getattr(
-            self, call.request.operation.replace("-", "_"), None
-        )
+        method: Callable[[AgentCall], ActionOutcome] | None = getattr(self, action.replace("-", "_"), None)
         if method is None:
-            return ActionResult(OK if self.checks and call.request.operation == "validate-all" else UNIMPLEMENTED)
+            return ActionResult(OK) if self.checks and action == "validate-all" else self.reject_action(call)
         return method(call)
+
+    def reject_action(self, call: AgentCall) -> ActionResult:
+        """Return the result of an action that the agent lacks."""
+        has_reason = call.request.provider == "heartbeat" and call.request.type in _OCF_RARUN_AGENTS
+        return ActionResult(UNIMPLEMENTED, f"{call.request.operation}: action not supported" if has_reason else "")
 
     def _run_checks(self, call: AgentCall) -> ActionResult | None:
         """Return the result of the first check that fails, or None."""

@@ -11,7 +11,7 @@ from typing import ClassVar
 from hasim.cib import is_number
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.base import FENCE_STUB
-from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, UNIMPLEMENTED
 from hasim.cluster.daemons.daemon_state import ExecutorState
 from hasim.cluster.fencing.agents import (
     DEFAULT_RETRIES,
@@ -46,6 +46,10 @@ class StonithResource(ResourceAgent):
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return False: a started fence device exists only in the executor."""
         return False
+
+    def reject_action(self, call: AgentCall) -> ActionResult:
+        """Refuse to execute an action other than start, stop and monitor."""
+        return ActionResult(UNIMPLEMENTED, "Invalid fence device action (bug?)", 0, NOT_EXECUTED)
 
     def _executor(self, call: AgentCall) -> ExecutorState | None:
         return call.sim.stacks[call.node].executor

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, UNIMPLEMENTED
 from hasim.cluster.observation import Observation
 from hasim.linux.machine import Machine
 from hasim.linux.services import systemd
@@ -31,6 +31,11 @@ class SystemdUnit(ResourceAgent):
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the unit is active."""
         return machine.is_active(resolve_unit(machine, parameters.get("#type", "")))
+
+    def reject_action(self, call: AgentCall) -> ActionResult:
+        """Refuse to execute an action that the executor cannot pass to systemd."""
+        reason = f"Action {call.request.operation} not implemented for systemd resources"
+        return ActionResult(UNIMPLEMENTED, reason, 0, _EXECUTOR_ERROR)
 
     def _state(self, call: AgentCall) -> str:
         return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).active

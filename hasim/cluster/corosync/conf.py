@@ -228,8 +228,11 @@ def _check_corosync_3(totem: ConfSection) -> None:
             raise ConfError(f"parse error in config: {text}")
 
 
-def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
-    """Interpret a configuration file. Raises ConfError with corosync's message if corosync would not start."""
+def read_conf(text: str, dialect: Dialect, *, checks_quorum: bool = True) -> CorosyncConf:
+    """Interpret a configuration file. Raises ConfError with corosync's message if corosync would not start.
+
+    If ``checks_quorum`` is false, the errors that only the quorum service detects are ignored.
+    """
     tree = parse(text, words=not dialect.has_corosync_2)
     totem, quorum = tree.first("totem"), tree.first("quorum")
     _check_totem(totem, dialect)
@@ -242,10 +245,11 @@ def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
     old = dialect.has_corosync_2
     secauth = totem.keys.get("secauth") == "on"
     provider = quorum.keys.get("provider", "")
-    if provider not in ("", "corosync_votequorum"):
+    if checks_quorum and provider not in ("", "corosync_votequorum"):
         raise ConfError("Service engine 'corosync_quorum' failed to load for reason 'Invalid quorum provider'", 20)
     device = _read_device(quorum, nodes)
-    _check_quorum(quorum, device, nodes)
+    if checks_quorum:
+        _check_quorum(quorum, device, nodes)
     _check_nodes(nodes)
     two_node = two_node and quorum.number("auto_tie_breaker") != 1
     return CorosyncConf(
@@ -269,7 +273,7 @@ def read_conf(text: str, dialect: Dialect) -> CorosyncConf:
         allow_downscale=quorum.number("allow_downscale") == 1,
         device=device,
         watchdog_device=tree.first("resources").keys.get("watchdog_device", ""),
-        logfile=_read_logfile(tree.first("logging")),
+        logfile=read_logfile(tree.first("logging")),
         keyfile=totem.keys.get("keyfile", AUTHKEY),
         links=_count_links(totem, nodes, dialect),
         warning=75 if old else totem.number("token_warning", 75),
@@ -323,7 +327,7 @@ def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceCon
     )
 
 
-def _read_logfile(logging: ConfSection) -> str:
+def read_logfile(logging: ConfSection) -> str:
     """Return the log file, or "" if corosync does not write to one."""
     return logging.keys.get("logfile", "") if logging.keys.get("to_logfile") == "yes" else ""
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cluster.corosync.conf import LOOPBACK, ConfError, CorosyncConf, is_loopback
-from hasim.cluster.corosync.startup import StartupError, read_files
+from hasim.cluster.corosync.startup import StartupError, get_exit_status, list_exit_messages, read_files
 from hasim.cluster.corosync.totem import count_links, form_ring, is_link_up, update_membership
 from hasim.cluster.corosync.votequorum import can_lower_expected_votes, lower_expected_votes
 from hasim.cluster.daemons import events
@@ -25,9 +25,6 @@ SHUTDOWN_MS = 100
 WATCHDOG_TIMEOUT_MS = 6000
 """The watchdog timeout in ms, after which the machine is reset if Corosync died with the watchdog open."""
 
-CONFIG_ERROR, SERVICE_ERROR = 8, 20
-"""Corosync's exit statuses for an invalid configuration, and for a service that fails to load."""
-
 
 @on(ProcessStarted)
 def start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
@@ -38,19 +35,15 @@ def start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     try:
         corosync = read_files(sim, node, pid)
     except (ConfError, StartupError) as error:
-        _exit_with_error(sim, node, pid, str(error), error.status if isinstance(error, ConfError) else CONFIG_ERROR)
+        messages = [f"[MAIN  ] {message}" for message in list_exit_messages(error)]
+        is_unread = str(error).startswith(("parser error", "Can't read file"))  # Logging has not been set up yet.
+        for message in [str(error)] if is_unread else messages:
+            syslog(sim, node, "corosync", message, pid)
+        finish(sim, node, pid, get_exit_status(error))
         return
     update_stack(sim, node, corosync=corosync)
     _log_start(sim, node)
     sim.schedule(STARTUP_MS, events.CorosyncReady(pid), node)
-
-
-def _exit_with_error(sim: Simulation, node: str, pid: int, reason: str, status: int) -> None:
-    syslog(sim, node, "corosync", f"[MAIN  ] {reason}", pid)
-    place = "service.c:356" if status == SERVICE_ERROR else "main.c:1417"
-    last = f"[MAIN  ] Corosync Cluster Engine exiting with status {status} at {place}."
-    syslog(sim, node, "corosync", last, pid)
-    finish(sim, node, pid, status)
 
 
 def _log_start(sim: Simulation, node: str) -> None:

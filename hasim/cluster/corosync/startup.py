@@ -25,8 +25,11 @@ from hasim.linux.machine import InterfaceAddress, Machine
 from hasim.linux.network.reachability import lookup_hosts_file, resolve
 from hasim.linux.services.systemd import before_start
 
+CONFIG_ERROR, SERVICE_ERROR = 8, 20
+"""Corosync's exit statuses for an invalid configuration, and for a service that fails to load."""
 _KNET_ONLY = "parse error in config: crypto_cipher & crypto_hash are only valid for the Knet transport."
 _NO_LOCAL_NAME = "parse error in config: No valid name found for local host"
+_KNET_ID_LIMIT = 65536
 
 
 class StartupError(Exception):
@@ -38,11 +41,7 @@ def read_files(sim: Simulation, node: str, pid: int) -> CorosyncState:
     conf = _load_conf(sim, node)
     for what in _find_unsupported(sim, node, conf):
         raise StartupError(str(what))
-    if not sim.dialect.has_corosync_2:
-        _check_nodelist(sim, node, conf)
-    key = _read_authkey(sim, node, conf) if conf.encrypted else ""
-    if key and not sim.dialect.has_corosync_2 and conf.transport != "knet":
-        raise StartupError(_KNET_ONLY)
+    key = _check_host(sim, node, conf)
     if conf.provider and not conf.nodes and not conf.expected:
         raise StartupError("configuration error: nodelist or quorum.expected_votes must be configured!")
     bound = _find_bind_address(sim, node, conf)
@@ -52,6 +51,36 @@ def read_files(sim: Simulation, node: str, pid: int) -> CorosyncState:
         expected=conf.votes,
         watchdog=_has_watchdog(sim, node, conf),
     )
+
+
+def check_files(sim: Simulation, node: str) -> None:
+    """Raise the ConfError or StartupError that ``corosync -t`` reports. It does not load the quorum service."""
+    _check_host(sim, node, read_conf(read_text(sim, node), sim.dialect, checks_quorum=False))
+
+
+def _check_host(sim: Simulation, node: str, conf: CorosyncConf) -> str:
+    """Raise StartupError unless the configuration suits the machine. Return the key, or "" if none is needed."""
+    if not sim.dialect.has_corosync_2:
+        _check_nodelist(sim, node, conf)
+    key = _read_authkey(sim, node, conf) if conf.encrypted else ""
+    if key and not sim.dialect.has_corosync_2 and conf.transport != "knet":
+        raise StartupError(_KNET_ONLY)
+    return key
+
+
+def list_exit_messages(error: ConfError | StartupError) -> list[str]:
+    """Return the messages that Corosync logs before it exits because of an error."""
+    status = get_exit_status(error)
+    if status == SERVICE_ERROR:
+        place = "service.c:356"
+    else:
+        place = "main.c:1445" if str(error).startswith(("parse error in config", "Nodeid ")) else "main.c:1417"
+    return [str(error), f"Corosync Cluster Engine exiting with status {status} at {place}."]
+
+
+def get_exit_status(error: ConfError | StartupError) -> int:
+    """Return the status with which Corosync exits because of an error."""
+    return error.status if isinstance(error, ConfError) else CONFIG_ERROR
 
 
 @before_start("corosync.service")
@@ -118,10 +147,15 @@ def _read_config_version(machine: Machine) -> str | None:
 
 
 def _load_conf(sim: Simulation, node: str) -> CorosyncConf:
+    return read_conf(read_text(sim, node), sim.dialect)
+
+
+def read_text(sim: Simulation, node: str) -> str:
+    """Return the contents of a machine's corosync.conf, or raise StartupError."""
     file = sim.machines[node].find_file(PATH)
     if file is None:
         raise StartupError(f"Can't read file {PATH}: No such file or directory")
-    return read_conf(str(file.content), sim.dialect)
+    return str(file.content)
 
 
 def _check_nodelist(sim: Simulation, node: str, conf: CorosyncConf) -> None:
@@ -144,6 +178,8 @@ def _check_ids(conf: CorosyncConf, own: NodeEntry | None) -> None:
     for entry in conf.nodes:
         if not entry.node_id:
             raise StartupError(f"Knet requires an explicit nodeid to be specified for address '{entry.address}'.")
+        if entry.node_id >= _KNET_ID_LIMIT:
+            raise StartupError(f"Knet requires nodeid to be less than {_KNET_ID_LIMIT} for address '{entry.address}'.")
 
 
 def _read_authkey(sim: Simulation, node: str, conf: CorosyncConf) -> str:

@@ -314,9 +314,19 @@ def _log_ring(
 def set_expected_votes(sim: Simulation, members: Sequence[str], votes: int) -> None:
     """Set the expected votes on all members of a partition and publish the resulting quorum state."""
     for name in members:
-        old = sim.stacks[name].corosync
-        if old is not None:
-            ids = [old.seen[member].node_id for member in old.members]
-            new = recalculate_quorum(replace(old, expected=votes), old.members, ids)
-            update_stack(sim, name, corosync=new)
-            sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != old.quorate), name)
+        if (corosync := sim.stacks[name].corosync) is not None:
+            _publish_quorum(sim, name, replace(corosync, expected=votes))
+
+
+def cancel_wait_for_all(sim: Simulation, node: str) -> None:
+    """Make the members of a node's partition stop waiting for all nodes, and publish the resulting quorum state."""
+    own = sim.stacks[node].corosync
+    for name in own.members if own is not None else ():
+        if (corosync := sim.stacks[name].corosync) is not None:
+            _publish_quorum(sim, name, replace(corosync, waiting=False))
+
+
+def _publish_quorum(sim: Simulation, node: str, changed: CorosyncState) -> None:
+    new = recalculate_quorum(changed, changed.members, [changed.seen[name].node_id for name in changed.members])
+    update_stack(sim, node, corosync=new)
+    sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != changed.quorate), node)

@@ -5,6 +5,7 @@ To add an agent, subclass :class:`FenceAgent` and register it in :data:`FENCE_AG
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
@@ -163,9 +164,13 @@ class PowerSwitchAgent(FenceAgent):
 
 
 class LoginPowerSwitchAgent(PowerSwitchAgent):
-    """An agent that logs in to the power switch with a user name and a password."""
+    """An agent that logs in to the power switch with a user name and a password, and selects outlets by number."""
 
     checks = "fence_apc"
+
+    def find_victim(self, use: FenceCall) -> str:
+        """Return the machine on a numbered outlet. The agent lists the outlets' names, but accepts only numbers."""
+        return super().find_victim(use) if re.fullmatch(r"[0-9:,]+", use.plug) else ""
 
     def find_problem(self, use: FenceCall) -> str:
         """Also reject wrong credentials. A value that is omitted, masked, or stored by cibsecret is not checked."""

@@ -199,8 +199,9 @@ def find_device(sim: Simulation, node: str, name: str) -> FenceDevice | None:
 
 
 def build_call(sim: Simulation, node: str, device: FenceDevice, target: str = "") -> FenceCall:
-    """Build a fence agent call whose `plug` is the target's name in pcmk_host_map, or else its node name."""
-    return FenceCall(sim, node, device.parameters, target, device.aliases.get(target, target))
+    """Build a fence agent call whose `plug` is the configured one, the target's name in pcmk_host_map, or its name."""
+    plug = device.parameters.get("port") or device.parameters.get("plug") or device.aliases.get(target, target)
+    return FenceCall(sim, node, device.parameters, target, plug)
 
 
 def list_device_targets(sim: Simulation, node: str, device: FenceDevice) -> list[str] | None:

@@ -42,7 +42,11 @@ def format_corosync_conf(
     `expected_votes`, so `for_pcs` omits it.
     """
     templates = load_table("texts", "corosync.conf")
-    nodes = "".join(_format_node(name, address, (second or {}).get(name, "")) for name, address in addresses.items())
+    is_knet = bool(second) and not dialect.has_corosync_2  # knet rejects the large IDs that addresses yield.
+    nodes = "".join(
+        _format_node(name, number if is_knet else derive_node_id(address), address, (second or {}).get(name, ""))
+        for number, (name, address) in enumerate(addresses.items(), 1)
+    )
     nodelist = f"nodelist {{\n{nodes}}}\n"
     name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
     quorum = _format_quorum(len(addresses), has_expected_votes=not for_pcs)
@@ -56,7 +60,7 @@ def format_corosync_conf(
         return "\n".join((totem, templates["logging"], quorum))
     system = "system {\n        move_to_root_cgroup: no\n}\n"
     totem = templates["totem_nodelist"] % name_line
-    if second:
+    if is_knet:
         totem = totem.replace("transport: udp", "transport: knet")
     return "\n".join((totem, nodelist, templates["logging"], quorum, system))
 
@@ -77,8 +81,8 @@ def _get_network_address(addresses: Mapping[str, str], prefix: int) -> str:
     return str(IPv4Network((next(iter(addresses.values())), prefix), strict=False).network_address)
 
 
-def _format_node(name: str, address: str, second: str) -> str:
-    lines = [f"name: {name}", f"nodeid: {derive_node_id(address)}", f"ring0_addr: {address}"]
+def _format_node(name: str, node_id: int, address: str, second: str) -> str:
+    lines = [f"name: {name}", f"nodeid: {node_id}", f"ring0_addr: {address}"]
     lines += [f"ring1_addr: {second}"] if second else []
     return "        node {\n" + "".join(f"                {line}\n" for line in lines) + "        }\n"
 

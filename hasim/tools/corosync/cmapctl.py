@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from hasim.cib import Unsupported
 from hasim.cluster.corosync.conf import ConfSection
+from hasim.cluster.corosync.totem import cancel_wait_for_all
 from hasim.cluster.daemons.backlog import reject_hanging_command
 from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.linux.programs.context import ProgramContext
@@ -26,7 +27,7 @@ Row = tuple[str, str, str]
 
 @program("corosync-cmapctl")
 def corosync_cmapctl(context: ProgramContext, arguments: list[str]) -> int:
-    """Print all keys, the keys with a given prefix, or a single key (``-g``)."""
+    """Print all keys, the keys with a given prefix, or a single key (``-g``), or cancel ``wait_for_all`` (``-s``)."""
     return _run(require_node_context(context), arguments)
 
 
@@ -35,6 +36,9 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     corosync = context.sim.stacks[context.node].corosync
     if corosync is None or not corosync.ring[1]:
         return context.fail("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")
+    if arguments == ["-s", "quorum.cancel_wait_for_all", "u8", "1"]:
+        cancel_wait_for_all(context.sim, context.node)
+        return 0
     unknown = next((argument for argument in arguments if argument.startswith("-") and argument != "-g"), None)
     if unknown is not None:
         raise Unsupported(f"corosync-cmapctl {' '.join(arguments)}")
@@ -61,6 +65,8 @@ def _collect_keys(context: NodeContext, corosync: CorosyncState) -> Iterator[Row
     yield "runtime.config.totem.consensus", "u32", str(conf.consensus)
     yield "runtime.votequorum.this_node_id", "u32", str(corosync.node_id)
     yield "runtime.votequorum.two_node", "u8", str(int(corosync.two_node))
+    if conf.wait_for_all:
+        yield "runtime.votequorum.wait_for_all_status", "u8", str(int(corosync.waiting))
     yield "runtime.votequorum.ev_barrier", "u32", str(corosync.expected)
     yield from _iter_member_keys(context, corosync)
 

@@ -32,9 +32,9 @@ class CrmMessageWriter:
         if text:
             self.out(text)
 
-    def error(self, text: str) -> None:
-        """Write an error."""
-        self.write_message(Diagnostic(Severity.ERROR, text))
+    def error(self, text: str, hint: str = "") -> None:
+        """Write an error, and on a simulated node a line of advice from hasim."""
+        self.write_message(Diagnostic(Severity.ERROR, text, hint=hint))
 
     def warning(self, text: str) -> None:
         """Write a warning."""

@@ -1,4 +1,4 @@
-"""The version options of pacemakerd and corosync. The daemons themselves are started by systemd."""
+"""The version options of pacemakerd. The daemon itself is started by systemd."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from hasim.cib import Unsupported
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import program
 from hasim.tools.common.version import format_features, format_version
-from hasim.tools.runtime.live_access import require_node_context
 
 
 @program("pacemakerd")
@@ -18,14 +17,4 @@ def pacemakerd(context: ProgramContext, arguments: list[str]) -> int:
         context.out(format_features(context.dialect))
     else:
         raise Unsupported(f"{' '.join(['pacemakerd', *arguments])} (use systemctl)")
-    return 0
-
-
-@program("corosync")
-def corosync(context: ProgramContext, arguments: list[str]) -> int:
-    """Print the version of the installed package (``-v``)."""
-    if arguments != ["-v"]:
-        raise Unsupported(f"{' '.join(['corosync', *arguments])} (use systemctl)")
-    version = require_node_context(context).machine.packages.get("corosync", "").partition("-")[0]
-    context.out(f"Corosync Cluster Engine, version '{version}'\n")
     return 0

@@ -179,19 +179,22 @@ class Invocation:
             self.out("Canceled")
             raise PcsExit(0)
 
-    def raise_if_failed(self) -> None:
+    def raise_if_failed(self, hint: str = "") -> None:
         """Abort with pcs's final error message if any error has been reported."""
         if self.failed:
-            self._exit_with_summary()
+            self._exit_with_summary(hint)
 
-    def fail(self, text: str) -> NoReturn:
+    def fail(self, text: str, hint: str = "") -> NoReturn:
         """Report an error and abort with pcs's final error message."""
         self.error(text)
-        self._exit_with_summary()
+        self._exit_with_summary(hint)
 
-    def _exit_with_summary(self) -> NoReturn:
+    def _exit_with_summary(self, hint: str) -> NoReturn:
+        """Print the final error message, and on a simulated node a line of advice from hasim."""
         if self.release is not PcsRelease.V0_9:
             self.err(f"Error: {CANNOT_CONTINUE}")
+        if hint and self.context.node:
+            self.err(hint)
         raise PcsExit
 
     def require_node(self) -> None:

@@ -158,6 +158,26 @@ def test_validation_matches_real_corosync(line: str, tmp_path: Path) -> None:
     assert status == done.returncode
 
 
+@pytest.mark.parametrize(
+    ("edit", "status", "stderr", "logged"),
+    [
+        ("", 0, "", "exiting normally"),
+        ("s/corosync_votequorum/other/", 0, "", "exiting normally"),
+        ("s/^quorum {/quorum/", 8, "Line is not opening or closing section or key value", ""),
+        ("s/token: 1000/token: 1/", 8, "", "exiting with status 8 at main.c:1445."),
+        ("s/nodeid: 2/nodeid: 65535/", 0, "", "exiting normally"),
+        ("s/nodeid: 2/nodeid: 65536/", 8, "", "exiting with status 8 at main.c:1417."),
+        ("s/nodeid: 2/nodeid: 1/; /to_stderr/d", 8, "error   [MAIN  ] Nodeid 1 appears twice", "main.c:1445."),
+    ],
+)
+def test_configuration_check_reports_like_corosync_3(edit: str, status: int, stderr: str, logged: str) -> None:
+    session = Session("two-servers", links=2)
+    result = session.run("node1", f"sed -i '{edit}' {CONF}; corosync -t")
+    assert (result.exit, bool(result.stderr)) == (status, bool(stderr))
+    assert stderr in result.stderr
+    assert logged in session.run("node1", "tail -n 1 /var/log/cluster/corosync.log").stdout
+
+
 def restart_with(text: str) -> Session:
     """Return a Corosync 2 cluster that was started with the given totem settings."""
     session = create_stopped_cluster(Dialect.V1_1, "")

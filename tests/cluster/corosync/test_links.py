@@ -39,9 +39,7 @@ def test_tools_show_status_of_each_link() -> None:
     assert "LINK: 1 udp (192.168.1.201->192.168.1.202) enabled disconnected" in run_command(
         session, "corosync-cfgtool -n"
     )
-    assert "[KNET  ] link: host: 3232235722 link: 1 is down" in run_command(
-        session, "cat /var/log/cluster/corosync.log"
-    )
+    assert "[KNET  ] link: host: 2 link: 1 is down" in run_command(session, "cat /var/log/cluster/corosync.log")
 
 
 def test_second_network_carries_non_corosync_traffic() -> None:

@@ -153,6 +153,7 @@ def _enable_encryption(text: str) -> str:
         text.replace("crypto_cipher: none", "crypto_cipher: aes256")
         .replace("crypto_hash: none", "crypto_hash: sha256")
         .replace("transport: udp", "transport: knet")
+        .replace("nodeid: 323223572", "nodeid: ")
     )
 
 

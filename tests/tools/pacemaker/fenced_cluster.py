@@ -6,7 +6,7 @@ from hasim.session import Session
 
 CONF = """\
 property no-quorum-policy=ignore stonith-enabled=true stonith-timeout=20s
-primitive apc stonith:fence_apc params ip=192.168.0.250 login=apc passwd=apc pcmk_host_list="node1 node2" \\
+primitive apc stonith:fence_apc params ip=192.168.0.250 login=apc passwd=apc pcmk_host_map="node1:1;node2:2" \\
   op monitor interval=60s
 primitive d ocf:pacemaker:Dummy op monitor interval=10s
 location l d 100: node2

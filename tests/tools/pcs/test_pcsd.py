@@ -222,7 +222,10 @@ def test_setup_on_ubuntu_must_replace_default_cluster(first: str, option: str) -
     for node in NODES:
         run_command(session, "apt update && apt install -y pacemaker pcs && echo hacluster:acorn | chpasswd", node)
     run_command(session, AUTH)
-    assert "seems to be in a cluster already" in run_command(session, SETUP, status=1)
+    refusal = run_command(session, SETUP, status=1)
+    assert "found to be running" in refusal
+    assert "configuration files have been found" in refusal
+    assert "Some nodes are already in a cluster" in refusal
     for node in NODES[:2]:
         run_command(session, f"{first} && apt install -y corosync-qdevice", node)
     run_command(session, f"{SETUP}{option} --wait")

@@ -39,6 +39,7 @@ from hasim.core.scheduler.working_set import (
 )
 from hasim.core.scores import CauseDetail, CauseKind
 
+_PACEMAKER_3_FEATURE_SET = (3, 20)
 _KNOWN_STATUSES = frozenset(
     {ExecutionStatus.PENDING, ExecutionStatus.DONE, *range(ExecutionStatus.TIMEOUT, ExecutionStatus.NO_SECRETS + 1)}
 )
@@ -72,7 +73,7 @@ class HistoryState:
 
 def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
     """Update the history state with one history entry."""
-    if operation.operation not in RECORDED_TASKS or operation.status not in _KNOWN_STATUSES:
+    if not _affects_state(state.cluster, operation) or operation.status not in _KNOWN_STATUSES:
         return
     if not 0 <= operation.rc <= 255 and not state.cluster.policy.takes_any_exit_status:
         return
@@ -93,6 +94,13 @@ def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
         _update_role(state, result, result.rc)
     else:
         _handle_failure(state, result)
+
+
+def _affects_state(cluster: WorkingSet, operation: HistoryEntry) -> bool:
+    """Return whether an entry counts. A cluster older than 3.0 also reacts to a recurring operation of any name."""
+    if operation.operation in RECORDED_TASKS:
+        return True
+    return operation.interval_ms > 0 and cluster.cib.feature_set < _PACEMAKER_3_FEATURE_SET
 
 
 # Expired failures

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
+from difflib import get_close_matches
 from functools import cache
 
 from hasim.cib import Element, Unsupported
@@ -18,6 +19,7 @@ from hasim.cluster.agents.script_metadata import list_entries, parse_metadata
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import Simulation
 from hasim.data import load_toml, split_toml
+from hasim.i18n.notices import format_notice
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import list_agent_scripts, read_agent_script
 from hasim.linux.packages.executables import AGENTS
@@ -38,6 +40,9 @@ FENCING_PARAMETERS = (
     ),
 )
 """Parameters that every fence device accepts, because the fencer reads them."""
+
+_MIN_SIMILARITY = 0.75
+"""The minimum `difflib` ratio at which an agent type counts as a misspelling of another."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +152,25 @@ def list_agent_names() -> list[str]:
     machine = _get_machine()
     local = (*list_agent_scripts(machine.files), *_list_services(machine)) if machine is not None else ()
     return sorted({*split_toml("agents"), *_list_simulated_agents(), *local})
+
+
+def format_agent_hint(name: str, *, omit: str = "") -> str:
+    """Return a notice that names the agent nearest to an unknown one, without the prefix `omit`, or "" if none is near.
+
+    Examples
+    --------
+    >>> format_agent_hint("ocf:haertbeat:mysql")
+    'hasim: did you mean ocf:heartbeat:mysql?'
+    """
+    names = {known.lower(): known for known in list_agent_names() if known.startswith(omit)}
+    if name in names.values():
+        return ""
+    # The type decides first, because most full names share a long prefix.
+    types = {known.rpartition(":")[2] for known in names}
+    nearest = get_close_matches(name.lower().rpartition(":")[2], types, 1, _MIN_SIMILARITY)
+    candidates = [known for known in names if known.rpartition(":")[2] in nearest]
+    matches = get_close_matches(name.lower() if ":" in name else f"ocf:heartbeat:{name.lower()}", candidates, 1, 0)
+    return format_notice("similar-agent", agent=names[matches[0]].removeprefix(omit)) if matches else ""
 
 
 def query_script_metadata(name: str) -> str | None:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Mapping
 
 from hasim.cib import Element
 from hasim.tools.crm.language import constraint_references
-from hasim.tools.crm.language.agents import AgentMetadata, get_agent, get_agent_name
+from hasim.tools.crm.language.agents import AgentMetadata, format_agent_hint, get_agent, get_agent_name
 from hasim.tools.crm.language.create import merge_elements
 from hasim.tools.crm.language.diagnostics import DiagnosticList
 from hasim.tools.crm.language.draft_cib import DraftCib, Key
@@ -133,7 +133,8 @@ class ObjectValidator:
         if known is None:
             if (self.draft.inventory.get_property("symmetric-cluster") or "true") != "true":
                 return worst
-            self.messages.error(f"{get_agent_name(expanded)}: no such resource agent")
+            name = get_agent_name(expanded)
+            self.messages.error(f"{name}: no such resource agent", format_agent_hint(name))
             return 2
         worst = max(worst, self._check_operations(item.id, expanded, known))
         worst = max(worst, self._check_operation_values(item))

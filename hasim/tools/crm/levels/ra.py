@@ -6,7 +6,13 @@ from hasim.cib import Unsupported
 from hasim.cluster.agents import is_stub
 from hasim.cluster.support.agent_notices import describe_stub
 from hasim.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.tools.crm.language.agents import AgentMetadata, find_providers, get_agent, list_agent_names
+from hasim.tools.crm.language.agents import (
+    AgentMetadata,
+    find_providers,
+    format_agent_hint,
+    get_agent,
+    list_agent_names,
+)
 from hasim.tools.crm.message_writer import format_columns
 from hasim.tools.crm.shell import CrmShell
 
@@ -80,7 +86,7 @@ def show_info(shell: CrmShell, arguments: list[str]) -> bool:
     name = _resolve_agent_name(arguments)
     metadata = get_agent(name)
     if metadata is None:
-        shell.console.error(f"{name}: got no meta-data, does this RA exist?")
+        shell.console.error(f"{name}: got no meta-data, does this RA exist?", format_agent_hint(name))
         return False
     shell.console.page(_describe_agent(metadata))
     return True
@@ -106,7 +112,7 @@ def validate(shell: CrmShell, arguments: list[str]) -> bool:
     """Validate parameters with an agent: ``validate [CLASS:[PROVIDER:]]TYPE [NAME=VALUE...]``."""
     name = _resolve_agent_name(arguments[:1])
     if get_agent(name) is None:
-        shell.console.error(f"{name}: got no meta-data, does this RA exist?")
+        shell.console.error(f"{name}: got no meta-data, does this RA exist?", format_agent_hint(name))
         return False
     short = next((number for number, pair in enumerate(arguments[1:]) if "=" not in pair), None)
     if short is not None:

@@ -8,7 +8,7 @@ from datetime import datetime
 from hasim.cib import Cib, Element
 from hasim.cib.dates import add_period, parse_date
 from hasim.cib.schema.integrity import find_schema_violations
-from hasim.core.scheduler.model import Clone, Node, Resource
+from hasim.core.scheduler.model import Clone, Group, Node, Resource
 from hasim.tools.common.exit_codes import ToolError
 from hasim.tools.pacemaker.crm_resource.invocation import (
     EXISTS,
@@ -20,7 +20,7 @@ from hasim.tools.pacemaker.crm_resource.invocation import (
 
 _DURATION = re.compile(r"P(?=.)(\d+Y)?(\d+M)?(\d+W)?(\d+D)?(T(\d+H)?(\d+M)?(\d+S)?)?$")
 _UNITS = ("years", "months", "weeks", "days", "", "hours", "minutes", "seconds")
-_INVALID_CONFIGURATION = 78
+_INVALID_CONFIGURATION, _MULTIPLE = 78, 109
 
 
 def move(run: Invocation) -> int:
@@ -31,7 +31,9 @@ def move(run: Invocation) -> int:
     promoted, resource = _resolve_promoted_scope(run, resource)
     present, number = _find_current_node(resource, promoted)
     if number > 1 and not _is_clone_part(resource):
-        raise ToolError("crm_resource: Error performing operation: Resource active on multiple nodes", 1)
+        if run.dialect.uses_legacy_messages:
+            raise ToolError("crm_resource: Error performing operation: Resource active on multiple nodes", 1)
+        raise ToolError("crm_resource: Error performing operation: Multiple items match request", _MULTIPLE)
     already = present is target
     if already and not run.force:
         raise _is_already_there(run)
@@ -133,12 +135,22 @@ def _find_current_node(resource: Resource, promoted: bool) -> tuple[Node | None,
     instances = list_promoted_instances(resource)
     if instances or promoted:
         return (instances[-1].current_node if len(instances) == 1 else None), len(instances)
-    nodes = list_active_nodes(resource)
+    nodes = _list_locations(resource)
     return (nodes[0] if len(nodes) == 1 else None), len(nodes)
 
 
+def _list_locations(resource: Resource) -> list[Node]:
+    """Return the nodes where a resource is active. Pacemaker counts a group's node again for each unmanaged member."""
+    if not isinstance(resource, Group):
+        return list_active_nodes(resource)
+    nodes: list[Node] = []
+    for member in resource.children:
+        nodes += [node for node in list_active_nodes(member) if node not in nodes or not member.managed]
+    return nodes
+
+
 def _ban_current(run: Invocation, resource: Resource) -> int:
-    nodes, instances = list_active_nodes(resource), list_promoted_instances(resource)
+    nodes, instances = _list_locations(resource), list_promoted_instances(resource)
     present = nodes[0] if len(nodes) == 1 else None
     if present is None and len(instances) == 1:
         present = instances[0].current_node

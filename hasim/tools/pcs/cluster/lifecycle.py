@@ -10,7 +10,7 @@ from hasim.cib import Unsupported
 from hasim.cluster.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM
 from hasim.cluster.daemons.controller import find_dc
 from hasim.cluster.world import Simulation
-from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes, load_corosync_conf, require_corosync_nodes
+from hasim.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes, require_corosync_nodes
 from hasim.tools.pcs.cluster.pcsd_client import LOCAL, PcsdError, get_simulation, log_in, run_on_node, write_on_node
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -74,7 +74,7 @@ def start(run: Invocation, words: list[str]) -> None:
     if nodes:
         start_nodes(run, nodes)
     else:
-        if load_corosync_conf(run) is None:
+        if not run.context.files.exists(PATH):
             raise PcsError("cluster is not currently configured on this node")
         if run.release is not PcsRelease.V0_9:
             run.err("Starting Cluster...")

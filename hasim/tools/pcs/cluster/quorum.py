@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+import re
+
+from hasim.tools.corosync.quorumtool import NOT_QUORATE
 from hasim.tools.pcs.arguments import parse_assignments
 from hasim.tools.pcs.cluster.config import push, read_conf
 from hasim.tools.pcs.cluster.corosync_conf import (
+    get_node_name,
     load_corosync_conf,
     remove_empty_sections,
     set_section_options,
@@ -16,6 +19,7 @@ from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.tools.pcs.stonith.device import confirm_fencing, format_confirm_warning
 
 _LAST_MAN_STANDING = "last_man_standing"
 _OPTIONS = ("auto_tie_breaker", "last_man_standing", "last_man_standing_window", "wait_for_all")
@@ -26,7 +30,9 @@ def show_status(run: Invocation, words: list[str]) -> None:
     """Show votes and quorum."""
     run.require_node()
     code, text = run.run_program("corosync-quorumtool", "-p")
-    if code not in (0, 2):
+    if code == NOT_QUORATE and not run.context.dialect.has_corosync_2:
+        raise PcsError("Unable to get quorum status: ")  # pcs does not expect this exit status of Corosync 3.
+    if code not in (0, NOT_QUORATE):
         raise PcsError(f"Unable to get quorum status: {text.strip()}")
     run.out(text.rstrip("\n"))
 
@@ -95,4 +101,22 @@ def unblock(run: Invocation, words: list[str]) -> None:
         raise PcsError("cluster is not waiting for nodes to establish quorum")
     if code:
         raise PcsError("unable to check quorum status")
-    raise Unsupported("pcs quorum unblock: canceling the wait for all nodes")
+    keys = run.run_program("corosync-cmapctl", "runtime.")[1]
+    joined = re.findall(r"members\.(\d+)\.status .*= joined", keys)
+    entries = read_conf(run).first("nodelist").all("node")
+    unjoined = sorted(get_node_name(entry) for entry in entries if entry.keys.get("nodeid") not in joined)
+    if not unjoined:
+        raise PcsError("no unjoined nodes found")
+    danger = (
+        f"If node(s) {format_quoted_list(unjoined)} are not powered off or they do have access to shared resources, "
+        "data corruption and/or cluster failure may occur"
+    )
+    run.confirm(danger)
+    if run.is_confirmed:
+        run.warn(danger)
+    for node in unjoined:
+        run.warn(format_confirm_warning(node))
+        confirm_fencing(run, node)
+    run.run_program("corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1")
+    run.err("Quorum unblocked")
+    run.err("Waiting for nodes canceled")

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from hasim.cib import Unsupported
 from hasim.cluster.corosync.conf import AUTHKEY
-from hasim.data import read_rootfs
+from hasim.cluster.daemons import cibstore
 from hasim.i18n.notices import format_notice
 from hasim.linux.network.reachability import is_address, resolve
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
@@ -207,18 +207,27 @@ def check_hosts(run: Invocation, names: list[str]) -> None:
     """Abort if a host is unauthenticated or unreachable. Unless forced, also abort if it belongs to a cluster."""
     require_known_hosts(run, names)
     in_cluster = "The host seems to be in a cluster already as"
+    is_occupied = False
     for name in select_reachable(run, names):
         services = ("corosync", "pacemaker")
         if running := [unit for unit in services if not run_on_node(run, name, "systemctl", "is-active", unit)[0]]:
+            is_occupied = True
             noun, verb = ("services", "are") if len(running) > 1 else ("service", "is")
             run.error_unless_forced(
                 f"{name}: {in_cluster} the following {noun} {verb} found to be running: {format_quoted_list(running)}. "
                 f"If the host is not part of a cluster, stop the {noun} and retry"
             )
-        status, conf = run_on_node(run, name, "cat", PATH)[:2]
-        # As tutorials for Ubuntu 22.04 show, the packaged file does not block setup once the services are stopped.
-        if status == 0 and conf != read_rootfs("/etc/corosync/corosync.conf", hostname=name):
-            run.error_unless_forced(f"{name}: {in_cluster} cluster configuration files have been found on the host")
+        if any(run_on_node(run, name, "test", "-e", path)[0] == 0 for path in (PATH, cibstore.PATH)):
+            is_occupied = True
+            run.error_unless_forced(
+                f"{name}: {in_cluster} cluster configuration files have been found on the host. If the host is not "
+                f"part of a cluster, run 'pcs cluster destroy' on host '{name}' to remove those configuration files"
+            )
+    if is_occupied and not run.force:
+        run.error_unless_forced(
+            "Some nodes are already in a cluster. Enforcing this will destroy existing cluster on those nodes. You "
+            "should remove the nodes from their clusters instead to keep the clusters working properly"
+        )
     run.raise_if_failed()
 
 

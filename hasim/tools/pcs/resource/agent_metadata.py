@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.cib import Element
-from hasim.tools.crm.language.agents import AgentAction, AgentMetadata, get_agent, list_agent_names
+from hasim.tools.crm.language.agents import AgentAction, AgentMetadata, format_agent_hint, get_agent, list_agent_names
 from hasim.tools.pcs.cib_edits import get_value
 from hasim.tools.pcs.error_messages import format_invalid_options, format_missing_options
 from hasim.tools.pcs.errors import PcsUsageError
@@ -104,7 +104,8 @@ def resolve_agent_name(run: Invocation, text: str) -> AgentName:
             run.fail(
                 f"Invalid resource agent name '{text}'. Use standard:provider:type when standard is 'ocf' or "
                 "standard:type otherwise. List of standards and providers can be obtained by using commands 'pcs "
-                "resource standards' and 'pcs resource providers'."
+                "resource standards' and 'pcs resource providers'.",
+                format_agent_hint(text),
             )
     matching = [
         name for name in list_agent_names() if name.startswith("ocf:") and name.split(":")[2].lower() == text.lower()
@@ -115,7 +116,7 @@ def resolve_agent_name(run: Invocation, text: str) -> AgentName:
         listed = " or ".join(f"'{name}'" for name in sorted(matching))
         run.error(f"Multiple agents match '{text}', please specify full name: {listed}")
     elif not matching:
-        run.error(f"Unable to find agent '{text}', try specifying its full name")
+        run.fail(f"Unable to find agent '{text}', try specifying its full name", format_agent_hint(text))
     run.raise_if_failed()
     run.err(f"Assumed agent name '{matching[0]}' (deduced from '{text}')")
     return split_name(matching[0])
@@ -126,7 +127,7 @@ def find_agent(run: Invocation, text: str) -> ResolvedAgent:
     resolved = resolve_agent(resolve_agent_name(run, text))
     if resolved.agent is None:
         run.report_unknown(format_missing_agent(resolved.name))
-        run.raise_if_failed()
+        run.raise_if_failed(format_agent_hint(str(resolved.name)))
     return resolved
 
 

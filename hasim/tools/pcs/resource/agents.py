@@ -9,7 +9,7 @@ from hasim.cluster.agents import is_stub
 from hasim.cluster.daemons.cibstore import create_empty_cib
 from hasim.cluster.support.agent_notices import describe_stub
 from hasim.i18n.notices import format_notice
-from hasim.tools.crm.language.agents import AgentMetadata, AgentParameter, list_agent_names
+from hasim.tools.crm.language.agents import AgentMetadata, AgentParameter, format_agent_hint, list_agent_names
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.config_text import indent_lines
 from hasim.tools.pcs.errors import PcsError, PcsUsageError
@@ -80,9 +80,9 @@ def describe_fence_agent(run: Invocation, words: list[str]) -> None:
 
 def _describe(run: Invocation, name: AgentName) -> None:
     resolved = resolve_agent(name)
-    if resolved.agent is None:
-        raise PcsError(format_missing_agent(name))
     is_fence = name.standard == "stonith"
+    if resolved.agent is None:
+        raise PcsError(format_missing_agent(name), format_agent_hint(str(name), omit="stonith:" if is_fence else ""))
     lines = [name.type if is_fence else str(name)]
     options = [
         _format_parameter(resolved.agent, parameter)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from hasim.cib import Unsupported
-from hasim.tools.crm.language.agents import list_agent_names
+from hasim.tools.crm.language.agents import format_agent_hint, list_agent_names
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.tools.pcs.command_registry import command, register_unsupported
 from hasim.tools.pcs.config_text import indent_lines
@@ -48,7 +48,7 @@ def create(run: Invocation, words: list[str]) -> None:
     agent = resolve_agent(AgentName("stonith", "", type_))
     if agent.agent is None:
         run.report_unknown(format_missing_agent(agent.name))
-        run.raise_if_failed()
+        run.raise_if_failed(format_agent_hint(str(agent.name), omit="stonith:"))
     defaults = "--no-default-ops" not in run.options
     primitive = make_primitive(run, id, agent, parameters, described, meta, default_operations=defaults, kind="stonith")
     cib = run.cib
@@ -173,17 +173,27 @@ def confirm(run: Invocation, words: list[str]) -> None:
     """Confirm that a node is powered off. Without a terminal, --force is required."""
     if len(words) != 1:
         raise PcsError("must specify one (and only one) node to confirm fenced")
-    danger = (
-        f"If node '{words[0]}' is not powered off or it does have access to shared resources, data corruption and/or "
-        "cluster failure may occur"
-    )
+    danger = format_confirm_warning(words[0])
     run.confirm(danger)
     if run.is_confirmed:
         run.warn(danger)
-    code, text = run.run_program("stonith_admin", "-C", words[0])
+    confirm_fencing(run, words[0])
+
+
+def format_confirm_warning(node: str) -> str:
+    """Return the warning about confirming that a node is powered off."""
+    return (
+        f"If node '{node}' is not powered off or it does have access to shared resources, data corruption and/or "
+        "cluster failure may occur"
+    )
+
+
+def confirm_fencing(run: Invocation, node: str) -> None:
+    """Tell the fencer that a node is powered off."""
+    code, text = run.run_program("stonith_admin", "-C", node)
     if code:
-        raise PcsError(f"unable to confirm fencing of node '{words[0]}'\n{text}")
-    run.out(f"Node: {words[0]} confirmed fenced")
+        raise PcsError(f"unable to confirm fencing of node '{node}'\n{text}")
+    run.out(f"Node: {node} confirmed fenced")
 
 
 @command("stonith history", "[show [<node>]] | cleanup [<node>] | update", options="", default_of=None)
