@@ -17,6 +17,7 @@ from hasim.cib import is_number
 from hasim.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import render_program
+from hasim.linux.services.unitfile import list_enablement_links, read_unit
 from hasim.util.fast_replace import replace
 
 REPOS = "/etc/yum.repos.d"
@@ -200,9 +201,9 @@ def add_package(machine: Machine, package: Package, now: float = 0.0) -> Machine
             files = _folder(files, path, now).link(path, goal, now=now)
     for directory in package.tmpfiles:
         files = files.mkdir(directory, now=now, parents=True)
-    for unit in package.enabled:
-        link = f"/etc/systemd/system/multi-user.target.wants/{unit}"
-        files = _folder(files, link, now).link(link, f"/usr/lib/systemd/system/{unit}", now=now)
+    for unit in filter(None, [read_unit(files, name) for name in package.enabled]):
+        for link in list_enablement_links(unit):
+            files = _folder(files, link, now).link(link, unit.path, now=now)
     for user in package.users:
         if f"\n{user.partition(':')[0]}:" not in files.read("/etc/passwd"):
             files = files.append("/etc/passwd", user + "\n", now=now)

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Cib, Element, write_xml
+from hasim.cib.schema.enumerations import list_allowed_values
 from hasim.tools.crm.language.schema import CibSchema
 
 _MEMBERS = {"group": ("primitive",), "clone": ("primitive", "group"), "master": ("primitive", "group")}
@@ -46,6 +47,8 @@ def _find_errors(element: Element, schema: CibSchema) -> Iterator[Fault]:
             (element, "Expecting an element rule, got nothing"),
             (element, f"Element {tag} failed to validate content"),
         ]
+    if tag == "primitive" and element.get("class") not in (None, *list_allowed_values(tag, "class", None)):
+        yield [(element, "Invalid sequence in interleave"), (element, f"Element {tag} failed to validate content")]
     if tag in ("primitive", "template"):
         for operations in element.all("operations"):
             for operation in operations.all("op"):

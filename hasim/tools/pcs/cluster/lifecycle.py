@@ -106,14 +106,14 @@ def _has_joined(sim: Simulation, node: str) -> bool:
     return bool(find_dc(sim, node))
 
 
-def start_nodes(run: Invocation, nodes: list[str]) -> None:
+def start_nodes(run: Invocation, nodes: list[str], *, is_quiet: bool = False) -> None:
     """Start the cluster on the given nodes. Raises PcsError if any node fails to start."""
     failed: list[str] = []
     for node in nodes:
         code, text = control_services(run, node, "start")
         if code:
             failed.append(f"{node}: {text.strip()}")
-        elif run.release is not PcsRelease.V0_9:
+        elif run.release is not PcsRelease.V0_9 and not is_quiet:
             run.err(f"{node}: Starting Cluster...")
     if failed:
         raise PcsError("unable to start all nodes\n" + "\n".join(failed))

@@ -67,7 +67,7 @@ def add(run: Invocation, words: list[str]) -> None:
         run.err(f"{name}: Cluster enabled")
     if "--start" in run.options:
         run.err(f"Starting cluster on hosts: '{name}'...")
-        start_nodes(run, [name])
+        start_nodes(run, [name], is_quiet=True)
         if "--wait" in run.options:
             wait_for_nodes(run, [name])
 

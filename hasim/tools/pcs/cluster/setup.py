@@ -124,7 +124,7 @@ def setup(run: Invocation, words: list[str]) -> None:
             run.err(f"{name}: Cluster enabled")
     if "--start" in run.options:
         run.err(f"Starting cluster on hosts: {listed}...")
-        start_nodes(run, names)
+        start_nodes(run, names, is_quiet=True)
         if "--wait" in run.options:
             wait_for_nodes(run, names)
 
