@@ -13,13 +13,14 @@ from functools import cached_property, reduce
 from itertools import combinations, product
 from typing import Any, Final, NamedTuple
 
-from hasim.cib import Element
+from hasim.cib import Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import add, format_score, parse_score
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.status import http_client
 from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, OperationStartRecord
+from hasim.cluster.world import World
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -105,7 +106,7 @@ def _format_value(value: Any) -> str:
     return str(value).lower() if isinstance(value, bool) else re.sub(r"^([+-]?)inf$", r"\1INFINITY", str(value))
 
 
-def _iter_ordered_pairs(order: Element) -> Iterator[tuple[tuple[str, str], tuple[str, str]]]:
+def iter_ordered_pairs(order: Element) -> Iterator[tuple[tuple[str, str], tuple[str, str]]]:
     """Yield every two (resource, action) pairs that an ``rsc_order`` element orders, the earlier one first."""
     if (first := order.get("first")) and (then := order.get("then")):
         action = order.get("first-action") or "start"
@@ -116,6 +117,16 @@ def _iter_ordered_pairs(order: Element) -> Iterator[tuple[tuple[str, str], tuple
         yield from product(earlier, members)
         yield from combinations(members, 2) if parse_boolean(element.get("sequential")) is not False else ()
         earlier += members
+
+
+def unpack_with_constraints(cib: Cib, world: World) -> WorkingSet:
+    """Unpack a CIB, including its location and colocation constraints, at the time of a world."""
+    cluster = unpack_cluster(cib, int(world.now), zone=get_timezone(world.timezone))
+    for element in cluster.cib.constraints.all("rsc_location"):
+        unpack_location(cluster, element)
+    for element in cluster.cib.constraints.all("rsc_colocation"):
+        unpack_colocation(cluster, element)
+    return cluster
 
 
 def _combine(findings: Iterable[Finding]) -> Finding:
@@ -170,13 +181,7 @@ class ConditionChecker:
 
     @cached_property
     def _cluster(self) -> WorkingSet:
-        world = self._session.world
-        cluster = unpack_cluster(predicates.get_cib(self._session), int(world.now), zone=get_timezone(world.timezone))
-        for element in cluster.cib.constraints.all("rsc_location"):
-            unpack_location(cluster, element)
-        for element in cluster.cib.constraints.all("rsc_colocation"):
-            unpack_colocation(cluster, element)
-        return cluster
+        return unpack_with_constraints(predicates.get_cib(self._session), self._session.world)
 
     def _list_resources(self, name: str = "") -> list[Resource]:
         found = (resource for top in self._cluster.resources for resource in top.walk() if not resource.removed)
@@ -341,7 +346,7 @@ class ConditionChecker:
         findings = []
         expected = {"first-action": first_action, "then-action": then_action, "kind": kind}
         for element in self._cluster.cib.constraints.all("rsc_order"):
-            for (before, before_action), (after, after_action) in _iter_ordered_pairs(element):
+            for (before, before_action), (after, after_action) in iter_ordered_pairs(element):
                 earlier, later = self._list_resources(before), self._list_resources(after)
                 if earlier and later and self._is_related(earlier[0], first) and self._is_related(later[0], then):
                     actual = {"first-action": before_action, "then-action": after_action}

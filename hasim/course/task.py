@@ -6,10 +6,8 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.world import World
 from hasim.course.availability import run_trial
 from hasim.course.conditions import ConditionChecker, Finding
@@ -20,6 +18,9 @@ from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import hide_history
 from hasim.session import Session, SessionError
+
+if TYPE_CHECKING:
+    from hasim.course.harm import Baseline
 
 _LEARNER_ERRORS: Final = (LookupError, SessionError)
 """The errors of conditions that indicate a missing or stopped part of the learner's cluster."""
@@ -68,7 +69,6 @@ def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
     conditions = {
         "up": base["up"],
         "repaired": variant.get("repaired"),
-        "safeguards": base["safeguards"],
         "failover": {"failover": base["failover"] | variant.get("failover", {})},
     }
     hints = {key: partial(translate, f"incident.unmet.{key}") for key in ("up", "repaired")}
@@ -148,6 +148,7 @@ class Task:
     goals: tuple[Goal, ...]
     misconceptions: tuple[Misconception, ...] = ()
     incident: Incident | None = None
+    _baselines: list[tuple[World, Baseline]] = field(default_factory=list, init=False, compare=False)
 
     def __repr__(self) -> str:
         return f"<Task {self.name!r}>"
@@ -191,8 +192,8 @@ class Task:
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Evaluate the goals against a session.
 
-        Except in a step, removing an initial resource or changing its agent adds an unmet goal, unless the task
-        lists the resource under ``removes``.
+        Except in a step, a cluster that meets them is also compared with the initial and the solved cluster. Any other
+        harm adds an unmet goal. Testing it last keeps a live checklist fast and the cause of an incident hidden.
 
         Parameters
         ----------
@@ -209,19 +210,29 @@ class Task:
             The state of each goal, and a hint if the task is unsolved.
         """
         goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
-        replaced = [] if self.is_step else _find_replaced_resources(session)
-        if names := ", ".join(name for name in replaced if name not in self.variant.get("removes", ())):
-            goals += ((translate("exercise.replaced", lang, names=names), False),)
         if all(met for _, met in goals):
-            return ExerciseResult(True, goals)
+            harm = Finding(True) if self.is_step else self._examine_harm(session, lang)
+            if harm.met:
+                return ExerciseResult(True, goals)
+            return ExerciseResult(
+                False, (*goals, (translate("harm.goal", lang), False)), hint=harm.text, trial=harm.trial
+            )
         unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
         trial: Inputs = next(filter(None, (goal.examine(session, lang).trial for goal in unmet)), ())
         for mistake in self.misconceptions:
             if mistake.is_present(session, self.goals, lang):
                 return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
-        if names:
-            return ExerciseResult(False, goals, hint=translate("exercise.replaced.hint", lang, names=names))
         return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
+
+    def _examine_harm(self, session: Session, lang: str) -> Finding:
+        from hasim.course.harm import Baseline  # Not needed for the first cluster view.
+
+        start = session.initial_world
+        if not self._baselines or self._baselines[0][0] is not start:
+            healthy = session.setup_steps[self.incident.history_index].world if self.incident else None
+            solution = self.list_solution(nodes=session.nodes)
+            self._baselines[:] = [(start, Baseline(start, solution, healthy, self.variant.get("removes", ())))]
+        return self._baselines[0][1].examine(session.world, lang)
 
     def evaluate_since(self, session: Session, since: int) -> ExerciseResult:
         """Evaluate a step that began when the history of `session` had the length `since`."""
@@ -237,7 +248,7 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
             count = 2 if goal.examine(session, lang).trial else 1  # A test is described before its result.
             text = "".join(re.split(r"(?<=\. )|(?<=。)", goal.explain(session, lang))[:count]).strip()
         observations.append("" if any(text in earlier for earlier in observations) else text)
-    return observations
+    return observations + [result.hint] * (len(result.goals) - len(task.goals))  # What else was harmed.
 
 
 def _explain_goals(unmet: list[Goal], session: Session, lang: str) -> str:
@@ -248,24 +259,3 @@ def _explain_goals(unmet: list[Goal], session: Session, lang: str) -> str:
     places = ", ".join(f"{name} ({', '.join(nodes)})" for name, nodes in session.running().items() if nodes)
     running = places or translate("exercise.none", lang)
     return translate("exercise.unmet", lang, goal=unmet[0].text.render(lang), running=running)
-
-
-def _find_replaced_resources(session: Session) -> list[str]:
-    """List the initial resources that were removed or given another agent.
-
-    Otherwise, a Dummy agent would satisfy most goals. Fence devices are exempt, because goals test their effect.
-    """
-    current = _list_agents(session.world)
-    return [
-        name
-        for name, agent in _list_agents(session.initial_world).items()
-        if agent[0] != "stonith" and current.get(name) != agent
-    ]
-
-
-def _list_agents(world: World) -> dict[str, tuple[str, str, str]]:
-    config = get_current_cib(world)
-    return {
-        primitive.id: (primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or "")
-        for primitive in (list_primitives(config) if config is not None else ())
-    }

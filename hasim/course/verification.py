@@ -167,7 +167,7 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
     if result := task.evaluate(session):
         return
     observed = [replace(goal, is_opaque=False).examine(session, "en").text for goal in task.goals]
-    notes = [*observed, "To allow this, list it under 'removes'."]
+    notes = [*observed, result.hint]
     unmet = [
         f"* {text.rstrip('.')}. {note}".rstrip()
         for (text, met), note in zip(result.goals, notes, strict=False)

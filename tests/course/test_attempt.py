@@ -52,7 +52,7 @@ def test_check_does_not_reveal_the_cause() -> None:
     incident = load_incident("no-failover")
     incident.session.cleanup(incident.exercise.values["group"])
     result = incident.check()
-    assert [met for _, met in result.goals] == [True, False, True, False]
+    assert [met for _, met in result.goals] == [True, False, False]
     assert not any(word in repr(result) for word in ("ban", "constraint"))
 
 

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 import pytest
 
-from hasim.course import get_exercise
+from hasim.course import get_exercise, load_task
 from hasim.course.checks import AGENT
 
 SCRIPT = get_exercise("agents/monitor").table["solution"]["text"]
@@ -55,13 +55,13 @@ def test_fake_solution_is_rejected(name: str) -> None:
     assert get_exercise(name).evaluate(session).done is False
 
 
-def test_removed_resource_is_reported() -> None:
-    session = get_exercise("scores/home").setup.create_session()
-    session.run("node1", "crm resource stop mail")
-    session.settle()
-    session.run("node1", "crm configure delete mail")
-    marks = get_exercise("scores/home").evaluate(session).goals
-    assert marks[-1] == ("mail: the original service has not been replaced", False)
+def test_replaced_resource_is_reported() -> None:
+    attempt = load_task("scores/home")
+    attempt.solve()
+    for line in ("pcs resource delete mail", "pcs resource create mail ocf:heartbeat:Delay startdelay=0 mondelay=0"):
+        attempt.session.run("node1", line)
+        attempt.session.settle()
+    assert attempt.check().hint.startswith("mail was deleted or given another agent.")
 
 
 @pytest.mark.slow

@@ -41,7 +41,8 @@ def attempt(incident: TaskAttempt, solution: Solution, start: Session | None = N
 
 def meets_goals(incident: TaskAttempt, session: Session) -> bool:
     """Evaluate the goals, but stop at the first unmet one."""
-    return all(goal.is_met(session) for goal in incident.exercise.goals)
+    task = incident.exercise
+    return all(goal.is_met(session) for goal in task.goals) and bool(task.evaluate(session))
 
 
 @pytest.mark.slow

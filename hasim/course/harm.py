@@ -1,0 +1,108 @@
+"""The goal that every graded task shares: nothing else was harmed.
+
+An attempt is compared with the cluster before the task and after the reference solution, both as it is and after a
+reboot of all nodes. It must keep each quality on which those agree, and must add no hazard that they lack. Whatever the
+reference solution or the fault of an incident changes is left to the task's own goals.
+"""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from typing import Any, Final
+
+from hasim.cluster.settle import is_busy
+from hasim.cluster.world import Simulation, World
+from hasim.course.conditions import Finding
+from hasim.course.exercise import Inputs
+from hasim.course.survey import EITHER_NODE, Aspect, Survey
+from hasim.i18n import join_sentences, translate
+from hasim.replay.sandbox import Sandbox
+
+_IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
+    **dict.fromkeys(("votes", "links", "running"), operator.ge),
+    "monitor": operator.le,
+    "unit": lambda actual, expected: True,
+    "stickiness": lambda actual, expected: actual > 0,
+    "fence_delay": lambda actual, expected: actual == expected or (bool(actual) and EITHER_NODE in (actual, expected)),
+}
+"""How the value of an attempt is compared with the expected one, if they need not be equal."""
+_INHERITED_KINDS: Final = ("threshold", "expiry")
+"""A value that the task gives to one resource may also reach the others through a group or the defaults."""
+_LASTING_KINDS: Final = ("online", "running", "served", "unit")
+"""What the learner has started must return after a reboot, if it does with the reference solution."""
+
+
+class Baseline:
+    """What an attempt at a task must preserve.
+
+    Parameters
+    ----------
+    start : World
+        The cluster that the learner receives.
+    solution : tuple of dict
+        The inputs of the reference solution.
+    healthy : World, optional
+        The cluster before the fault of an incident.
+    removable : collection of str, optional
+        The primitives that the learner may delete or replace.
+    """
+
+    def __init__(
+        self, start: World, solution: Inputs, healthy: World | None = None, removable: Collection[str] = ()
+    ) -> None:
+        self._removable = removable
+        worlds = [_apply(start, solution), start, *([healthy] if healthy else [])]
+        self._present = [Survey(world) for world in worlds]
+        self._rebooted = [Survey(_apply(world, _list_reboot_inputs(world))) for world in worlds]
+
+    def examine(self, world: World, lang: str) -> Finding:
+        """Return whether a cluster is unharmed and, if it is not, a description of the first harm."""
+        world = _apply(world, ())
+        present = Survey(world)
+        if aspect := next(self._find_harm(present, self._present), None):
+            return Finding(False, _describe(aspect, lang))
+        reboot = _list_reboot_inputs(world)
+        lasting = {aspect for aspect in present.qualities if aspect.kind in _LASTING_KINDS}
+        if aspect := next(self._find_harm(Survey(_apply(world, reboot)), self._rebooted, lasting), None):
+            return Finding(
+                False, join_sentences([translate("harm.rebooted", lang), _describe(aspect, lang)], lang), reboot
+            )
+        return Finding(True)
+
+    def _find_harm(self, attempt: Survey, surveys: Sequence[Survey], own: Collection[Aspect] = ()) -> Iterator[Aspect]:
+        """Yield what an attempt has harmed. The aspects in `own` count even if only the solved cluster has them."""
+        solved, *earlier = surveys
+        known = {aspect for survey in (*surveys, *self._present) for aspect in survey.hazards}
+        yield from (aspect for aspect in attempt.hazards if aspect not in known)
+        changed = {(aspect.kind, value) for aspect, value in solved.qualities.items() - earlier[0].qualities.items()}
+        for aspect, expected in solved.qualities.items():
+            values = {survey.qualities[aspect] for survey in earlier if aspect in survey.qualities}
+            is_preserved = values == {expected} if values else aspect in own
+            if not (expected and is_preserved) or any(name in self._removable for name in (aspect.name, aspect.other)):
+                continue
+            actual = attempt.qualities.get(aspect)
+            if aspect.kind in _INHERITED_KINDS and (aspect.kind, actual) in changed:
+                continue
+            is_as_good = _IS_AS_GOOD.get(aspect.kind)
+            if actual is None or not (is_as_good(actual, expected) if is_as_good else actual == expected):
+                yield aspect
+
+
+def _describe(aspect: Aspect, lang: str) -> str:
+    return translate(f"harm.{aspect.kind}", lang, name=aspect.name, node=aspect.node, other=aspect.other)
+
+
+def _list_reboot_inputs(world: World) -> Inputs:
+    faults = ({"fault": fault, "node": node} for fault in ("power-off", "power-on") for node in world.nodes)
+    return (*faults, {"settle": True})
+
+
+def _apply(world: World, inputs: Inputs) -> World:
+    """Apply inputs to a copy, ignoring failed commands, and let the cluster finish its work."""
+    sandbox = Sandbox(world)
+    for data in inputs:
+        sandbox.apply(data)
+    if is_busy(Simulation(sandbox.world)):
+        sandbox.settle()
+    return sandbox.world

@@ -1,0 +1,77 @@
+"""Tests that Check rejects answers that harm something else, and accepts unusual ones that do not."""
+
+import re
+import tomllib
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from hasim import Session
+from hasim.course import TaskAttempt, load_task
+from hasim.course.selections import list_incident_ids
+from hasim.i18n import translate
+from hasim.replay.sandbox import simulate
+
+ANSWERS = tomllib.loads(Path(__file__).with_name("answers.toml").read_text(encoding="utf-8"))
+RESET_SCRIPT = [
+    "@all dnf install -y httpd; systemctl disable httpd; systemctl disable --now nginx",
+    "@all systemctl enable pacemaker corosync; systemctl start pacemaker",
+    "@all firewall-cmd --permanent --add-service=http --add-service=high-availability; firewall-cmd --reload",
+    "for name in maintenance-mode symmetric-cluster stonith-action; do crm_attribute -D -n $name; done",
+    """cibadmin --delete-all --force --xpath '//nvpair[@name="standby" or @name="target-role"]'""",
+    """cibadmin --delete-all --force --xpath '//nvpair[@name="is-managed" or @name="maintenance"]'""",
+    "cibadmin --delete-all --force --xpath //rsc_location",
+    "crm_resource --cleanup",
+]
+
+open_task = cache(load_task)
+
+
+def answer(attempt: TaskAttempt, steps: list[str], *, instead: bool = False) -> Session:
+    """Return a fork of an attempt after the reference solution and the steps, or after the steps alone."""
+    task, inputs = attempt.exercise, []
+    for step in steps:
+        line = step.format_map(attempt.values)
+        node, _, line = line[1:].partition(" ") if line.startswith("@") else (attempt.session.nodes[0], "", line)
+        inputs.append({"at": node, "run": line})
+    return simulate(
+        attempt.session, *(() if instead else task.list_solution()), *task.parse_inputs(inputs), settle=False
+    )
+
+
+@pytest.mark.exhaustive(sample=10)
+@pytest.mark.parametrize(("name", "key"), [(name, key) for name, answers in ANSWERS.items() for key in answers])
+def test_answer_gets_its_verdict(name: str, key: str) -> None:
+    attempt, case = open_task(name), ANSWERS[name][key]
+    session = answer(attempt, case["steps"], instead=case.get("instead", False))
+    assert not [step.result for step in session.history[-2 * len(case["steps"]) :] if step.result.exit]
+    result = attempt.exercise.evaluate(session)
+    if "harm" not in case:
+        assert result, result.hint
+        return
+    message = translate(f"harm.{case['harm']}", "en", name="@", node="@", other="@")
+    assert re.search(re.escape(message).replace("@", ".+"), result.hint), result.hint
+    assert (result.done, result.goals[-1]) == (False, ("nothing else was harmed", False))
+
+
+def test_harm_after_a_reboot_can_be_watched() -> None:
+    attempt = open_task("no-failover")
+    session = answer(attempt, ["@all systemctl disable pacemaker corosync"])
+    result = attempt.exercise.evaluate(session, lang="ja")
+    assert result.hint.startswith(translate("harm.rebooted", "ja"))
+    assert simulate(session, *result.trial, settle=False).view() is None
+
+
+def test_harm_is_not_reported_while_the_cause_remains() -> None:
+    attempt = open_task("no-failover")
+    result = attempt.exercise.evaluate(answer(attempt, ["crm configure delete {group}-home"], instead=True))
+    assert len(result.goals) == len(attempt.exercise.goals)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("name", list_incident_ids())
+def test_resetting_everything_is_not_a_repair(name: str) -> None:
+    attempt = load_task(name)
+    assert not attempt.exercise.evaluate(answer(attempt, RESET_SCRIPT, instead=True))
