@@ -190,7 +190,10 @@ def _list_symptoms(session: Session, slip: Slip) -> set[str]:
         return symptoms | {"no cluster", *(f"{node} is not online" for node in session.nodes)}
     symptoms |= {f"{node} is not online" for node in session.nodes if view.nodes.get(node) != "online"}
     symptoms |= {f"{name} has failed" for name, counts in view.failcounts.items() if counts}
-    symptoms |= {f"{name} runs on {len(nodes)} nodes" for name, nodes in session.running().items() if len(nodes) != 1}
+    cloned = {item.id for clone in cib.resources.all("clone") for item in clone.walk()}
+    counts = {name: len(nodes) for name, nodes in session.running().items()}
+    symptoms |= {f"{name} is stopped" for name, count in counts.items() if not count}
+    symptoms |= {f"{name} is active twice" for name, count in counts.items() if count > 1 and name not in cloned}
     symptoms |= set() if view.quorate else {"no quorum"}
     sim, typo = Simulation(session.world), _find_typo(slip)
     if "httpd" in session.running() and (address := http_client.find_floating_address(sim)):

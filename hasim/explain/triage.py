@@ -45,14 +45,15 @@ def diagnose_cluster(
     looping = set(loop.nodes) if (loop := find_fencing_loop(world, records, viewpoint)) else set()
     unmentioned = sorted((outsiders | looping) - {item.subject for item in problems})
     problems += [explain_subject(world, records, node, lang, viewpoint.node) for node in unmentioned]
-    hidden, recovered = _explain_running_resources(world, records, problems, viewpoint, lang)
+    hidden, recovered = _explain_faults(world, records, problems, viewpoint, lang)
     outage = explain_outage(world, records, viewpoint, lang)
     first = [outage] if outage else []
     covered = _find_top(world, viewpoint, outage.primitive) if outage else None
-    problems, recovered = (
-        [item for item in items if not covered or _find_top(world, viewpoint, item.primitive) != covered]
-        for items in ([*problems, *hidden], recovered)
-    )
+    problems = [
+        item for item in (*problems, *hidden) if not covered or _find_top(world, viewpoint, item.primitive) != covered
+    ]
+    explained = {item.primitive for item in (*first, *problems)}
+    recovered = [item for item in recovered if item.primitive not in explained]
     missing = [item for item in problems if refusals and (item.situation == "missing" or item.subject in outsiders)]
     others = [item for item in problems if item not in missing]
     others.sort(key=lambda item: (item.subject not in looping, not _is_repeating(item)))
@@ -67,11 +68,14 @@ def _merge_refusals(refusals: Sequence[Explanation], missing: Sequence[Explanati
     """Put the reasons why nodes are not in the cluster before the refusals that they cause."""
     keys = {cause.key for item in missing for cause in item.causes[:1]}
     is_obstructed = bool(keys - {"join.no-conf", "join.auth", "offline-software", "absent"})
-    early = {*PREPARATIONS} - {"unit"} if is_obstructed else {*PREPARATIONS, "authentication", "setup"}
-    if nodes := {item.subject for item in missing if item.situation in ("missing", "node")}:
-        first = [item for item in refusals if item.fields["topic"] in early and item.fields["node"] in nodes]
-    else:
-        first = [item for item in refusals if item.fields["topic"] in early]
+    nodes = {item.subject for item in missing if item.situation in ("missing", "node")}
+
+    def is_early(topic: str, node: str) -> bool:
+        if topic in PREPARATIONS:
+            return topic != "unit" or not is_obstructed
+        return topic in ("authentication", "setup") and not is_obstructed and (not nodes or node in nodes)
+
+    first = [item for item in refusals if is_early(item.fields["topic"], item.fields["node"])]
     return [*first, *missing, *(item for item in refusals if item not in first)]
 
 
@@ -85,9 +89,8 @@ def _find_outsiders(world: World, commands: Sequence[PastCommand], viewpoint: Vi
 def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, lang: str) -> Explanation | None:
     """Explain why the client does not get the web page. Return None if it does, or if there is no website."""
     sim, running = Simulation(world), find_running(world)
-    leaves = [
-        leaf for leaf in unpack_cached(viewpoint.cib, int(world.now), world.timezone).leaves() if not leaf.removed
-    ]
+    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
+    leaves = [leaf for leaf in cluster.leaves() if not leaf.removed]
     address = next((leaf for leaf in leaves if leaf.type in http_client.ADDRESS_AGENTS), None)
     server = next((leaf for leaf in leaves if leaf.type.startswith(http_client.WEB_SERVER_PREFIXES)), None)
     if address is None or server is None:
@@ -99,6 +102,11 @@ def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: View
         return None
     nodes, kind = format_list(list(response.servers), lang), response.seen.replace(" ", "-")
     symptom = translate(f"symptom.{kind}", lang, address=response.address, nodes=nodes)
+    rings = {node: ring for node in response.servers if (ring := world.stacks[node].corosync)}
+    inquorate = [node for node, ring in rings.items() if not ring.quorate]
+    if response.seen == http_client.DOUBLE and inquorate and cluster.options.no_quorum_policy == "ignore":
+        sentence = translate("symptom.quorum-ignored", lang, node=inquorate[0])
+        symptom = join_sentences([symptom, sentence], lang)
     suspects: list[Primitive] = [server, address] if len(response.servers) == 1 else [address]
     for leaf in suspects if response.seen != http_client.ERROR else ():
         explanation = explain_subject(world, records, leaf.configured_id, lang, viewpoint.node)
@@ -119,10 +127,10 @@ def _is_repeating(explanation: Explanation) -> bool:
     return any(cause.key == "recovers-repeatedly" for cause in explanation.causes)
 
 
-def _explain_running_resources(
+def _explain_faults(
     world: World, records: Sequence[EventRecord], known: Sequence[Explanation], viewpoint: Viewpoint, lang: str
 ) -> tuple[list[Explanation], list[Explanation]]:
-    """Explain the resources that are reported as running: those with a hidden fault, and those that failed earlier."""
+    """Explain the running resources that have a hidden fault, and the primitives that have a failure on record."""
     cib, now = viewpoint.cib, int(world.now)
     cluster, counts = unpack_cached(cib, now, world.timezone), read_cib_status(cib, now, world.timezone).failcounts
     failed = {failure.resource.configured_id for failure in cluster.failures} | {
@@ -131,12 +139,12 @@ def _explain_running_resources(
     hidden, recovered = [], []
     for top in (top for top in cluster.resources if not top.removed):
         names = [leaf.configured_id for leaf in top.leaves()]
-        if any(item.primitive in names for item in known):
-            continue
-        if describe_hidden_cause(world, cib, top.id, lang) or find_unnoticed_failure(world, cib, top.id, lang):
+        is_known = any(item.primitive in names for item in known)
+        if not is_known and (
+            describe_hidden_cause(world, cib, top.id, lang) or find_unnoticed_failure(world, cib, top.id, lang)
+        ):
             hidden.append(top.id)
-        else:
-            recovered += [name for name in dict.fromkeys(names) if name in failed]
+        recovered += [name for name in dict.fromkeys(names) if name in failed]
     explain = partial(explain_subject, world, records, lang=lang, seen_from=viewpoint.node)
     return list(map(explain, hidden)), [_mention_failure(explain(name)) for name in recovered]
 

@@ -38,6 +38,11 @@ def test_client_comes_before_refusals_and_other_problems() -> None:
     assert "失敗" in session.diagnose(lang="ja")[1].cause
 
 
+def test_failure_is_not_hidden_by_another_member_of_the_group() -> None:
+    session = play("pcs resource update httpd configfile=/ec/httpd.conf", "pcs resource disable vip")
+    assert "/ec/httpd.conf" in "".join(map(str, session.diagnose()))
+
+
 def test_error_page_is_reported_although_the_monitor_succeeds() -> None:
     (finding,) = play("rm /var/www/html/index.html").diagnose()
     assert finding.cause.startswith("Clients get an error page")
