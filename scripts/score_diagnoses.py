@@ -242,7 +242,8 @@ def _identify(finding: Explanation) -> str:
 
 def _names_slip(finding: Explanation, slip: Slip) -> bool:
     text, original = finding.cause, slip.original.partition(": ")[2]
-    if (typo := _find_typo(slip, r"[\w.-]+")) and re.search(rf"(?<![\w-]){re.escape(typo)}(?![\w-])", text):
+    typo = _find_typo(slip, r"[\w.-]+")
+    if typo not in ("", "node1", "node2") and re.search(rf"(?<![\w-]){re.escape(typo)}(?![\w-])", text):
         return True
     if finding.situation.startswith("refused"):
         commands = [original, *(line.partition(": ")[2] for line in slip.changed.splitlines())]

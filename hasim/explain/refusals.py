@@ -10,7 +10,7 @@ from functools import cache, lru_cache, partial
 from itertools import groupby, product
 
 from hasim.cib import Cib, write_xml_line
-from hasim.cib.secrets import mask_text
+from hasim.cib.secrets import MASK, find_secrets, mask_text, replace_spans
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.data import load_toml
@@ -76,7 +76,7 @@ def explain_refusals(world: World, commands: Sequence[PastCommand], lang: str) -
             continue
         shown = mask_text(command.line)
         is_risky = shown != command.line or any(change.has_flag("is_risky") for change in _parse_line(command.line))
-        error = mask_text(_summarize_error(command.result.stderr, lang))
+        error = _summarize_error(_mask_output(command), lang)
         fields = {"node": command.node, "error": error, "topic": _parse_line(command.line)[0].topic}
         remedies = partial(_list_remedies, command, "" if is_risky else line, lang)
         reason = "" if line else _describe_missing_step(command, succeeded, world, lang)
@@ -113,13 +113,19 @@ def _list_remedies(command: PastCommand, line: str, lang: str) -> list[Remedy]:
     return [Remedy((change,), risk=changes.assess_command_risk(line), lang=lang)] if line else []
 
 
+def _mask_output(command: PastCommand) -> str:
+    """Return the error output without the secrets of the command line. Other text only looks like a secret."""
+    secrets, text = {command.line[start:end] for start, end in find_secrets(command.line)}, command.result.stderr
+    return replace_spans(text, find_secrets(text), lambda found: MASK if found in secrets else found)
+
+
 def _summarize_error(stderr: str, lang: str) -> str:
     """Return the first two lines that look like errors, or else the first line."""
     lines = [" ".join(line.split()) for line in translate_notices(stderr, lang).splitlines() if line.strip()]
     errors = [line for line in lines if _ERROR.search(line) and "Errors have occurred" not in line]
     is_usage = lines[0].startswith("Usage")
     shown = lines[:1] if is_usage or not errors else list(dict.fromkeys(errors))[:2]
-    return truncate("; ".join(line.rstrip(".。") for line in shown), MAX_ERROR_LENGTH)
+    return truncate("; ".join(line.rstrip(".。") for line in shown), MAX_ERROR_LENGTH).replace("…", " […]")
 
 
 def _was_refused(command: PastCommand) -> bool:

@@ -357,11 +357,19 @@ class ResourceExplainer:
         prediction = TransitionPrediction(decision) if decision is not None else None
         if prediction is None or not self._status.is_resolved(prediction.get_state(self._status.leaf.configured_id)):
             return None
-        effects = tuple(
-            find_side_effects(self._prediction.get_placement(), prediction.get_placement(), {self._status.leaf.name})
-        )
+        before, after = self._predict_placement(self._prediction), self._predict_placement(prediction)
+        effects = tuple(find_side_effects(before, after, {self._status.leaf.name}))
         cib = self._scheduler.cib
         return Remedy(adapt_changes(changes, cib), effects, assess_risk(cib, changes), self._lang)
+
+    def _predict_placement(self, prediction: TransitionPrediction) -> dict[str, tuple[str, ...]]:
+        """Return the planned placement, in which the resources that wait for a failing fencing stay where they are."""
+        placement = prediction.get_placement()
+        for leaf in prediction.cluster.leaves() if self._facts.fencing else ():
+            state = prediction.get_state(leaf.configured_id)
+            if leaf.in_clone is None and self._facts.fencing.keys() & set(state.awaited_fencing):
+                placement[leaf.name] = tuple(state.current)
+        return placement
 
     def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
         """Yield extended versions of a remedy that also place the resource on `node`."""

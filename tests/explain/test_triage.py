@@ -94,6 +94,16 @@ def test_disabling_a_safeguard_comes_with_a_warning() -> None:
     assert option.remedies[0].risk == "data"
 
 
+def test_correction_does_not_overwrite_the_correct_option() -> None:
+    (finding,) = play("crm_attribute -n stoith-enabled -v true").diagnose()
+    assert str(finding.remedies[0]) == "remove stoith-enabled, because stonith-enabled is already set"
+
+
+def test_error_message_is_quoted_unchanged() -> None:
+    session = play("echo practice | passwd --stdin hacluster", scenario="bare")
+    assert "passwd: Unknown user name 'hacluster'" in session.diagnose()[0].cause
+
+
 def test_step_that_one_node_lacks_is_named() -> None:
     session = play("dnf install -y pcs", "node2# systemctl enable --now pcsd", scenario="bare")
     assert "`dnf install -y pcs` ran on node1 but not on node2." in "".join(map(str, session.diagnose()))

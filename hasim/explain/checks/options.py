@@ -139,6 +139,9 @@ def _build_error(
     # A parameter that is also set correctly cannot be the reason for a failure.
     leaves = intended.owner.leaves() if intended.owner and intended.place == "parameter" else ()
     is_redundant = any(intended.name in get_parameters(leaf) for leaf in leaves)
+    if intended.place != "parameter" and kind == "misspelled":  # Renaming it would overwrite the correct option.
+        target = intended.place, intended.owner, intended.name
+        is_redundant = any((item.place, item.owner, item.name) == target for item in _iter_options(cluster))
     fields = {
         "where": option.place,
         "instead": "clone" if intended.owner not in (None, option.owner) else intended.place,
@@ -155,7 +158,9 @@ def _build_error(
         fields,
         Symptom.FAILURE if intended.place == "parameter" and not is_redundant else None,
         is_certain,
-        partial(_set_option, intended) if intended.place in ("meta", "property", "rsc_defaults") else None,
+        partial(_set_option, intended)
+        if intended.place in ("meta", "property", "rsc_defaults") and not is_redundant
+        else None,
         _build_fix(cluster.cib, option, intended, "option.remove" if is_redundant else f"option.{kind}"),
     )
 
