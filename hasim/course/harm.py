@@ -20,8 +20,7 @@ from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import Sandbox
 
 _IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
-    **dict.fromkeys(("votes", "links", "running"), operator.ge),
-    "monitor": operator.le,
+    **dict.fromkeys(("votes", "links", "monitor", "running"), operator.ge),
     "unit": lambda actual, expected: True,
     "stickiness": lambda actual, expected: actual > 0,
     "fence_delay": lambda actual, expected: actual == expected or (bool(actual) and EITHER_NODE in (actual, expected)),
@@ -76,7 +75,11 @@ class Baseline:
         known = {aspect for survey in (*surveys, *self._present) for aspect in survey.hazards}
         yield from (aspect for aspect in attempt.hazards if aspect not in known)
         changed = {(aspect.kind, value) for aspect, value in solved.qualities.items() - earlier[0].qualities.items()}
+        # A task that takes an order apart leaves the new one to the learner.
+        lost = {aspect.kind for aspect, value in earlier[-1].qualities.items() - solved.qualities.items() if value}
         for aspect, expected in solved.qualities.items():
+            if aspect.kind == "order" and "order" in lost:
+                continue
             values = {survey.qualities[aspect] for survey in earlier if aspect in survey.qualities}
             is_preserved = values == {expected} if values else aspect in own
             if not (expected and is_preserved) or any(name in self._removable for name in (aspect.name, aspect.other)):

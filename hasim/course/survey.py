@@ -44,7 +44,7 @@ AGENT_UNITS: Final = {
     "nfsserver": ("nfs-server",),
 }
 """The systemd units that start the same service as a resource agent."""
-USUAL_INTERVAL_SECONDS: Final = 60
+USUAL_INTERVAL_SECONDS: Final = 30
 """Monitor intervals up to this length count as equivalent."""
 MIN_TIMEOUT_SECONDS: Final = 5
 MAX_TIMEOUT_SECONDS: Final = 1800
@@ -117,14 +117,15 @@ class Survey:
             yield Aspect("encryption"), True
         yield Aspect("wait_for_all"), all(conf.wait_for_all or conf.device for conf in confs)
         yield Aspect("votes"), min(member.expected for member in self._members)
+        yield Aspect("logging"), all(conf.logfile for conf in confs)
         yield Aspect("links"), min(conf.links for conf in confs)
 
     def _read_resources(self) -> Iterator[Quality]:
         for name, leaf in self._services.items():
             yield Aspect("resource", name), tuple(leaf.agent)
         for name, leaf in self._services.items():
-            if intervals := _list_monitors(leaf):
-                yield Aspect("monitor", name), max(min(intervals) / 1000, USUAL_INTERVAL_SECONDS)
+            rates = (1 / max(interval / 1000, USUAL_INTERVAL_SECONDS) for interval in _list_monitors(leaf))
+            yield Aspect("monitor", name), max(rates, default=0)
             yield Aspect("threshold", name), leaf.migration_threshold % INFINITY
             yield Aspect("expiry", name), leaf.failure_timeout
 
@@ -227,7 +228,7 @@ class Survey:
         if not any(leaf.type == "ping" for leaf in self._services.values()):
             return
         sandbox = Sandbox(self._world)
-        sandbox.apply({"fault": "host-down", "host": self._world.network.gateway}, {"wait": 2 * USUAL_INTERVAL_SECONDS})
+        sandbox.apply({"fault": "host-down", "host": self._world.network.gateway}, {"wait": 120})
         after = unpack_with_constraints(get_current_cib(sandbox.world) or cluster.cib, sandbox.world)
         for name in self._services:
             if sum(self._score_nodes(after, name).values()) < sum(self._score_nodes(cluster, name).values()):
@@ -244,7 +245,7 @@ class Survey:
         if (server := _read_apache(machine)) and (root := server.site_root or server.document_root) not in shared:
             folders[root] = machine.name
         for (folder, node), (path, entry) in product(folders.items(), machine.files.entries.items()):
-            if entry.kind is FileType.FILE and path.startswith(folder.rstrip("/") + "/"):
+            if entry.kind is FileType.FILE and entry.mode & 0o044 and path.startswith(folder.rstrip("/") + "/"):
                 yield Aspect("page" if node else "data", path, node), str(entry.content)
 
     def _read_membership(self) -> Iterator[Quality]:
@@ -271,10 +272,11 @@ class Survey:
         settings = {
             "maintenance-mode=true": options.maintenance_mode,
             "no-quorum-policy=ignore": options.no_quorum_policy == "ignore" and needs_quorum,
-            "startup-fencing=false": not options.startup_fencing,
+            "startup-fencing=false": options.fencing_enabled and not options.startup_fencing,
             "enable-startup-probes=false": not options.enable_startup_probes,
             "start-failure-is-fatal=false": not options.start_failure_is_fatal and retries_forever,
             "shutdown-lock=true": options.shutdown_lock,
+            "cluster-recheck-interval=0": not parse_duration(options.values.get("cluster-recheck-interval", "15min")),
             "stop-orphan-resources=false": not options.stop_removed_resources,
         }
         yield from (Aspect("property", text) for text, is_set in settings.items() if is_set)
@@ -288,6 +290,8 @@ class Survey:
         running = find_running(self._world)
         for name, leaf in self._services.items():
             yield from (Aspect("option", name, other=text) for text in _list_unsafe_options(leaf))
+            if leaf.type == "Filesystem" and "ro" in get_parameters(leaf).get("options", "").split(","):
+                yield Aspect("read_only", name)
             if not leaf.in_clone and len(running.get(name, ())) > 1:
                 yield Aspect("twice", name)
 
@@ -301,7 +305,12 @@ class Survey:
                 "/"
             ):
                 yield Aspect("fstab", entry.directory, machine.name)
-        sections = server.sections if (server := _read_apache(machine)) else []
+        if not (server := _read_apache(machine)):
+            return
+        for path in (f"{server.site_root or server.document_root}/{name}" for name in server.index):
+            if machine.files.is_file(path) and not machine.files.read(path).strip():
+                yield Aspect("empty_page", path, machine.name)
+        sections = server.sections
         for page in (section.path for section in sections if section.handler == "server-status"):
             covering = [each for each in sections if each.kind == "location" and page.startswith(each.path)]
             if not find_denying_module(covering, OUTSIDE_ADDRESS):
