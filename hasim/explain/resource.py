@@ -369,6 +369,8 @@ class ResourceExplainer:
             state = prediction.get_state(leaf.configured_id)
             if leaf.in_clone is None and self._facts.fencing.keys() & set(state.awaited_fencing):
                 placement[leaf.name] = tuple(state.current)
+            stuck = (node.name for node in leaf.active_on if node.unclean and node.name in self._facts.fencing)
+            placement[leaf.name] = tuple(sorted({*placement[leaf.name], *stuck}))
         return placement
 
     def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
