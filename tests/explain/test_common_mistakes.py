@@ -11,7 +11,9 @@ CONF = "/etc/corosync/corosync.conf"
 HTTPD_CONF = "/etc/httpd/conf/httpd.conf"
 STATUS_CONF = "/etc/httpd/conf.d/server-status.conf"
 NO_FENCING = "property stonith-enabled=false\n"
-FENCING = "primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc\n"
+FENCING = (
+    'primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc pcmk_host_map="node1:1;node2:2"\n'
+)
 APP = "primitive app ocf:pacemaker:Dummy op monitor interval=10\n"
 DB = "primitive db ocf:pacemaker:Stateful op monitor interval=10 role=Promoted\n"
 UNIT = "primitive app systemd:httpd op monitor interval=10\n"
