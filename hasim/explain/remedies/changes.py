@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from hasim.cib import Cib, Dialect, Element, write_xml_line
+from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.dialect import infer_dialect
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES
@@ -350,7 +350,7 @@ def repair(cleanup: RemedyChange, result: str, *, missing: bool = False) -> Reme
 def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = False) -> RemedyChange:
     """Add a mandatory colocation of `resource` with `other`, or with its promoted instance."""
     id_, dialect = cib_edits.find_free_id(cib, f"{resource}-with-{other}"), infer_dialect(cib)
-    role = "Master" if dialect is Dialect.V1_1 else "Promoted"
+    role = "Master" if dialect.has_master_role_names else "Promoted"
     attributes = {"id": id_, "rsc": resource, "with-rsc": other, "score": "INFINITY"}
     element = Element("rsc_colocation", attributes | ({"with-rsc-role": role} if promoted else {}))
     edit, fields = partial(cib_edits.put_constraint, constraint=element), {"resource": resource, "other": other}
