@@ -30,6 +30,8 @@ TABLES: dict[str, Callable[[], Iterable[str]]] = {
     "real-lessons": real_lessons.render_lessons,
     "real-tasks": real_lessons.render_tasks,
     "real-incidents": real_lessons.render_incidents,
+    "real-slips": real_lessons.render_slips,
+    "real-repeats": real_lessons.render_repeats,
     "timelines": timelines.render_timelines,
     **{f"core-lessons-{lang}": partial(readme.render_lessons, True, lang) for lang in readme.READMES},
     **{f"optional-lessons-{lang}": partial(readme.render_lessons, False, lang) for lang in readme.READMES},

@@ -1,17 +1,20 @@
-"""Generate the tables of the lessons, tasks, and incidents that have been replayed on real nodes."""
+"""Generate the tables of the lessons, tasks, incidents, and slips that have been replayed on real nodes."""
 
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import pairwise
 from pathlib import Path
 
 from hasim.course.lessons import LESSONS
 from hasim.course.selections import list_incident_ids
-from scripts.real_nodes.compare import read_recording
+from scripts.real_nodes.compare import RESULT_KINDS, count_matches, read_recording
 from scripts.real_nodes.course import (
     EDITIONS,
     FOLDER,
+    SLIP_FOLDER,
     Lines,
     compute_digest,
     list_solutions,
@@ -93,3 +96,45 @@ def render_incidents() -> Iterator[str]:
             if f"incident-{name}-{tools}" in recorded:
                 result = describe_edition([read_incident(name, tools)], recordings, "incident")
                 yield f"| `{name}` | `{tools}` | {result} |"
+
+
+def render_slips(folder: Path = SLIP_FOLDER) -> Iterator[str]:
+    """Yield the totals of the recorded slips, followed by a table of those that differ."""
+    totals: Counter[tuple[str, bool]] = Counter()
+    rows = []
+    paths = sorted(folder.glob("*.session.jsonl"))
+    for path in paths:
+        header, *_ = lines = read_recording(path)
+        differences = [(number, field) for number, line in enumerate(lines, 1) for field in line.get("differs", ())]
+        totals.update(count_matches(lines, differences))
+        if differences:
+            fields = ", ".join(f"`{field}`" for field in sorted({field for _, field in differences}))
+            rows.append(f"| `{path.name.partition('.')[0]}` | {fields} | {header.get('about', 'Not explained')} |")
+    counts = (f"{totals[kind, True]} of {totals[kind, True] + totals[kind, False]}" for kind in RESULT_KINDS)
+    yield from ("", f"| Slips without a difference | {' | '.join(map(str.capitalize, RESULT_KINDS))} |")
+    yield "|---" * (len(RESULT_KINDS) + 1) + "|"
+    yield f"| {len(paths) - len(rows)} of {len(paths)} | {' | '.join(counts)} |"
+    if rows:
+        yield from ("", "| Recording | Differs in | Reason |", "|---|---|---|", *rows)
+
+
+def count_repeats(lines: Lines) -> tuple[int, int]:
+    """Return how many of the compared states of a recording equal the previous one, and how many there are."""
+    first = lines[0].get("slip", {}).get("line", 1)
+    states = [(number, line["state"]) for number, line in enumerate(lines, 1) if "state" in line]
+    repeats = sum(number >= first and state == previous for (_, previous), (number, state) in pairwise(states))
+    return repeats, sum(number >= first for number, _ in states)
+
+
+def render_repeats() -> Iterator[str]:
+    """Yield the lines of the table of the states that repeat the previous one."""
+    groups = {
+        "Lessons": FOLDER.glob("[0-9]*"),
+        "Tasks": FOLDER.glob("task-*"),
+        "Incidents": FOLDER.glob("incident-*"),
+        "Slips": SLIP_FOLDER.glob("slip-*"),
+    }
+    yield from ("", "| Recordings | States | States that repeat the previous one |", "|---|---:|---:|")
+    for name, paths in groups.items():
+        counts = [count_repeats(read_recording(path)) for path in paths]
+        yield f"| {name} | {sum(total for _, total in counts)} | {sum(repeats for repeats, _ in counts)} |"

@@ -79,7 +79,7 @@ def read_evidence(line: dict[str, Any]) -> list[str]:
 
 def normalize_error(text: str) -> str:
     """Return standard error without hasim's notices and the parts that depend on the host or the run."""
-    return RUN_DETAILS.sub("#", _mask_dates(HOST_DETAILS.sub("", NOTICES.sub("", text)))).strip()
+    return RUN_DETAILS.sub("#", _mask_dates(HOST_DETAILS.sub("", NOTICES.sub("", _normalize_output(text))))).strip()
 
 
 def count_matches(

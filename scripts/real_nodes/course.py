@@ -28,6 +28,7 @@ from scripts.real_nodes.validation import UnplayableSessionError
 Lines = list[dict[str, Any]]
 """The header and the inputs of a session."""
 FOLDER = ROOT / "tests" / "data" / "course-sessions"
+SLIP_FOLDER = FOLDER.with_name("slip-sessions")
 EDITIONS = ("crm", "pcs")
 SETTLE = {"settle": True}
 DRILL: tuple[Mapping[str, Any], ...] = (

@@ -59,6 +59,7 @@ def test_every_line_is_compared_even_if_final_state_matches(tmp_path: Path, line
     ("text", "message"),
     [
         ("Error: a\nhasim: a hint\n", "Error: a"),
+        ("Cleaned up a\n... got reply (done)\n", "Cleaned up a"),
         ("not simulated by hasim: a\n", "not simulated by hasim: a"),
         ("bash: line 1: a: Is a directory\n", "a: Is a directory"),
         ("  % Total    % Received\n   Dload\n\r  0   0\r100   6\ncurl: (7) a\n", "curl: (7) a"),

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from docs.generators.real_lessons import describe_edition, index_recordings
+from docs.generators.real_lessons import count_repeats, describe_edition, index_recordings, render_slips
 from hasim.course.lessons import get_lesson
 from scripts.real_nodes import course
 from scripts.real_nodes.__main__ import UNPLAYABLE, main
@@ -15,6 +15,7 @@ from scripts.real_nodes.compare import find_differences, read_recording
 from scripts.real_nodes.validation import check_playable
 from tests.scripts.test_compare import STATE
 
+RECORDINGS = [path for folder in (course.FOLDER, course.SLIP_FOLDER) for path in sorted(folder.glob("*.session.jsonl"))]
 SECTION: course.Lines = [
     {"hasim": 1, "scenario": "two-servers", "course": "example"},
     {"at": "node1", "run": "echo a", "cell": "first"},
@@ -35,8 +36,8 @@ def copy_recording(folder: Path, last_state: dict[str, object] = STATE, status: 
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=2)
-@pytest.mark.parametrize("path", sorted(course.FOLDER.glob("*.session.jsonl")), ids=lambda path: path.name)
+@pytest.mark.exhaustive(sample=6)
+@pytest.mark.parametrize("path", RECORDINGS, ids=lambda path: path.name)
 def test_course_differs_from_real_nodes_only_where_reported(path: Path) -> None:
     lines = enumerate(read_recording(path), 1)
     reported = [(number, field) for number, line in lines for field in line.get("differs", ())]
@@ -85,6 +86,19 @@ def test_different_state_is_reported(tmp_path: Path) -> None:
 
 def test_different_exit_status_is_reported(tmp_path: Path) -> None:
     assert describe_edition([SECTION], copy_recording(tmp_path, status=1)).endswith("differs at `first`.")
+
+
+def test_totals_and_differences_are_listed(tmp_path: Path) -> None:
+    copy_recording(tmp_path, status=1)
+    rows = list(render_slips(tmp_path / "data"))
+    assert "| 0 of 1 | 2 of 2 | 0 of 0 | 0 of 1 | 0 of 0 |" in rows
+    assert rows[-1] == "| `example` | `exit` | Not explained |"
+
+
+def test_repeated_states_are_counted_from_slip() -> None:
+    states = [{"state": name} for name in "aabba"]
+    assert count_repeats([{}, *states]) == (2, 5)
+    assert count_repeats([{"slip": {"line": 5}}, *states]) == (1, 2)
 
 
 def test_unplayable_section_is_explained() -> None:
