@@ -164,7 +164,7 @@ def install_on_ubuntu() -> Session:
     return session
 
 
-def test_pcs_setup_requires_stopping_default_apt_cluster() -> None:
+def test_pcs_setup_requires_destroying_default_apt_cluster() -> None:
     session = install_on_ubuntu()
     assert "Online: [ node2 ]" in run_for_stdout(session, "crm_mon -1", "node2")
     assert "Started Corosync" in run_for_stdout(session, "cat /var/log/syslog")
@@ -172,6 +172,9 @@ def test_pcs_setup_requires_stopping_default_apt_cluster() -> None:
     assert "use --force" in session.run("node1", "pcs cluster setup web node1 node2").stderr
     for node in ("node1", "node2"):
         run_for_stdout(session, "systemctl stop pacemaker corosync", node)
+    assert "configuration files have been found" in session.run("node1", "pcs cluster setup web node1 node2").stderr
+    for node in ("node1", "node2"):
+        run_for_stdout(session, "pcs cluster destroy", node)
     run_for_stdout(session, "pcs cluster setup web node1 node2")
 
 
