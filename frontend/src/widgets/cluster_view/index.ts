@@ -231,6 +231,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     const previousBoxes = isContinuation || data.skip_animation ? null : measureResources();
     events = data.question || data.incomplete ? [] : listEvents(source.frames);
     slots = collectSlots([...data.frames, ...events]);
+    root.classList.toggle("incomplete", data.incomplete);
     root.dataset.hasimBoard = model.get("board");
     root.dataset.hasimStage = data.session;
     root.dataset.hasimAnimation = data.animation_id;

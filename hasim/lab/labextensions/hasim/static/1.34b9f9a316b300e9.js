@@ -436,8 +436,8 @@
     .hasim-node:hover:not(:has(:is([data-hasim-selection]:not(.hasim-node-header), .hasim-node):hover))) { outline: 3px solid var(--hasim-accent); outline-offset: 1px; }
 }
 @media (prefers-reduced-motion: no-preference) {
-  /* Animate only during playback, because repainting a wire continuously uses half a CPU core. */
-  .hasim-cluster-view[data-hasim-playing="true"] {
+  /* Repainting a wire continuously uses half a CPU core, so animate only during playback and not while the kernel computes it. */
+  .hasim-cluster-view[data-hasim-playing="true"]:not(.incomplete) {
     & .hasim-resource.pending { animation: hasim-pulse 1s ease-in-out var(--hasim-animation-delay) infinite alternate; }
     & .hasim-wire:is(.served, .fence.pending) { stroke-dasharray: 9 7; animation: hasim-flow 1s linear var(--hasim-animation-delay) infinite; }
   }
