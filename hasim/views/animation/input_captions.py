@@ -78,10 +78,11 @@ def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, m
 def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Caption]) -> list[Caption]:
     """Caption the differences between two configurations. `make` constructs the captions."""
     names = {item.id: item.get("uname") or item.id for item in after.nodes.children}
+    remaining = {element.id for element in after.resources.walk() if element.tag == "primitive"}
     captions = [
         caption
         for item in diff_configurations(before, after)
-        if (caption := _caption_change(item, names, make)) is not None
+        if (caption := _caption_deleted_members(item, remaining, make) or _caption_change(item, names, make))
     ]
     return [make("changed", values={"count": len(captions)})] if len(captions) > MAX_DESCRIBED_CHANGES else captions
 
@@ -132,6 +133,16 @@ def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., 
         )
         if was_active != is_active and new.on and new.booted == old.booted:
             yield make(f"service.{'started' if is_active else 'stopped'}", nodes=(name,), values={"service": service})
+
+
+def _caption_deleted_members(
+    change: changes.Change, remaining: set[str], make: Callable[..., Caption]
+) -> Caption | None:
+    """Caption the primitives that were deleted from a group, which the difference shows as a replaced group."""
+    if not isinstance(change, changes.ObjectReplacement):
+        return None
+    deleted = tuple(item.id for item in change.old.walk() if item.tag == "primitive" and item.id not in remaining)
+    return make("removed", resources=deleted) if deleted else None
 
 
 def _caption_change(change: changes.Change, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:

@@ -109,3 +109,9 @@ def test_headline_lists_each_cut_link() -> None:
     headline = build_headline(session.initial_world, session.history, "en")
     assert "between node1 and node2" in headline
     assert "between node1 and node3" in headline
+
+
+def test_deleted_group_member_is_named() -> None:
+    session = Session("tutorial")
+    animate(session, *run_and_settle("crm resource stop httpd"))
+    assert animate(session, *run_and_settle("crm configure delete httpd")).summary.startswith("httpd was deleted")
