@@ -197,6 +197,14 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
       model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
   }
 
+  /** Open the same menu as a left click, instead of the menu of JupyterLab or the browser. */
+  function onContextMenu(event: MouseEvent) {
+    const target = getTarget(event);
+    if (event.shiftKey || !root.contains(target) || !target?.closest(CLICKABLE)) return;
+    consume(event);
+    onClick(event);
+  }
+
   function onFocus(event: Event) {
     const target = getTarget(event);
     if (target && findView()?.contains(target))
@@ -238,6 +246,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   window.addEventListener("keydown", onKey, capture);
   window.addEventListener("scroll", onScroll, capture);
   document.addEventListener("click", onClick, { signal });
+  window.addEventListener("contextmenu", onContextMenu, capture);
   document.addEventListener("mousedown", onMouseDown, capture);
   document.addEventListener("focusin", onFocus, { signal });
   window.addEventListener(MOMENT_EVENT, () => queueMicrotask(closeChosenMenu), { signal }); // after the frame is drawn

@@ -66,7 +66,7 @@ def test_click_selects_innermost_node_or_resource(lab_page: Any) -> None:
     lab_page.page.wait_for_selector(".hasim-menu [data-hasim-menu-item=power-off]")
     lab_page.page.keyboard.press("Escape")
     assert lab_page.get_focused_selection() == "node:node2"
-    lab_page.page.click(".hasim-node[data-node=node1] [data-key=httpd] .hasim-icon")
+    lab_page.page.click(".hasim-node[data-node=node1] [data-key=httpd] .hasim-icon", button="right")
     lab_page.page.wait_for_selector(".hasim-menu [data-hasim-menu-item='kill:httpd']")
 
 

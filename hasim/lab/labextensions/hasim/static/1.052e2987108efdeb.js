@@ -298,7 +298,7 @@
   & .hasim-node:is(.standby, .maintenance, .pending, .inquorate) > * > .hasim-node-state { color: var(--hasim-warning); font-weight: 600; }
   & .hasim-node.inquorate { background: color-mix(in srgb, var(--hasim-warning-surface) 35%, var(--hasim-view-background)); }
   & .hasim-node:is(.off, .offline, .booting, .stopped) { border: 2px dashed var(--hasim-border); color: var(--hasim-muted); background: var(--hasim-surface); }
-  & .hasim-node:is(.unclean, .fencing), & .hasim-node:has(.duplicate) { border-color: var(--hasim-error); }
+  & .hasim-node:is(.unclean, .fencing) { border-color: var(--hasim-error); }
   & .hasim-node:is(.unclean, .fencing) > * > .hasim-node-state { color: var(--hasim-error); font-weight: 600; }
 
   /* Resources */
