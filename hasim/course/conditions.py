@@ -166,8 +166,13 @@ class ConditionChecker:
     def _report(self, met: object, key: str, **fields: object) -> Finding:
         return Finding(bool(met), translate(f"condition.{key}", self._lang, **fields))
 
-    def _compare(self, values: Table, expected: Table, owner: str = "", kind: str = "") -> Iterator[Finding]:
-        """Compare values by name, skipping those expected to be None. `kind` selects Pacemaker's default values."""
+    def _compare(
+        self, values: Table, expected: Table, owner: str = "", kind: str = "", misplaced: Table = _EMPTY
+    ) -> Iterator[Finding]:
+        """Compare values by name, skipping those expected to be None. `kind` selects Pacemaker's default values.
+
+        `misplaced` holds a resource's parameters if `values` are its meta-attributes, and vice versa.
+        """
         for name, wanted in expected.items():
             if wanted is None:
                 continue
@@ -177,6 +182,8 @@ class ConditionChecker:
             subject = translate("condition.of", self._lang, name=name, owner=owner) if owner else name
             is_plain = not met and wanted != "" and isinstance(wanted, str | int)
             key = "unset" if not actual else "wrong_value" if is_plain else "value"
+            if not (met or actual) and name in misplaced:
+                key = "set_as_parameter" if kind == "meta" else "set_as_meta"
             yield self._report(met, key, subject=subject, actual=actual, expected=_format_value(wanted))
 
     @cached_property
@@ -270,8 +277,8 @@ class ConditionChecker:
             if clone is not None:
                 yield self._report(bool(leaf.in_clone) == clone, "cloned" if leaf.in_clone else "single", resource=name)
             yield from self._compare({"promotable": leaf.top.promotable}, {"promotable": promotable}, name)
-            yield from self._compare(get_parameters(leaf), parameters, name)
-            yield from self._compare(leaf.meta, meta, name, "meta")
+            yield from self._compare(get_parameters(leaf), parameters, name, misplaced=leaf.meta)
+            yield from self._compare(leaf.meta, meta, name, "meta", misplaced=get_parameters(leaf))
             yield from self._compare(leaf.utilization, utilization, name)
             for task, options in operations.items():
                 yield self._compare_operation(leaf, task, options)

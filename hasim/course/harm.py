@@ -17,6 +17,7 @@ from hasim.course.conditions import Finding
 from hasim.course.exercise import Inputs
 from hasim.course.survey import EITHER_NODE, Aspect, Survey
 from hasim.i18n import join_sentences, translate
+from hasim.linux.services.unitfile import list_boot_units, normalize_unit_name
 from hasim.replay.sandbox import Sandbox
 
 _IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
@@ -63,10 +64,12 @@ class Baseline:
             return Finding(False, _describe(aspect, lang))
         reboot = _list_reboot_inputs(world)
         lasting = {aspect for aspect in present.qualities if aspect.kind in _LASTING_KINDS}
-        if aspect := next(self._find_harm(Survey(_apply(world, reboot)), self._rebooted, lasting), None):
-            return Finding(
-                False, join_sentences([translate("harm.rebooted", lang), _describe(aspect, lang)], lang), reboot
-            )
+        rebooted = _apply(world, reboot)
+        if aspect := next(self._find_harm(Survey(rebooted), self._rebooted, lasting), None):
+            sentences = [translate("harm.rebooted", lang), _describe(aspect, lang)]
+            if unit := _find_disabled_unit(aspect, rebooted):
+                sentences.append(translate("harm.not_enabled", lang, name=unit, node=aspect.node))
+            return Finding(False, join_sentences(sentences, lang), reboot)
         return Finding(True)
 
     def _find_harm(self, attempt: Survey, surveys: Sequence[Survey], own: Collection[Aspect] = ()) -> Iterator[Aspect]:
@@ -94,6 +97,14 @@ class Baseline:
 
 def _describe(aspect: Aspect, lang: str) -> str:
     return translate(f"harm.{aspect.kind}", lang, name=aspect.name, node=aspect.node, other=aspect.other)
+
+
+def _find_disabled_unit(aspect: Aspect, rebooted: World) -> str:
+    """Return the unit that an aspect needs and that a reboot did not start because it is disabled, or ""."""
+    if not (unit := {"online": "pacemaker", "unit": aspect.name}.get(aspect.kind)):
+        return ""
+    machine, name = rebooted.machines[aspect.node], normalize_unit_name(unit)
+    return unit if machine.on and not machine.is_active(name) and name not in list_boot_units(machine.files) else ""
 
 
 def _list_reboot_inputs(world: World) -> Inputs:

@@ -156,3 +156,17 @@ def test_step_ignores_commands_before_it_began() -> None:
     step, session = build_task("test/kill", {"text": "Kill it.", "goals": {"ran": "pkill"}}), build_session("web")
     assert step.evaluate(session).done
     assert not step.evaluate_since(session, since=1).done
+
+
+@pytest.mark.parametrize(
+    ("condition", "explanation"),
+    [
+        ('meta.fake="x"', "fake of a is set as a parameter, but it must be a meta-attribute."),
+        ('parameters.failure-timeout="1h"', "failure-timeout of a is set as a meta-attribute, but it must be a"),
+        ('meta.other="x"', "other of a is not set."),
+    ],
+)
+def test_parameter_and_meta_attribute_are_told_apart(condition: str, explanation: str) -> None:
+    finding = evaluate(build_session("own"), f'resource = {{id="a", {condition}}}')
+    assert not finding.met
+    assert explanation in finding.text

@@ -176,12 +176,13 @@ class ExercisePanel:
         self.board.controller.can_search = False
         resumed = self._has_own_board and self._resume()
         self._choices = self._list_choices()
-        self.result = parse_result(self.session.header.get(RESULT_KEY))
         self._is_live = bool(exercise.table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
         self._trial_branch, self._home_branch = translate(self._TRIAL_BRANCH_KEY, lang), ""
         self._trial_html = render_note(translate("exercise.watching", lang))
+        if resumed:
+            self.leave_trial()
         self._checked, self._shows_hint = self.session.fork(), False
-        self._observations: list[str] = []
+        self.result, self._observations = self._read_saved_result()
         self.card = TaskCard("exercise", self.board.view, lang)
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
         if self._is_live and self.session.history and not (self.result or self._is_watching):
@@ -223,6 +224,17 @@ class ExercisePanel:
         if autosave is not None and autosave.messages:  # The replay was incomplete, so the saved result is stale.
             self.session.set_metadata(RESULT_KEY, None)
         return bool(self.session.history or self.session.redo_stack or self.answer or RESULT_KEY in self.session.header)
+
+    def _read_saved_result(self) -> tuple[ExerciseResult | None, list[str]]:
+        """Return the saved result and its observations, unless it is the failure of another cluster."""
+        saved = self.session.header.get(RESULT_KEY, {})
+        result = parse_result(saved)
+        if result is None or result.done or isinstance(self.exercise, Question):
+            return result, []
+        observations = saved.get("observations")
+        if saved.get("inputs") != _hash_attempts(self.session) or not isinstance(observations, list):
+            return None, []
+        return result, list(map(str, observations)) if self.feedback is FeedbackLevel.ALL else []
 
     def _find_variant(self, header: Mapping[str, Any]) -> Activity | None:
         """Return the activity of a saved session, or None if the session does not belong to this panel."""
@@ -300,7 +312,10 @@ class ExercisePanel:
         if not self._has_own_board:  # The lesson has created the session.
             for key, value in self.exercise.setup.stamp.items():
                 self.session.set_metadata(key, value)
-        self.session.set_metadata(RESULT_KEY, serialize_result(result) if result.done is not None else None)
+        saved = serialize_result(result)
+        if not result and isinstance(self.exercise, Task):
+            saved |= {"inputs": _hash_attempts(self.session), "observations": self._observations}
+        self.session.set_metadata(RESULT_KEY, saved if result.done is not None else None)
         self._freeze_attempt(result)
         if result.done is not None:
             self._log_attempt(solved=result.done)
@@ -358,7 +373,9 @@ class ExercisePanel:
     def watch_trial(self) -> None:
         """Play the test that failed in the last check on a temporary branch."""
         if self.result is not None and self.result.trial:
-            self._open_trial(self._checked.fork(), self.result.trial, translate("exercise.watching", self.lang))
+            start = self._checked.fork()
+            start.header.update(self.session.header)  # The autosave keeps only the header of the displayed branch.
+            self._open_trial(start, self.result.trial, translate("exercise.watching", self.lang))
 
     def _open_trial(self, start: Session, inputs: Inputs, note: str) -> None:
         controller, name = self.board.controller, self._trial_branch
@@ -555,6 +572,12 @@ class ExercisePanel:
             self.board._ipython_display_()
         autosave = self.board.controller.autosave
         RECORD.attach(f"{self.exercise.name}#", *([autosave.record_key] if autosave else []))
+
+
+def _hash_attempts(session: Session) -> str:
+    """Return a hash of the inputs that do more than let time pass."""
+    inputs = [step.input.with_joined(False).to_json() for step in list_attempts(session.history)]
+    return hash_text(json.dumps(inputs, sort_keys=True, default=dict))
 
 
 def _render_attempt(attempt: str, lang: str) -> str:

@@ -262,7 +262,7 @@ class BoardController(ObservableBoardState):
             if previous in self.branches.names:
                 self._activate(self.branches.switch(previous))
 
-        self.run_step(translate("panel.history.switched", self.lang, name=previous), action, keep_panel=True)
+        self.run_step("", action, keep_panel=True)
 
     def switch_branch(self, name: str) -> None:
         """Switch to another branch."""
