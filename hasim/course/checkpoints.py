@@ -134,7 +134,7 @@ class Checkpoints:
         for step in (*session.history, *(session.redo_stack if with_undone else ())):
             if [step.input.action] == commands[count : count + 1]:
                 count += 1
-            elif not (_is_wait(step.input.action) or _is_read_only(world, step)):
+            elif not (_is_wait(step.input.action) or is_read_only(world, step)):
                 return None
             world = step.world
         return count
@@ -153,7 +153,8 @@ def _is_wait(action: Action) -> bool:
     return isinstance(action, WaitAction | SettleAction)
 
 
-def _is_read_only(before: World, step: Step) -> bool:
+def is_read_only(before: World, step: Step) -> bool:
+    """Return whether a step is a command that has changed neither the cluster nor a file."""
     if not isinstance(step.input.action, RunAction) or summarize_state(before) != summarize_state(step.world):
         return False
     for name, machine in before.machines.items():

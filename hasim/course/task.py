@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
@@ -168,6 +168,11 @@ class Task:
         """Whether the seed is the instructor's exam number, and the solution stays hidden."""
         return bool(self.table.get("exam"))
 
+    @property
+    def checks_commands(self) -> bool:
+        """Whether a goal asks for a command to be run, so that a read-only command can be an attempt."""
+        return any(_has_key(goal.condition, "ran") for goal in self.goals)
+
     def list_hints(self, lang: str) -> list[str]:
         """Return the hints of a step in the language `lang`."""
         return list_items(self.variant.get("hints", []), lang, self.text.tools)
@@ -249,6 +254,12 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
             text = "".join(re.split(r"(?<=\. )|(?<=。)", goal.explain(session, lang))[:count]).strip()
         observations.append("" if any(text in earlier for earlier in observations) else text)
     return observations + [result.hint] * (len(result.goals) - len(task.goals))  # What else was harmed.
+
+
+def _has_key(value: object, key: str) -> bool:
+    if isinstance(value, Mapping):
+        return key in value or _has_key(list(value.values()), key)
+    return isinstance(value, list | tuple) and any(_has_key(item, key) for item in value)
 
 
 def _explain_goals(unmet: list[Goal], session: Session, lang: str) -> str:

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
-from typing import Any
+from contextlib import suppress
+from functools import cached_property
+from typing import Any, Final
 
+from hasim.cib import Unsupported
 from hasim.course import ExerciseError, Task
-from hasim.course.checkpoints import summarize_configuration, summarize_state
+from hasim.course.checkpoints import is_read_only, summarize_configuration, summarize_state
 from hasim.course.notebooks import language
 from hasim.course.registry import list_ids, load_step
 from hasim.course.task import list_observations
@@ -20,7 +24,7 @@ from hasim.lab.magics.predict import PREDICT_ENV_VAR
 from hasim.lab.magics.shell import on
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_write_action
-from hasim.lab.notebook import display_markdown
+from hasim.lab.notebook import CELL, display_markdown
 from hasim.lab.widgets.card import (
     CardAction,
     CardStatus,
@@ -30,10 +34,15 @@ from hasim.lab.widgets.card import (
     render_note,
     render_verdict,
 )
+from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.autosave_journal import has_same_start
 from hasim.replay.inputs import ECHO_KEY, SOLUTION_KEY, RunAction
 from hasim.replay.sandbox import hide_history, simulate
-from hasim.session import Session
+from hasim.replay.steps import Step
+from hasim.session import Session, SessionError
+
+TRIAL_DELAY_SECONDS: Final = 1.0
+"""The time after an attempt at which the solution is tried on a copy, so that the trial does not delay the Board."""
 
 
 def your_turn(name: str) -> None:
@@ -106,6 +115,19 @@ def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
     return transcript
 
 
+def _has_changed_since(session: Session, start: Session) -> bool:
+    """Return whether a session continues `start` with more than waits and read-only commands."""
+    count = len(start.history)
+    if len(session.history) < count or (count and session.history[count - 1] is not start.history[-1]):
+        return False
+    steps = session.history[count:]
+    worlds = [start.world, *(step.world for step in steps)]
+    if any(list_attempts([step]) and not is_read_only(world, step) for world, step in zip(worlds, steps, strict=False)):
+        return True
+    # The effect of a command may appear only when the cluster has settled.
+    return bool(list_attempts(steps)) and summarize_state(session.world) != summarize_state(start.world)
+
+
 class StepPanel:
     """The card of a step. It watches the cluster until the step is done or the lesson moves on."""
 
@@ -115,6 +137,11 @@ class StepPanel:
         self._index, self._mark = lesson.last_index, lesson.bind_mark()
         self._paused_at: Session | None = None
         """The learner's attempt, while an earlier cell uses the cluster."""
+        self._new_start: Session | None = None
+        """The cluster that an earlier cell has returned to the start of the paused step."""
+        self._timer: asyncio.TimerHandle | None = None
+        self._last_trial: tuple[Step, bool] | None = None
+        """The attempt after which the solution was last tried, and whether it no longer worked."""
         self._is_watching = False
         self._start = view.controller.session.fork()
         if (position := lesson.find_step_start(view.controller.session)) is not None:
@@ -140,6 +167,8 @@ class StepPanel:
         self._check()
 
     def _watch(self, is_on: bool) -> None:
+        self._new_start = None
+        self._cancel_trial()
         if is_on != self._is_watching:
             self._is_watching = is_on
             (self._controller.observe if is_on else self._controller.unobserve)(self._on_refresh, "revision")
@@ -148,17 +177,25 @@ class StepPanel:
         """Stop watching the cluster, which an earlier cell is about to use."""
         if self._is_watching:
             self._watch(False)
-            self._paused_at = self._controller.session.fork()
+            if self._paused_at is None:
+                self._paused_at = self._controller.session.fork()
             self._render()
 
     def resume_if_unchanged(self) -> None:
-        """Watch the cluster again if it is back at the start of the step, and no work would be lost."""
+        """Watch the cluster again if it is back at the start of the step.
+
+        An earlier attempt stays available until the learner begins a new one.
+        """
         if self._paused_at is None:
             return
         session = self._controller.session
         if not self._lesson.is_project:
             start = summarize_state(self._start.world)
-            if any(summarize_state(each.world) != start for each in (session, self._paused_at)):
+            if summarize_state(session.world) != start:
+                return
+            if summarize_state(self._paused_at.world) != start:
+                self._watch(True)
+                self._new_start = session.fork()
                 return
             self._start = session.fork()
         self._open()
@@ -166,6 +203,7 @@ class StepPanel:
     def _resume(self) -> None:
         """Return to the learner's attempt or, if the step was skipped, to its start."""
         self._lesson.add_step(self._index, self)
+        self._watch(False)
         start = self._start
         if self._paused_at is None:
             self.restart()
@@ -177,6 +215,7 @@ class StepPanel:
     def skip(self) -> None:
         """Apply the solution, and mark the step as skipped."""
         self._lesson.add_step(self._index, self)
+        self._watch(False)
         self.show_solution()
         self.status, self._verdict = "skipped", render_note(translate("step.skipped.solved", self._controller.lang))
         self._render()
@@ -223,7 +262,11 @@ class StepPanel:
         if self._is_solving:
             return
         try:
-            self._check()
+            if self._new_start is None:
+                self._check()
+            elif _has_changed_since(self._controller.session, self._new_start):
+                self._start = self._new_start
+                self._open()
         except ExerciseError as error:  # An exception would interrupt the Board's other observers.
             self._feedback = render_note(translate("author.for_instructor", self._controller.lang, reason=error))
             self._render()
@@ -234,26 +277,76 @@ class StepPanel:
     def _check(self) -> None:
         session, lang, since = self._controller.session, self._controller.lang, self._count_earlier_inputs()
         result, attempts = self._step.evaluate_since(session, since), list_attempts(session.history[since:])
+        self._cancel_trial()
         if result.done:
             self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
             self._accept(session)
             self._mark(session, None)
             self._lesson.leave_steps(self._index)
-        elif attempts:
+        elif attempts and not self._has_only_inspected(attempts[-1], since):
             observations = list_observations(self._step, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
             self._feedback = render_checklist(result.goals, observations, lang)
             text = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
+            suggests_restart = False
             if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
                 text = translate("step.failed", lang, node=action.node, status=status)
                 if summarize_configuration(session.world) != summarize_configuration(self._start.world):
                     self._feedback += render_note(translate("step.blocked", lang))
+                    suggests_restart = True
+            if self._last_trial and self._last_trial[0] is attempts[-1]:
+                text = translate("step.stuck", lang) if self._last_trial[1] else text
+            elif not (suggests_restart or self._lesson.is_project):
+                with suppress(RuntimeError):  # There is no event loop.
+                    loop = asyncio.get_running_loop()
+                    self._timer = loop.call_later(TRIAL_DELAY_SECONDS, self._run_trial, attempts[-1])
             self._verdict = render_note(text)
         else:
             goals = [(text, is_met or None) for text, is_met in result.goals]
             self._feedback, self._verdict = render_checklist(goals, (), lang), ""
         self._render()
+
+    def _has_only_inspected(self, last: Step, since: int) -> bool:
+        """Return whether the learner has only looked something up, in a step that asks for a change."""
+        if self._step.checks_commands or last.result.exit or since < len(self._start.history):
+            return False
+        return not _has_changed_since(self._controller.session, self._start)
+
+    def _cancel_trial(self) -> None:
+        if self._timer is not None:
+            self._timer.cancel()
+            self._timer = None
+
+    def _run_trial(self, attempt: Step) -> None:
+        """Suggest Start over if the solution works from the start of the step, but not after the learner's changes."""
+        with RENDER_LOCK, suppress(ExerciseError, Unsupported):
+            session = self._controller.session
+            if self._timer is None or CELL.is_running or not _has_changed_since(session, self._start):
+                return
+            is_stuck = not self._can_solve(session) and self._can_solve_from_start
+            self._last_trial = attempt, is_stuck
+            if is_stuck:
+                self._on_refresh(None)
+
+    @cached_property
+    def _can_solve_from_start(self) -> bool:
+        return self._can_solve(self._start)
+
+    def _can_solve(self, session: Session) -> bool:
+        """Return whether the solution, of which the learner may have applied a part, meets the goals on a copy."""
+        since = len(self._start.history)
+        for first in range(len(list_attempts(session.history[since:])) + 1):
+            trial = simulate(session, {"settle": True})
+            with suppress(SessionError):  # An input does not fit this cluster.
+                for data in self._solution[first:]:
+                    trial = simulate(trial, data)
+                    attempt = hide_history(trial, since)
+                    if all(goal.is_met(attempt) for goal in self._step.goals):
+                        return True
+            if first + 1 >= len(self._solution):
+                break
+        return False
 
     def close(self) -> None:
         """Stop watching the cluster, and mark the step as skipped unless it is done."""

@@ -1,5 +1,6 @@
 """The "Your turn" steps and the pacing of lesson 1."""
 
+import asyncio
 import os
 from collections.abc import Callable, Iterator
 from itertools import takewhile
@@ -134,6 +135,61 @@ def test_earlier_cell_pauses_step_and_keeps_attempt(lesson: LessonKernel, earlie
     panel.card.click("resume")
     lesson.board.kill("httpd")  # The second of two failures.
     assert "Done" in panel.card.html
+
+
+def test_new_attempt_resumes_paused_step(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    lesson.board.power("node1", False)
+    lesson.run("kill-1")
+    type_commands(lesson.board, "node1", "crm_mon -1")
+    assert list(panel.card.actions) == ["resume"]
+    lesson.board.kill("httpd")
+    assert panel.status == "done"
+    assert NOTICE not in lesson.run("kill-3")
+
+
+@pytest.mark.parametrize(
+    ("cell_id", "act", "is_stuck"),
+    [
+        ("kill-2", lambda board: (board.standby("node1"), board.kill("httpd")), True),
+        ("kill-2", lambda board: board.power("node1", False), True),
+        ("kill-2", lambda board: board.standby("node2"), False),
+        ("kill-node2-2", lambda board: board.kill("httpd"), False),
+    ],
+    ids=["standby", "power-off", "harmless", "half-done"],
+)
+def test_step_suggests_start_over_if_solution_no_longer_works(
+    lesson: LessonKernel, cell_id: str, act: Callable[[Board], object], is_stuck: bool
+) -> None:
+    panel, _ = open_step(lesson, cell_id)
+
+    async def attempt() -> None:
+        act(lesson.board)
+        assert "no longer works" not in panel.card.html  # The trial must not delay the click.
+        await asyncio.sleep(0.01)
+
+    with patch("hasim.lab.lesson.step.TRIAL_DELAY_SECONDS", 0):
+        asyncio.run(attempt())
+    assert ("no longer works" in panel.card.html) == is_stuck
+    panel.card.click("restart")
+    assert "no longer works" not in panel.card.html
+
+
+def test_lookup_is_not_a_failed_attempt(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    type_commands(lesson.board, "node2", "crm ra info apache", "crm_mon -1")
+    assert "✘" not in panel.card.html
+    type_commands(lesson.board, "node2", "pkill -9 httpd", "crm_mon -1")
+    assert "✘" in panel.card.html
+
+
+def test_lookup_is_an_attempt_if_step_asks_for_one(lesson: LessonKernel) -> None:
+    goals = {"ran": "crm_mon"}
+    lesson.shell.user_ns["step"] = define_activity("mine/status", text="Look.", goals=goals, solution="crm_mon -1")
+    lesson.cells["added"] = "your_turn(step)"
+    panel, _ = open_step(lesson, "added")
+    type_commands(lesson.board, "node1", "uname")
+    assert "✘" in panel.card.html
 
 
 def test_later_cell_closes_paused_step(lesson: LessonKernel) -> None:
