@@ -144,6 +144,13 @@ export class LessonFlow {
     const cell = card && this.cells.find(({ node }) => node.contains(card));
     if (cell) this.keepInView(cell);
     else if (target instanceof Node && this.panel.content.node.contains(target)) this.sizeObserver?.disconnect();
+    else if (type === "click" && this.stop && readProgress(this.stop).state === "open" && this.isOnScreen(this.stop))
+      this.keepInView(this.stop); // a click on the Board can add a verdict to the open card
+  }
+
+  private isOnScreen(cell: Cell): boolean {
+    const [box, viewport] = [cell.node, this.panel.content.outerNode].map((node) => node.getBoundingClientRect());
+    return box.height > 0 && box.top <= viewport.bottom && box.bottom >= viewport.top;
   }
 
   /** Unlike Jupyter's command, this neither scrolls nor moves the focus. */
@@ -223,8 +230,7 @@ export class LessonFlow {
     const isInUse = (other: Cell, position: number) =>
       progress[position].kind !== "exercise" && progress[position].state === "open" && isLive(other);
     if (hasCard(cells[previous], "skipped") || cells.slice(0, index).some(isInUse)) return;
-    const [box, viewport] = [cell.node, panel.content.outerNode].map((node) => node.getBoundingClientRect());
-    if (!box.height || box.top > viewport.bottom || box.bottom < viewport.top) return;
+    if (!this.isOnScreen(cell)) return;
     this.opened.add(cell);
     this.keepInView(cell, cells[previous]);
     void this.execute(cell);

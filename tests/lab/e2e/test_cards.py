@@ -99,6 +99,20 @@ def test_whole_card_is_in_view_after_wrong_attempt(lab_page: LabPage, lesson: st
 
 
 @pytest.mark.exhaustive
+def test_card_stays_in_view_after_wrong_click_on_board(lab_page: LabPage) -> None:
+    page, cells = lab_page.page, read_code_cells("en", "01-failover")
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    lab_page.run_cell("start")
+    step = next(cell for cell, source in cells.items() if source.startswith("your_turn("))
+    card = lab_page.run_cell(step).locator(".hasim-live .hasim-card")
+    card.evaluate("(card) => card.scrollIntoView({block: 'end'})")
+    page.click(".hasim-action-move")
+    card.locator(".hasim-card-verdict > *").wait_for()
+    assert find_problems(card, FIND_PROBLEMS) == []
+
+
+@pytest.mark.exhaustive
 def test_task_is_solved_by_keyboard_in_notebook_7(lab_page: LabPage) -> None:
     page, pane = lab_page.page, PaneDriver(lab_page.page)
     page.set_viewport_size(LAPTOP)
