@@ -29,6 +29,8 @@ print(hasim.__file__)
 start_lesson("week3")
 panel = exercise("week3/move")
 panel.session.move("web", "node2", force=True)
+assert not panel.check()  # The ban that the move left would prevent a failover.
+panel.session.unmove("web")
 assert panel.check()
 """
 LIST_LESSONS = """
