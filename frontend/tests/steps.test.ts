@@ -6,6 +6,7 @@ import {
   applyPresent,
   collectSlots,
   fillSlots,
+  hasArrivals,
   listEvents,
   locateFrame,
   resolveSeek,
@@ -47,6 +48,11 @@ test("a resource that arrives later has a vacant slot in configuration order", (
   assert.deepEqual(fillSlots(before.nodes[0], slots), [{ ...vip, isVacant: true }, ping]);
   assert.deepEqual(fillSlots(after.nodes[0], slots), [vip, ping]);
   assert.deepEqual(fillSlots(before.nodes[0], null), [ping]);
+});
+
+test("only a resource that is new on a node can move into place", () => {
+  const [one, both] = [createScene(ping), createScene(vip, ping)];
+  assert.deepEqual([hasArrivals(one, both), hasArrivals(both, one), hasArrivals(one, one)], [true, false, false]);
 });
 
 test("a shortened log line keeps its time, sender and message", () => {

@@ -113,6 +113,11 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (menu?.isChosen) closeMenu(menu.box.contains(document.activeElement));
   }
 
+  /** Let a chosen menu vanish with the first frame. Moving the focus forces a layout, so that waits for the timer. */
+  function hideChosenMenu() {
+    if (menu?.isChosen) Object.assign(menu.box.style, { opacity: "0", pointerEvents: "none" });
+  }
+
   function focus(selection: string) {
     (findElement(selection) || findView())?.focus({ preventScroll: true });
   }
@@ -249,7 +254,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   window.addEventListener("contextmenu", onContextMenu, capture);
   document.addEventListener("mousedown", onMouseDown, capture);
   document.addEventListener("focusin", onFocus, { signal });
-  window.addEventListener(MOMENT_EVENT, () => queueMicrotask(closeChosenMenu), { signal }); // after the frame is drawn
+  window.addEventListener(MOMENT_EVENT, hideChosenMenu, { signal });
   model.on("msg:custom", onMessage);
   signal.addEventListener("abort", () => closeMenu(false));
 }

@@ -7,7 +7,7 @@ import type { ViewContext } from "../view";
 import { createCaption } from "./caption";
 import type { RenderContext } from "./diagram";
 import { createRenderer, type ResourceBoxes } from "./renderer";
-import { applyPresent, collectSlots, listEvents, locateFrame, resolveSeek, type Slots } from "./steps";
+import { applyPresent, collectSlots, hasArrivals, listEvents, locateFrame, resolveSeek, type Slots } from "./steps";
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -225,10 +225,13 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
 
   function update(isFirst: boolean) {
     const isContinuation = !isFirst && data.number === latest.number;
+    const shown = currentEvent ?? data.frames[current];
     source = latest;
     if (!isContinuation) viewport.classList.remove("hasim-tall", "hasim-crowded");
     data = applyPresent(source, model.get("present"));
-    const previousBoxes = isContinuation || data.skip_animation ? null : measureResources();
+    // Measuring forces a layout, so it is skipped for a first frame in which nothing can move.
+    const canMove = !isContinuation && !data.skip_animation && shown && hasArrivals(shown, data.frames[0]);
+    const previousBoxes = canMove ? measureResources() : null;
     events = data.question || data.incomplete ? [] : listEvents(source.frames);
     slots = collectSlots([...data.frames, ...events]);
     root.classList.toggle("incomplete", data.incomplete);

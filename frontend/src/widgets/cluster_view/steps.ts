@@ -60,6 +60,12 @@ export function applyPresent<Data extends Pick<AnimationData, "number" | "frames
 /** Return whether a fencing operation is drawn as an arrow above the cards instead of through its device. */
 export const needsFenceArrow = (frame: SceneData) => frame.fencing.some(({ via }) => !via || usesGrid(frame));
 
+/** Return whether a node has a resource that it did not have before. */
+export function hasArrivals(before: SceneData, after: SceneData): boolean {
+  const { resources } = collectSlots([before]);
+  return after.nodes.some((node) => node.resources.some(({ id }) => !resources[node.name]?.[id]));
+}
+
 /** Return the resources that each node has in any of the frames, and whether any frame has a fencing arrow. */
 export function collectSlots(frames: SceneData[]): Slots {
   const resources: Slots["resources"] = {};
