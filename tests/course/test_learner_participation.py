@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from hasim.course.checkpoints import RecordedCell, _is_read_only, _is_wait, get_builtin_path, parse_cells
+from hasim.course.checkpoints import RecordedCell, _is_wait, get_builtin_path, is_read_only, parse_cells
 from hasim.course.lessons import LESSONS
 from hasim.session import Session
 
@@ -46,7 +46,7 @@ def list_changing_cells(cells: list[RecordedCell]) -> list[RecordedCell]:
         changes = []
         for entry in cell.inputs:
             before, step = session.world, session.apply(entry)
-            changes.append(not (_is_wait(step.input.action) or _is_read_only(before, step)))
+            changes.append(not (_is_wait(step.input.action) or is_read_only(before, step)))
         if any(changes) and not cell.header:
             changing.append(cell)
     return changing
