@@ -12,7 +12,7 @@ from hasim.cluster.corosync.conf import ConfError, ConfSection, CorosyncConf, re
 from hasim.cluster.corosync.conf_keys import KEYS, KeySupport, iter_settings
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.import_notes import ImportNote
-from hasim.linux.network.reachability import is_address
+from hasim.linux.network.hosts_file import is_address
 from hasim.replay.scenarios.config_files import format_default_conf
 from hasim.replay.scenarios.corosync import match_entries, parse_sections, read_imported_conf
 from hasim.replay.scenarios.header_validation import DEFAULT_NODES, list_members

@@ -17,6 +17,8 @@ ln -sf /dev/null $units/systemd-journald-audit.socket
 systemd-id128 new >/etc/machine-id
 : >/etc/fstab
 : >/etc/resolv.conf
+# There is no name server. Without this, an unknown name is reported as a temporary failure.
+sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
 printf 'module(load="imuxsock")\n*.info /var/log/messages\n' >/etc/rsyslog.conf
 
 rm -rf /var/lib/{pacemaker/{cib,pengine},corosync,pcsd}/* /var/log/pacemaker/*

@@ -155,3 +155,14 @@ def test_pgrep_reads_pid_file_and_proc_access_is_unsupported() -> None:
     for line in (f"[ -d /proc/{pid} ]", f"[[ -e /proc/{pid}/stat ]]", f"cat /proc/{pid}/cmdline", f"ls /proc/{pid}"):
         result = session.run("node1", line)
         assert (result.exit, "use kill -0" in result.stderr) == (3, True), line
+
+
+@pytest.mark.parametrize(
+    ("entry", "warning"),
+    [("192.168.0.201 node1", "using 192.168.0.201."), ("192.168.0.201 node1.example.com node1", "")],
+)
+def test_missing_server_name_is_reported_unless_host_has_a_domain(entry: str, warning: str) -> None:
+    """The expected messages are those of Apache 2.4."""
+    sim = create_simulation()
+    errors = run_shell(sim, f"echo {entry} > /etc/hosts; httpd -t").stderr
+    assert warning in errors if warning else errors == "Syntax OK\n"

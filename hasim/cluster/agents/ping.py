@@ -13,7 +13,8 @@ from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.cluster.daemons import attributes
 from hasim.linux.filesystem import get_parent, normalize_path
 from hasim.linux.machine import Machine
-from hasim.linux.network.reachability import can_ping, is_address, is_internet_host, passes_firewalls, resolve
+from hasim.linux.network.hosts_file import is_address
+from hasim.linux.network.reachability import can_ping, is_internet_host, passes_firewalls, resolve
 
 if TYPE_CHECKING:
     from hasim.cluster.world import Simulation

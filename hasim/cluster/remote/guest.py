@@ -17,7 +17,8 @@ from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import MachineOff, ProcessEnded, ProcessStarted
 from hasim.linux.log import syslog
 from hasim.linux.machine import Boot, InterfaceAddress, Machine, NetworkInterface, PowerState
-from hasim.linux.network.reachability import is_address, lookup_hosts_file
+from hasim.linux.network.hosts_file import is_address
+from hasim.linux.network.reachability import lookup_hosts_file
 from hasim.linux.packages.base_image import install
 from hasim.linux.power import power_off, power_on, without_power
 from hasim.linux.process import Process, finish

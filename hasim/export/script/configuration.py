@@ -10,7 +10,7 @@ from typing import Final
 from hasim.cib import Cib, Dialect, Element
 from hasim.cib.secrets import find_secrets, is_secret
 from hasim.export.script.writer import ScriptWriter, refer_to
-from hasim.linux.network.reachability import is_address
+from hasim.linux.network.hosts_file import is_address
 from hasim.tools.equivalents import CommandLanguage, translate_change
 
 _SITE_PARAMETERS: Final = ("cidr_netmask", "ip", "ipaddr", "login", "nic", "username")

@@ -12,6 +12,7 @@ from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.cib import Unsupported
+from hasim.linux.network.hosts_file import find_host_entry, is_address
 from hasim.linux.network.packet_filter import Packet
 from hasim.linux.process import Process, find_pids
 from hasim.linux.services import httpd
@@ -20,7 +21,6 @@ from hasim.linux.services.servers.config import Endpoint, Forward, ServerConfig
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
-    from hasim.linux.machine import Machine
     from hasim.linux.mutable_world import MutableWorld
     from hasim.linux.network.state import Network
 
@@ -36,11 +36,6 @@ class ConnectFailure(StrEnum):
     RESET = "Connection reset by peer"
     NO_ROUTE = "No route to host"
     UNREACHABLE = "Network is unreachable"
-
-
-def is_address(text: str) -> bool:
-    """Return whether the text is a dotted-decimal IPv4 address."""
-    return bool(re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,9}){3}", text)) and all(int(part) < 256 for part in text.split("."))
 
 
 def resolve(sim: MutableWorld, node: str, host: str) -> str | None:
@@ -79,13 +74,6 @@ def lookup_hosts_file(sim: MutableWorld, node: str, host: str) -> str | None:
     """Return the first address that the machine's /etc/hosts has for a name, or None if the name is not in it."""
     entry = find_host_entry(sim.machines[node], host)
     return entry[0] if host in entry[1:] else None
-
-
-def find_host_entry(machine: Machine, key: str) -> list[str]:
-    """Return the fields of the first /etc/hosts line that contains the name or address `key`, or an empty list."""
-    text = machine.files.read("/etc/hosts") if machine.files.is_file("/etc/hosts") else ""
-    entries = (line.partition("#")[0].split() for line in text.splitlines())
-    return next((entry for entry in entries if key in entry and is_address(entry[0])), [])
 
 
 def find_machine(sim: MutableWorld, node: str, address: str) -> str:

@@ -20,6 +20,8 @@ from hasim.linux.services.unitfile import VENDOR
 
 _INIT_SCRIPT_NAMES = {"chronyd": "chrony", "crond": "cron", "sshd": "ssh"}
 """Debian's init scripts that are not named after the simulated unit."""
+_UNIT_ONLY = ("firewalld", "rsyslog")
+"""The services for which Debian has no init script."""
 
 GROUPS = {
     "ha": ("pacemaker", "pcs", "corosync", "resource-agents", "fence-agents-all"),
@@ -113,7 +115,7 @@ def _adapt_package(package: Package, os: OsProfile) -> Package:
         directories += ("/var/log/corosync",)
     units = (path.removeprefix(f"{VENDOR}/") for path in (*files, *package.links) if path.startswith(VENDOR))
     services = [name.removesuffix(".service") for name in units if name.endswith(".service")]
-    scripts = [f"/etc/init.d/{_INIT_SCRIPT_NAMES.get(name, name)}" for name in services]
+    scripts = [f"/etc/init.d/{_INIT_SCRIPT_NAMES.get(name, name)}" for name in services if name not in _UNIT_ONLY]
     unit = f"{_merge_entries(os, 'started').get(package.name)}.service"
     return replace(
         adapted,

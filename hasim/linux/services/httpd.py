@@ -15,6 +15,7 @@ from hasim.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, Proc
 from hasim.linux.filesystem import normalize_path
 from hasim.linux.log import append_log, syslog
 from hasim.linux.machine import Machine
+from hasim.linux.network.hosts_file import find_host_entry
 from hasim.linux.process import HUP, INT, SIGNALS, TERM, WINCH, Process, finish, spawn
 from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, find_denying_module, parse
 from hasim.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
@@ -70,12 +71,13 @@ def check(machine: Machine, options: HttpdOptions) -> ApacheConfig:
 
 
 def format_name_warning(machine: Machine, configuration: ApacheConfig) -> str:
-    """Return the warning about a missing ServerName, or "" if it is set."""
-    if configuration.server_name:
+    """Return the warning about a missing ServerName, or "" if it is set or /etc/hosts has a domain for the host."""
+    address, *names = find_host_entry(machine, machine.name) or ["127.0.0.1"]
+    if configuration.server_name or any("." in name for name in (machine.name, *names)):
         return ""
     return (
         f"AH00558: {machine.os.apache.process}: Could not reliably determine the server's fully qualified"
-        f" domain name, using {machine.name}. Set the 'ServerName' directive globally to suppress this message\n"
+        f" domain name, using {address}. Set the 'ServerName' directive globally to suppress this message\n"
     )
 
 

@@ -19,7 +19,7 @@ from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import World
 from hasim.linux.filesystem import get_parent, normalize_path
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
-from hasim.linux.network.reachability import is_address
+from hasim.linux.network.hosts_file import is_address
 from hasim.linux.packages.agent_files import render_program
 from hasim.linux.packages.base_image import install
 from hasim.linux.packages.catalog import get_catalog

@@ -74,6 +74,8 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     apache = machine.os.apache
     if machine.os.family == "rhel":  # The packages of the other OS families already include both settings.
         machine = machine.with_file("/etc/httpd/conf.d/server-status.conf", SERVER_STATUS, now=options.start)
+        text = machine.files.read(apache.config).replace("#ServerName www.example.com:80", "ServerName localhost")
+        machine = machine.with_file(apache.config, text, now=options.start)
         machine = machine.append_to_file(apache.config, "PidFile /var/run/httpd/httpd.pid\n", now=options.start)
     page = f"<html><body>{machine.name}</body></html>\n"
     machine = machine.with_file(f"{apache.document_root}/index.html", page, now=options.start)

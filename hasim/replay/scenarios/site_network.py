@@ -12,7 +12,7 @@ from typing import Any, Final
 from hasim.cluster.fencing.hardware import get_bmc_address
 from hasim.cluster.sbd.disk import STORAGE_HOSTS
 from hasim.i18n import translate
-from hasim.linux.network.reachability import is_address
+from hasim.linux.network.hosts_file import is_address
 from hasim.linux.network.state import GATEWAY, HYPERVISOR, POWER_SWITCH, Network
 from hasim.linux.packages.base_image import SECOND_INTERFACE
 

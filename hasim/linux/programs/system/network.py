@@ -9,13 +9,12 @@ from ipaddress import ip_network
 from hasim.cib import Unsupported, is_number
 from hasim.linux.events import NetworkChanged
 from hasim.linux.machine import InterfaceAddress, NetworkInterface
+from hasim.linux.network.hosts_file import find_host_entry, is_address
 from hasim.linux.network.interface_limits import reject_changed_settings, reject_other_interface
 from hasim.linux.network.reachability import (
     can_ping,
-    find_host_entry,
     find_machine,
     get_source_address,
-    is_address,
     is_internet_host,
     passes_firewalls,
     reject_internet_host,

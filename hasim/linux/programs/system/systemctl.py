@@ -273,6 +273,7 @@ def _daemon_reload(context: MachineContext, parsed: ParsedOptions, verb: str, na
 
 
 def _enable(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    _report_init_scripts(context, parsed, verb, names)
     for name in names:
         unit = unitfile.read_unit(context.tree, name)
         if unit is None:
@@ -280,6 +281,16 @@ def _enable(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
         _make_links(context, parsed, unit)
     systemd.reload(context.sim, context.node)
     return _change(context, parsed, "start", names) if "now" in parsed else 0
+
+
+def _report_init_scripts(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> None:
+    """Print Debian's notice for each service that also has an init script."""
+    helper = "/lib/systemd/systemd-sysv-install"
+    for name in names if context.machine.os.family == "debian" else ():
+        script = name.removesuffix(".service")
+        if context.tree.is_file(f"/etc/init.d/{script}") and unitfile.read_unit(context.tree, name):
+            notice = f"Synchronizing state of {name} with SysV service script with {helper}."
+            _report_link(context, parsed, f"{notice}\nExecuting: {helper} {verb} {script}\n")
 
 
 def _format_missing_unit_file(context: MachineContext, verb: str, name: str) -> str:
@@ -301,6 +312,7 @@ def _make_links(context: MachineContext, parsed: ParsedOptions, unit: unitfile.U
 
 
 def _disable(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    _report_init_scripts(context, parsed, verb, names)
     for name in names:
         unit = unitfile.read_unit(context.tree, name)
         if unit is None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.cib import Unsupported
 from hasim.linux.accounts import GROUP, PASSWD, SHADOW, read_table, with_entry, with_password
-from hasim.linux.network.reachability import find_host_entry
+from hasim.linux.network.hosts_file import find_host_entry
 from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, split_lines
 from hasim.linux.shell.tty import LoginRequest, TerminalWait

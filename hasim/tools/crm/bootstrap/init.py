@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial
 
 from hasim.cib import Unsupported
-from hasim.linux.network.reachability import is_address
+from hasim.linux.network.hosts_file import is_address
 from hasim.tools import csync2
 from hasim.tools.common.options import load_options
 from hasim.tools.crm.bootstrap.corosync_setup import can_ping_host, init_corosync, list_default_addresses

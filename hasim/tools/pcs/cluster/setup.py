@@ -10,7 +10,8 @@ from hasim.cib import Unsupported
 from hasim.cluster.corosync.conf import AUTHKEY
 from hasim.cluster.daemons import cibstore
 from hasim.i18n.notices import format_notice
-from hasim.linux.network.reachability import is_address, resolve
+from hasim.linux.network.hosts_file import is_address
+from hasim.linux.network.reachability import resolve
 from hasim.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.tools.pcs.cluster.config import OPTION_PREFIXES
 from hasim.tools.pcs.cluster.corosync_conf import PATH
