@@ -117,3 +117,16 @@ def test_missing_syslog_points_to_journalctl(dialect: str) -> None:
     for program in ("cat", "tail", "tail -f", "grep pacemaker", "less"):
         result = session.run("node1", f"{program} /var/log/messages")
         assert (3, True) == (result.exit, "use journalctl" in result.stderr), program
+
+
+def test_installing_without_the_repository_says_that_a_real_server_needs_it() -> None:
+    session = Session("bare", os="el9")
+    assert "--enablerepo=highavailability" in run_for_stderr(session, "dnf install -y pacemaker", "node1")
+    assert not run_for_stderr(session, f"{INSTALL} pacemaker", "node2")
+
+
+def test_reload_signals_the_main_process() -> None:
+    session = Session("bare", os="el9")
+    run_for_stderr(session, "dnf install -y nginx; systemctl start nginx; sed -i s/80/8080/ /etc/nginx/nginx.conf")
+    assert session.run("node1", "curl -s localhost:8080").exit
+    run_for_stderr(session, "systemctl reload nginx && curl -s localhost:8080")

@@ -129,6 +129,11 @@ def _run_oneshot(sim: MutableWorld, node: str, unit: UnitFile, environment: Mapp
         _clean_up(sim, node, unit)
 
 
+def reload_service(sim: MutableWorld, node: str, unit: UnitFile) -> int:
+    """Run the ExecReload commands of an active service, and return the exit status of the first that fails, or 0."""
+    return _run_all(sim, node, unit, "ExecReload", _read_environment(sim.machines[node].files, unit))
+
+
 def _run_all(sim: MutableWorld, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
     """Run the commands of an Exec setting until a command fails. Return its exit status, or 0 if none fails."""
     for command in unit.get_commands(key):

@@ -141,7 +141,11 @@ def _install(call: _YumCall) -> int:
         return context.fail(f"Error: Unable to find a match: {' '.join(selection.missing)}")
     if selection.missing and not (selection.wanted or selection.present):
         return context.fail("Error: Nothing to do")
-    return _run_installation(call, selection.wanted, "Nothing to do\n")
+    status = _run_installation(call, selection.wanted, "Nothing to do\n")
+    needs_repository = any(package.name in ("pacemaker", "corosync", "pcs") for package in selection.wanted)
+    if needs_repository and context.machine.os.name == "el9" and "enablerepo" not in call.options:
+        context.report_notice("repository-assumed")
+    return status
 
 
 def _upgrade(call: _YumCall) -> int:

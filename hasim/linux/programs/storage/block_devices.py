@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
 from hasim.cib import Unsupported
@@ -20,7 +21,7 @@ from hasim.linux.storage.device_paths import (
     read_volume,
     resolve_device,
 )
-from hasim.linux.storage.disks import DISKS, LVM_MEMBER, Volume
+from hasim.linux.storage.disks import LVM_MEMBER, Volume
 from hasim.linux.storage.lvm import is_active
 from hasim.linux.storage.mount_table import MountEntry, is_block_device, list_mounts
 
@@ -56,7 +57,8 @@ def _walk(
 
 
 def _list_devices(context: MachineContext) -> list[tuple[str, str, str]]:
-    return [row for disk in DISKS if is_block_device(context.machine, disk) for row in _walk(context, disk)]
+    disks = (f"/dev/{name}" for name in sorted(context.tree.listdir("/dev")) if re.fullmatch(r"sd[a-z]", name))
+    return [row for disk in disks if is_block_device(context.machine, disk) for row in _walk(context, disk)]
 
 
 def _format_size(mib: int) -> str:

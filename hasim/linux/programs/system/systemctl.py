@@ -17,9 +17,9 @@ from hasim.linux.programs.machine_context import MachineContext
 from hasim.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
 from hasim.linux.programs.system.unit_status import print_status
 from hasim.linux.services import systemd, unitfile
-from hasim.linux.services.exec_lines import run_command
 from hasim.linux.services.servers.config import ServerConfig
 from hasim.linux.services.servers.lifecycle import describe_placeholder
+from hasim.linux.services.unit_state_machine import reload_service
 from hasim.linux.shell.globbing import is_match
 
 _NO_PERMISSION = 4
@@ -241,9 +241,10 @@ def _reload_service(context: MachineContext, parsed: ParsedOptions, verb: str, n
             raise CommandUsageError(f"Failed to reload {name}: Job type reload is not applicable for unit {name}.")
         if not context.machine.is_active(name):
             raise CommandUsageError(f"{name} is not active, cannot reload.")
-        words = tuple(word for word in commands[0].words if not word.startswith("$"))
-        if run_command(context.sim, context.node, words, {}):
-            return 1
+        if reload_service(context.sim, context.node, unit):
+            return context.fail(
+                f'Job for {name} failed.\nSee "systemctl status {name}" and "journalctl -xeu {name}" for details.'
+            )
     return 0
 
 
