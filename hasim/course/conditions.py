@@ -402,7 +402,9 @@ class ConditionChecker:
         for node in self._list_nodes(name):
             if state is not None:
                 actual = predicates.get_node_state(self._session, node)
-                yield self._report(matches_value(actual, state), "node_state", node=node, state=actual)
+                own = self._session.view(node) if actual in ("offline", "unclean") else None
+                key = "node_apart" if own and own.nodes.get(node) == "online" else "node_state"
+                yield self._report(matches_value(actual, state), key, node=node, state=actual)
             known = self._cluster.node(node)
             yield from self._compare(known.attributes if known else {}, attributes, node)
             yield from self._compare(known.capacity if known else {}, utilization, node)

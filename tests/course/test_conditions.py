@@ -170,3 +170,19 @@ def test_parameter_and_meta_attribute_are_told_apart(condition: str, explanation
     finding = evaluate(build_session("own"), f'resource = {{id="a", {condition}}}')
     assert not finding.met
     assert explanation in finding.text
+
+
+@pytest.mark.parametrize(
+    ("fault", "text"),
+    [
+        ({"fault": "cut", "between": ["node1", "node2"]}, "Pacemaker is running on node2, but the nodes are not in"),
+        ({"fault": "power-off", "node": "node2"}, "The state of node2 is offline."),
+    ],
+)
+def test_node_in_another_cluster_is_not_called_offline(fault: dict[str, object], text: str) -> None:
+    session = Session("two-servers", configure="property stonith-enabled=false")
+    for line in ({"settle": True}, fault, {"settle": True}):
+        session.apply(line)
+    finding = ConditionChecker(session, "en").evaluate({"node": {"state": "online"}})
+    assert not finding.met
+    assert finding.text.startswith(text)

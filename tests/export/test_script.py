@@ -146,9 +146,12 @@ def test_servers_without_a_cluster_are_rejected() -> None:
         export_script(Session("bare", os="el9").world, "pcs", "en")
 
 
-@pytest.mark.parametrize("state", ["running", "stopped", "damaged"])
+@pytest.mark.parametrize(
+    ("state", "notice"),
+    [("running", "last saved"), ("stopped", "no running cluster"), ("damaged", "10-final-project.ipynb` is missing")],
+)
 def test_cell_exports_the_saved_project_or_else_the_sample(
-    state: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    state: str, notice: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     session, _ = export_changed("pcs", "pcs resource create mine ocf:pacemaker:Dummy")
     if state == "stopped":
@@ -160,6 +163,7 @@ def test_cell_exports_the_saved_project_or_else_the_sample(
     export_project(lang="en", tools="pcs")
     output = capsys.readouterr().out
     assert ("pcs resource create mine" in output) == ("the sample solution" not in output) == (state == "running")
+    assert notice in output
     assert 'download="cluster.sh"' in output
 
 

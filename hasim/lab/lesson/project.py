@@ -18,14 +18,15 @@ from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.notebook import display_output
 from hasim.lab.widgets.html_fragments import render_download_link
 
+PROJECT_FILE = f"{PROJECT.name}.ipynb"
 SCRIPT_STYLE = "max-height:28em;overflow:auto;white-space:pre;margin:0.5em 0"
 
 
 def export_project(*, lang: str | None = None, tools: str | None = None) -> None:
     """Display a shell script that builds the final project on real machines, with a link to download it.
 
-    The cluster is read from the saved notebook of lesson 10 in the current notebook's folder. If there is none, the
-    script builds the sample solution, and a notice says so.
+    The cluster is read from the saved notebook of lesson 10 in the current notebook's folder, so unsaved work is not
+    included. If there is no such cluster, the script builds the sample solution. A notice says which one it builds.
 
     Parameters
     ----------
@@ -42,9 +43,11 @@ def export_project(*, lang: str | None = None, tools: str | None = None) -> None
     session = kernel.CURRENT.session
     lang = lang or (session.lang if session else language())
     tools = tools or (session.tools if session else detect_command_language())
-    own = export_own_project(_read_record(), tools, lang)
+    record = _read_record()
+    own = None if record is None else export_own_project(record, tools, lang)
     script = own or export_script(build_sample_project(tools).world, tools, lang)
-    notice = translate("project.own" if own else "project.sample", lang)
+    key = "project.own" if own else "project.unreadable" if record is None else "project.sample"
+    notice = translate(key, lang, file=PROJECT_FILE)
     label = translate("project.download", lang, file=FILE_NAME)
     html = (
         render_markdown(notice)
@@ -54,7 +57,7 @@ def export_project(*, lang: str | None = None, tools: str | None = None) -> None
     display_output({"text/html": html, "text/plain": f"{notice}\n\n{script.text}"})
 
 
-def _read_record() -> NotebookRecord:
+def _read_record() -> NotebookRecord | None:
     with suppress(OSError, ValueError, RecursionError):
-        return NotebookRecord.from_notebook(json.loads(read_text(str(get_notebook_folder() / f"{PROJECT.name}.ipynb"))))
-    return NotebookRecord()
+        return NotebookRecord.from_notebook(json.loads(read_text(str(get_notebook_folder() / PROJECT_FILE))))
+    return None
