@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Container, Iterable, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from hashlib import sha256
 from itertools import takewhile
 from pathlib import Path
@@ -221,7 +221,8 @@ def summarize_status(world: World, resources: Container[str] | None = None) -> o
         )
         for node, view in read_statuses(world).items()
     }
-    return machines, world.network, find_running(world), statuses
+    network = replace(world.network, hypervisor_keys=frozenset())  # Each generated key is different.
+    return machines, network, find_running(world), statuses
 
 
 def _summarize_element(element: Element) -> object:

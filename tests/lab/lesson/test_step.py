@@ -274,6 +274,18 @@ def test_fencing_lesson_keeps_own_configuration_and_scrollback() -> None:
         assert lesson.board.controller.branches.names == ("main",)
 
 
+@pytest.mark.slow
+def test_cluster_with_own_ssh_key_is_kept() -> None:
+    with open_kernel(read_code_cells("en", "22-real-machines")) as lesson:
+        lesson.run("start")
+        panel, _ = open_step(lesson, "both")
+        key = "/root/.ssh/fence_key"
+        commands = f'ssh-keygen -q -t ed25519 -N "" -f {key}', f"ssh-copy-id -i {key} root@192.168.0.251"
+        type_commands(lesson.board, "node2", "crm_mon -1", *commands, "crm resource cleanup")
+        assert panel.status == "done"
+        assert NOTICE not in lesson.run("freeze")
+
+
 def test_added_cell_can_complete_step(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.run_source("added", "session.kill('httpd')")
