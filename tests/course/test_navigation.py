@@ -3,6 +3,7 @@
 import json
 import os
 import re
+from dataclasses import replace
 from datetime import date
 from pathlib import Path
 
@@ -139,3 +140,9 @@ def test_progress_counts_only_solved_exercises(
 def test_start_lesson_rejects_invalid_number() -> None:
     with pytest.raises(ValueError, match="Give a number from 1 to"):
         start_lesson(0)
+
+
+def test_start_lesson_rejects_lesson_without_cluster(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("hasim.lab.lesson.course.read_lesson", lambda *_: replace(get_lesson(1), setups={}))
+    with pytest.raises(ValueError, match="Lesson week3 has no initial cluster"):
+        start_lesson("week3", lang="en", tools="crm")

@@ -71,7 +71,7 @@ def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | Non
     if edition.tools not in entry.tools:
         raise ValueError(f"tools must be {' or '.join(map(repr, entry.tools))}, not {edition.tools!r}")
     if not entry.setups:
-        raise ValueError(f"Lesson {lesson} has no initial cluster. Open it with `hasim lab {lesson}`.")
+        raise ValueError(f"Lesson {lesson} has no initial cluster. Add `setup` to its lesson block.")
     if entry.folder:
         register_activities(entry.activities, entry.revisions)
     return _display(open_lesson(entry, edition, entry.get_checkpoints_path(edition.tools)))
