@@ -66,6 +66,10 @@ def test_split_brain_persists_until_data_is_discarded() -> None:
     assert run_output(session, "node2", "drbdadm connect --discard-my-data r0") == ""
     assert run_output(session, "node1", "drbdadm connect r0; drbdadm cstate r0") == "Connected\n"
     assert run_output(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && ls /data") == "node1\n"
+    # Without its peer, the Primary starts a new generation, which must not be the discarded one.
+    session.run("node2", "umount /data; drbdadm secondary r0")
+    session.run("node1", "drbdadm down r0")
+    assert run_output(session, "node2", "drbdadm primary r0 && mount /dev/drbd0 /data && ls /data") == "node1\n"
 
 
 def test_after_sb_policy_resolves_split_brain() -> None:

@@ -273,6 +273,9 @@ def diverge(sim: MutableWorld, node: str, resource: str) -> None:
     copy = load(sim.machines[node], resource)
     if not copy.shared and len(copy.generations) > 1:
         return
-    newest = max(max(load(m, resource).generations) for m in sim.machines.values()) + 1
+    # A discarded generation keeps its number, or its data would come back.
+    stored = (key.rpartition(":") for key in sim.storage.volumes)
+    used = [int(number) for volume, _, number in stored if volume.partition("/")[0] == f"drbd:{resource}"]
+    newest = max(used + [max(load(m, resource).generations) for m in sim.machines.values()]) + 1
     store(sim, node, resource, replace(copy, generations=(*copy.generations, newest), shared=False))
     sim.emit(DrbdGenerationChanged(resource=resource, old=copy.generations[-1], new=newest), node)
