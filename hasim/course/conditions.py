@@ -58,6 +58,8 @@ class Finding(NamedTuple):
     met: bool
     text: str = ""
     trial: Inputs = ()
+    is_from_copy: bool = False
+    """Whether the sentence already says that it was observed on a copy."""
 
 
 class _MissingError(Exception):
@@ -232,10 +234,9 @@ class ConditionChecker:
         trial = simulate(start, *parse_solution(inputs, start.nodes), settle=settle)
         finding = ConditionChecker(trial, self._lang).evaluate(condition)
         applied = tuple(step.input.to_json() for step in trial.history)
-        report = (
-            finding if finding.trial or not finding.text else self._report(finding.met, "trial", finding=finding.text)
-        )
-        yield report._replace(trial=(*applied, *finding.trial))
+        if finding.text and not (finding.trial or finding.is_from_copy):
+            finding = self._report(finding.met, "trial", finding=finding.text)
+        yield finding._replace(trial=(*applied, *finding.trial), is_from_copy=True)
 
     # Resources
 
@@ -341,9 +342,10 @@ class ConditionChecker:
             if self._is_related(item.dependent, resource) and self._is_related(item.primary, primary):
                 role = "Started" if item.primary_role is Role.UNKNOWN else item.primary_role.text
                 actual = {"score": format_score(item.score), "with-rsc-role": role}
-                findings.append(
-                    _combine(self._compare(actual, {"score": score, "with-rsc-role": primary_role}, item.id))
-                )
+                key = "colocation" if item.score >= 0 else "anti_colocation"
+                found = self._report(True, key, name=item.id, resource=resource, primary=primary, score=actual["score"])
+                compared = self._compare(actual, {"score": score, "with-rsc-role": primary_role}, item.id)
+                findings.append(_combine([*compared, found]))
         yield _choose(findings, self._report(False, "no_colocation", resource=resource, primary=primary))
 
     def check_order(
@@ -358,7 +360,8 @@ class ConditionChecker:
                 if earlier and later and self._is_related(earlier[0], first) and self._is_related(later[0], then):
                     actual = {"first-action": before_action, "then-action": after_action}
                     actual["kind"] = read_order_kind(element)
-                    findings.append(_combine(self._compare(actual, expected, element.id)))
+                    found = self._report(True, "order", name=element.id, first=first, then=then)
+                    findings.append(_combine([*self._compare(actual, expected, element.id), found]))
         yield _choose(findings, self._report(False, "no_order", first=first, then=then))
 
     def check_constraints(
@@ -472,7 +475,7 @@ class ConditionChecker:
         """Check on a copy that isolating each node gets it fenced."""
         for node in self._list_nodes(on):
             met = predicates.can_be_fenced(self._session, node)
-            yield self._report(met, "fenceable" if met else "not_fenceable", node=node)
+            yield self._report(met, "fenceable" if met else "not_fenceable", node=node)._replace(is_from_copy=True)
 
     def check_failover(self, /, **options: Any) -> Iterator[Finding]:
         """Check on a copy that a service survives faults. See `FailoverTrial` for the options."""

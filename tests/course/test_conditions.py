@@ -186,3 +186,19 @@ def test_node_in_another_cluster_is_not_called_offline(fault: dict[str, object],
     finding = ConditionChecker(session, "en").evaluate({"node": {"state": "online"}})
     assert not finding.met
     assert finding.text.startswith(text)
+
+
+@pytest.mark.parametrize(
+    ("condition", "text"),
+    [
+        ('not.colocation = {resource="c", primary="db"}', "The constraint follow makes c follow db (score INFINITY)."),
+        ('not.order = {first="c", then="a"}', "The constraint chain puts c before a."),
+    ],
+)
+def test_unwanted_constraint_is_described(condition: str, text: str) -> None:
+    assert evaluate(build_session("own"), condition)[:2] == (False, text)
+
+
+def test_trial_within_a_trial_is_mentioned_once() -> None:
+    finding = evaluate(build_session("web"), 'after = {inputs="true", can_be_fenced="node1"}')
+    assert finding.text.count("on a copy") == 1
