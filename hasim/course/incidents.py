@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import cached_property
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
@@ -42,14 +42,15 @@ class Incident:
 
     def __init__(self, variant: Table, tools: str = "crm") -> None:
         self._variant, self._tools, self._home = variant, tools, variant["values"]["home"]
-        base, own = variant["base"], variant.get("setup", {})
-        settings = {"start": variant["values"]["start"], **base["setup"], **own}
+        base, own, values = variant["base"], variant.get("setup", {}), variant["values"]
+        start = datetime.fromisoformat(values["start"]) + timedelta(seconds=int(values.get("start_second", 0)))
+        settings = {"start": start.isoformat(), **base["setup"], **own}
         settings["configure"] = base["setup"]["configure"] + own.get("configure", "")
         self._nodes = settings["nodes"]
         preparation = self.parse_inputs(base.get("inputs", ()))
         history = (*preparation, {"wait": 60}, *self.parse_inputs(variant.get("history", ())), {"wait": 300})
         self.history_index, self.trigger_index = len(preparation), len(history)
-        inputs = (*history, *self.parse_inputs(variant["trigger"]), {"wait": 60})
+        inputs = (*history, *self.parse_inputs(variant["trigger"]), {"wait": int(values.get("elapsed_seconds", 60))})
         self.setup = ExerciseSetup("two-servers", inputs, settings)
         self._hints = {"fix": "", **variant.get("hints", {})}  # The last hint also shows the solution.
         self.hint_stages = [stage for stage in HINT_STAGES if stage in self._hints]

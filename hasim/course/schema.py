@@ -394,6 +394,7 @@ def _include_base(table: Table) -> dict[str, Any]:
     base = shared["bases"][table.get("base", "web")]
     base = shared["bases"].get(base.get("extends"), {}) | base
     values = shared["values"] | base.pop("values", {}) | table.get("values", {})
+    values |= shared["question_values"] if "answer" in table else {}
     return {"kind": KINDS[0], **table, "base": base, "values": values}
 
 

@@ -109,7 +109,8 @@ def read_incident(name: str, tools: str) -> Lines:
     except KeyError as error:
         raise UnplayableSessionError(error.args[0]) from None
     table = get_table(name)
-    exercise = build_task(name, {**table, "values": table["values"] | {"prefix": "node"}}, 0)
+    fixed = {"prefix": "node", "start_second": 0, "elapsed_seconds": 60}  # A recording answers no question.
+    exercise = build_task(name, {**table, "values": table["values"] | fixed}, 0)
     setup, values = exercise.setup, exercise.values
     evidence = [
         {"at": item.get("at", values["home"]), "run": select_variant(item["run"], tools=tools), "match": item["match"]}

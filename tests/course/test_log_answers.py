@@ -7,7 +7,7 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.course import TaskAttempt, load_incident
+from hasim.course import TaskAttempt, get_exercise, load_incident
 from hasim.course.errors import TableError
 from hasim.course.schema import compile_activity
 from hasim.course.verification import verify_activity
@@ -67,3 +67,10 @@ def test_answer_must_be_in_the_logs_only(match: str, error: str) -> None:
     table = compile_activity("test/late", TABLE | {"question": "When?", "answer": {"match": match}})
     with pytest.raises(TableError, match=f"answer: {error}"):
         verify_activity("test/late", table)
+
+
+def test_time_follows_neither_from_the_ticket_nor_from_the_clock() -> None:
+    """The ticket gives the minute of the trigger, and the clock is a fixed time ahead of it unless the wait varies."""
+    setups = [get_exercise("incidents/idle-node-reboot", seed).setup for seed in range(10)]
+    assert len({setup.settings["start"][-2:] for setup in setups}) == 10
+    assert len({setup.inputs[-1]["wait"] for setup in setups}) == 10
