@@ -16,9 +16,18 @@ from hasim.cib.value_parsing import is_true
 from hasim.cluster.fencing.devices import read_devices
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
-from hasim.course.predicates import find_element, get_cib, get_site_node, has_event
+from hasim.cluster.status.http_client import OK
+from hasim.cluster.status.records import (
+    ClientRecord,
+    FaultRecord,
+    JoinRecord,
+    MonitorFailureRecord,
+    OperationRecord,
+    OperationStartRecord,
+)
+from hasim.course.predicates import find_element, get_cib, get_serving_node, get_site_node, has_event
 from hasim.replay.sandbox import simulate
+from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 
 KEY: Final = "/etc/corosync/authkey"
@@ -117,6 +126,23 @@ def fails_over_after(session: Session, min: float = 0, max: float = inf) -> bool
 def limits_downtime(session: Session, max: float) -> bool:
     """Return whether the crashes up to a failover cost at most `max` seconds in the worst case."""
     return count_crashes_until_failover(session) * (get_interval(session) + RECOVERY_MARGIN_SECONDS) <= max
+
+
+def has_failed_over(session: Session) -> bool:
+    """Return whether the node that served the site has lost power, and another took over before it rejoined."""
+    start = session.fork()
+    start.reset()
+    server, lost = get_serving_node(start), None
+    for record in (record for step in session.history for record in step.records):
+        if isinstance(record, FaultRecord) and record.fault in ("power-off", "crash", "broken"):
+            lost = record.node if record.node == server else lost
+        elif isinstance(record, JoinRecord) and record.node == lost:
+            lost = None
+        elif isinstance(record, ClientRecord) and record.address == VIRTUAL_ADDRESS:
+            server = record.servers[0] if record.seen == OK else ""
+            if server and lost not in (None, server):
+                return True
+    return False
 
 
 # The Worker agent
@@ -239,6 +265,7 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "survives-crash": survives_crash,
     "crashes-until-failover": fails_over_after,
     "downtime-until-failover": limits_downtime,
+    "failed-over": has_failed_over,
     "worker-runs-once": lambda session: len(list_process_nodes(session)) == 1,
     "worker-recovers": recovers_on,
     "agent-passes-test": lambda session: all(run_manual_test(session, node)[0] for node in session.nodes),
