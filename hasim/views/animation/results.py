@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import combinations
+from itertools import combinations, takewhile
 from typing import Final
 
 from hasim.cluster import Simulation, World
@@ -143,9 +143,11 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
 
 def _name_start(starts: Sequence[Caption], is_same_node: bool) -> str:
     """Return the message key for a resource that is running after these starts."""
-    keys = {"failed_over" if start.key == "also_started" else start.key for start in starts}
     if is_same_node:
-        return "restarted" if keys <= {"restarted", "started"} else "result.returned"
+        return "restarted" if {start.key for start in starts} <= {"restarted", "started"} else "result.returned"
+    # An earlier failover may have led to another node.
+    latest = takewhile(lambda start: start.nodes == starts[-1].nodes, reversed(starts))
+    keys = {"failed_over" if start.key == "also_started" else start.key for start in latest}
     return next((key for key in ("failed_over", "moved", "migrated", "restarted") if key in keys), "started")
 
 

@@ -127,3 +127,10 @@ def test_caption_reports_start_on_multiple_nodes() -> None:
     session = start_session("rich 2.1")
     animation = animate(session, *run_and_settle("kill -9 $(pidof pacemaker-based)"))
     assert "started on multiple nodes" in " ".join(frame.text for frame in animation.frames)
+
+
+def test_return_after_a_failover_is_not_called_a_failover() -> None:
+    lines = ["crm configure rsc_defaults resource-stickiness=100", "crm resource move web node2"]
+    lines += [*["pkill -9 httpd"] * 3, "crm resource cleanup web"]
+    inputs = [item for line in lines for item in ({"at": "node2", "run": line}, {"settle": True})]
+    assert "vip and httpd moved to node2" in animate(Session("tutorial"), *inputs).summary
