@@ -90,7 +90,7 @@ class Explanation:
     @cached_property
     def remedies(self) -> tuple[Remedy, ...]:
         """The remedies, most advisable first, computed on first use."""
-        return tuple(self.find_remedies())
+        return tuple(dict.fromkeys(self.find_remedies()))
 
     def with_fencing(self, when: str, reason: str) -> Explanation:
         """Return a copy that mentions the node's last fencing.
@@ -110,7 +110,7 @@ class Explanation:
         sentence = translate(key, self.lang, subject=self.subject, when=when, reason=reason)
         return replace(self, actual_state=join_sentences([self.actual_state, sentence], self.lang))
 
-    def with_history(self, when: str, then: Explanation) -> Explanation:
+    def with_history(self, when: str, then: Explanation, *, has_followed: bool = False) -> Explanation:
         """Return a copy that mentions the earlier causes that placed the resource, if they differ.
 
         Parameters
@@ -119,13 +119,15 @@ class Explanation:
             Formatted time of day of the placement.
         then : Explanation
             The explanation at that time.
+        has_followed : bool, default False
+            Whether the resource moved to join another one that stayed in place.
 
         Returns
         -------
         Explanation
         """
         if then.mistake in self.warnings and not self.mistake:
-            return replace(self, mistake=then.mistake).with_history(when, then)
+            return replace(self, mistake=then.mistake).with_history(when, then, has_followed=has_followed)
         current = {cause.key.partition("-")[0] for cause in self.causes}
         recovery = [cause for cause in then.causes if cause.key.startswith("recovers")]
         earlier = [
@@ -141,7 +143,7 @@ class Explanation:
             return self
         elif then.situation == "moves" and then.causes and then.causes[0].key.startswith(("preferred", "equal")):
             first, before = then.causes[0], then.fields["before"]
-            is_forced = any(name.startswith("cli-") for name in first.elements)
+            is_forced = has_followed or any(name.startswith("cli-") for name in first.elements)
             is_forced |= any(link.key == "with-promoted" for link in first.links)
             if not is_forced and first.key.partition("-")[0] in current and then.fields["nodes"] in self.nodes:
                 return self._with_event("moved", when=when, before=before, reason=then.fields["reason"])
@@ -174,6 +176,8 @@ class Explanation:
         """
         if set(nodes) == set(self.nodes) or self.situation not in ("running", "unmanaged"):
             return self
+        if not nodes and self.situation == "unmanaged":
+            return replace(self, situation="unmanaged.down")
         key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
         key = "actual_state.unfenced" if is_unfenced else key
         sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))

@@ -40,6 +40,9 @@ PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
 MEMBERSHIP_CAUSES = ("no-quorum", "offline", "unclean", "unfenced", "pending", "absent")
 """The prefixes of the keys of the causes that result from a missing node."""
 
+SETTINGS_CAUSES = ("join.restart", "join.mismatch", "join.unlisted", "join.loopback", "join.bindnetaddr")
+"""The keys of the causes that separate nodes although the network works."""
+
 
 @dataclass(frozen=True, slots=True)
 class PastTransition:
@@ -159,7 +162,11 @@ def _explain_from(
             absent = Cause("absent", {"peer": viewpoint.node}, lambda cib: cib, (name,))
             return Explanation(name, "node", causes=(absent,), lang=lang)
         decision = schedule(cib, now, explain=True, zone=timezone)
-        return _add_fencing(explain_scheduled_node(decision, name, lang, facts, timezone), world, records)
+        explanation = explain_scheduled_node(decision, name, lang, facts, timezone)
+        is_down = world.machines[name].on and world.stacks[name].corosync is None
+        if is_down and facts.missing_nodes.get(name) == "software" and _is_unclean(explanation):
+            explanation = replace(explanation, actual_state=translate("actual_state.services-down", lang))
+        return _add_fencing(explanation, world, records)
     explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
     if explanation.situation == "running" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
         return unnoticed
@@ -250,6 +257,8 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         # A node that has been removed is explained by that fact, not by its missing files.
         is_removed = keys == ["absent"] and obstacles[0].key in ("join.no-conf", "offline-software", "offline-power")
         causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
+        if any(cause.key in SETTINGS_CAUSES for cause in obstacles):  # The network is not to blame.
+            causes = [cause for cause in causes if cause.key != "offline-network" or len(cause.nodes) > 1]
         if explanation.situation == "node" and not is_removed:
             explanation = replace(explanation, situation="missing")
         explanation = replace(explanation, causes=tuple(causes), find_remedies=lambda: [*fixes, *original.remedies])
@@ -282,7 +291,12 @@ def _add_history(explanation: Explanation, world: World, records: Sequence[Event
     if any(cause.key == "multiple-active" for cause in earlier.causes) and not explanation.hidden_cause:
         leaf = resolve_primitives(unpack_cached(transition.cib, decided, world.timezone), earlier.primitive)[0]
         explanation = replace(explanation, hidden_cause=describe_enabled_unit(world, leaf, explanation.lang))
-    return explanation.with_history(_format_time(world, transition.completed_ms), earlier)
+    has_followed = False
+    if earlier.situation == "moves" and earlier.causes and (links := earlier.causes[0].links):
+        decision = schedule(transition.cib, decided, zone=timezone)
+        leaders = {leaf.id for leaf in resolve_primitives(decision.cluster, links[-1].other)}
+        has_followed = not any(row.resource in leaders for row in decision.summary.resources)
+    return explanation.with_history(_format_time(world, transition.completed_ms), earlier, has_followed=has_followed)
 
 
 def _describe_wait(explanation: Explanation, records: Sequence[EventRecord]) -> str:
@@ -328,11 +342,15 @@ def _add_fenced_instances(
     return replace(explanation, actual_state=join_sentences(sentences, lang))
 
 
+def _is_unclean(explanation: Explanation) -> bool:
+    return any(cause.key.startswith(("unclean", "unfenced")) for cause in explanation.causes)
+
+
 def _add_fencing(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
     """Extend an explanation with the time and reason of the node's last fencing, and why Pacemaker exited on it."""
     node, lang = explanation.subject, explanation.lang
     when, reason = _find_last_fencing(world, records, node, lang)
-    if any(cause.key.startswith(("unclean", "unfenced")) for cause in explanation.causes):
+    if _is_unclean(explanation):
         when = ""  # An earlier fencing would be mistaken for the one that is due.
     explanation, machine = explanation.with_fencing(when, reason) if when else explanation, world.machines[node]
     latest = {record.kind: record.time for record in records if getattr(record, "target", "") == node}

@@ -14,11 +14,14 @@ from hasim.cib.secrets import MASK, find_secrets, mask_text, replace_spans
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.data import load_toml
+from hasim.explain.cause import Cause
+from hasim.explain.causes.membership import diagnose_hosts, diagnose_node
 from hasim.explain.explanation import Explanation
 from hasim.explain.remedies import Remedy, changes
 from hasim.i18n import translate
 from hasim.i18n.display import truncate
 from hasim.i18n.notices import translate_notices
+from hasim.linux.programs.real_names import is_within_one_edit
 from hasim.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
 
 MAX_REFUSALS = 5
@@ -31,6 +34,8 @@ _OPTIONS_WITH_VALUE = ("-f", "-u", "-p", "-t", "--name")
 _KEYWORDS = ("op", "meta", "params", "interval")
 PREPARATIONS = ("package", "unit", "firewall", "password", "file")
 """The topics of the commands that every node needs."""
+CLUSTER_SERVICES = re.compile(r"\b(corosync|pacemaker|cluster start)\b")
+_MISSING_MEMBER = re.compile(r"ERROR: (\S+) refers to missing object (\S+)")
 _ERROR = re.compile(r"(?i)error|not found|no match|no provider|no such|unable|cannot|failed|invalid")
 
 
@@ -58,7 +63,9 @@ class _Change:
         return bool(load_toml("changing_commands")[self.topic].get(name))
 
 
-def explain_refusals(world: World, commands: Sequence[PastCommand], lang: str) -> Iterator[Explanation]:
+def explain_refusals(
+    world: World, commands: Sequence[PastCommand], lang: str
+) -> Iterator[tuple[PastCommand, Explanation]]:
     """Explain the refused commands that no later command made up for and whose effect is missing, oldest first."""
     pending: dict[tuple[str, str], PastCommand] = {}
     succeeded: list[PastCommand] = []
@@ -78,10 +85,45 @@ def explain_refusals(world: World, commands: Sequence[PastCommand], lang: str) -
         is_risky = shown != command.line or any(change.has_flag("is_risky") for change in _parse_line(command.line))
         error = _summarize_error(_mask_output(command), lang)
         fields = {"node": command.node, "error": error, "topic": _parse_line(command.line)[0].topic}
-        remedies = partial(_list_remedies, command, "" if is_risky else line, lang)
-        reason = _describe_missing_copy(command, lang)
+        obstacle = None if line == command.line else next(_find_obstacles(command, world), None)
+        remedies = partial(_list_remedies, command, "" if is_risky else line, obstacle, lang)
+        reason = _describe_missing_copy(command, lang) or _describe_missing_key(command, world, lang)
+        if group := _find_incomplete_group(command, world):
+            reason = translate("actual_state.missing-member", lang, group=group)
+        elif obstacle:
+            reason = translate("actual_state.obstacle", lang, cause=obstacle.describe(lang))
         reason = reason or ("" if line else _describe_missing_step(command, succeeded, world, lang))
-        yield Explanation(shown, "refused", fields, lang=lang, actual_state=reason, find_remedies=remedies)
+        yield command, Explanation(shown, "refused", fields, lang=lang, actual_state=reason, find_remedies=remedies)
+
+
+def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
+    """Yield what keeps a command from starting Corosync or from reaching the machines that it names."""
+    change = _parse_line(command.line)[0]
+    if change.topic in ("unit", "cluster-services") and CLUSTER_SERVICES.search(command.line):
+        if "Job for corosync" in command.result.stderr or change.topic == "cluster-services":
+            yield from (cause for cause in diagnose_node(world, command.node) if cause.key.startswith("join."))
+    elif change.topic == "authentication" or "scp" in change.verbs:
+        # A host that is given with its address needs no entry.
+        named = set() if "addr=" in command.line else {word.partition(":")[0] for word in change.operands}
+        yield from diagnose_hosts(world, command.node, [node for node in world.nodes if node in named])
+
+
+def _find_incomplete_group(command: PastCommand, world: World) -> str:
+    """Return the group that crmsh created without an unknown member, if that member is still missing."""
+    viewpoint = None if command.result.exit else find_viewpoint(world)
+    for name, missing in _MISSING_MEMBER.findall(command.result.stderr):
+        group = viewpoint.cib.by_id(name) if viewpoint else None
+        if group is not None and not any(is_within_one_edit(missing, item.id) for item in group.all("primitive")):
+            return str(name)
+    return ""
+
+
+def _describe_missing_key(command: PastCommand, world: World, lang: str) -> str:
+    """Say so if a command was meant to install an SSH key that does not exist."""
+    found = re.match(r"ssh-copy-id .*?-i (/\S+?)(?:\.pub)?\s", command.line)
+    if found is None or world.machines[command.node].find_file(found[1]):
+        return ""
+    return translate("actual_state.missing-key", lang, file=found[1], node=command.node)
 
 
 def _is_outdated_test(command: PastCommand, world: World) -> bool:
@@ -125,7 +167,9 @@ def _succeeds(sim: Simulation, node: str, line: str) -> bool:
     return not result.exit and not ("ERROR:" in result.stderr and _read_cib(sim) == before)
 
 
-def _list_remedies(command: PastCommand, line: str, lang: str) -> list[Remedy]:
+def _list_remedies(command: PastCommand, line: str, obstacle: Cause | None, lang: str) -> list[Remedy]:
+    if obstacle and not line:
+        return [Remedy((change,), lang=lang) for change in obstacle.remedies]
     key = "repair.retry" if line == command.line else "repair.respell"
     change = changes.advise(key, {"node": command.node}, lambda cib: cib, line)
     return [Remedy((change,), risk=changes.assess_command_risk(line), lang=lang)] if line else []
@@ -153,6 +197,8 @@ def _was_refused(command: PastCommand) -> bool:
         return False
     if result.exit or not ("|" in command.line or "ERROR:" in result.stderr):
         return bool(result.exit)
+    if _MISSING_MEMBER.search(result.stderr):
+        return True
     return not _succeeds(Simulation(command.before), command.node, command.line)
 
 
@@ -177,7 +223,12 @@ def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[
         is_same = (new.topic, new.edits_file) == (old.topic, old.edits_file)
         if not (is_same or is_deleted) or (_is_local(old) and command.node != refused.node):
             continue
-        if is_deleted or command.line == refused.line or (not old.operands and not new.operands):
+        if (
+            is_deleted
+            or command.line == refused.line
+            or old.topic == "signal"
+            or (not old.operands and not new.operands)
+        ):
             return True
         shared = [
             any(word == other or (word not in names and _is_typo(word, other)) for other in new.operands)
@@ -213,6 +264,8 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
             return all(machine.is_active(unit) == (change.verbs[-1] == "start") for unit in units)
     if viewpoint is None or change.edits_file:
         return False
+    if change.topic == "group" and not command.result.exit and _MISSING_MEMBER.search(command.result.stderr):
+        return not _find_incomplete_group(command, world)
     if change.topic == "cluster-services" and change.verbs[-1] == "start":
         return set(world.nodes) <= set(viewpoint.members)
     if change.topic in ("setup", "authentication"):
@@ -269,12 +322,7 @@ def _list_names(world: World) -> set[str]:
 
 def _is_typo(typed: str, word: str) -> bool:
     """Return whether a word of three or more characters has one character added, dropped, changed, or transposed."""
-    if typed == word or len(word) < 3 or abs(len(typed) - len(word)) > 1:
-        return False
-    start = next((at for at, pair in enumerate(zip(typed, word, strict=False)) if pair[0] != pair[1]), len(word))
-    one, other = typed[start:], word[start:]
-    is_swapped = one[1::-1] + one[2:] == other
-    return is_swapped or one[1:] in (other, other[1:]) or one == other[1:] or word.startswith(typed)
+    return typed != word and len(word) > 2 and is_within_one_edit(typed, word)
 
 
 @cache

@@ -285,9 +285,22 @@ class ResourceExplainer:
             tuple(causes),
             is_proven,
             lang=lang,
+            actual_state=self._describe_takeover() if situation == "stop-blocked" else "",
             find_evidence=lambda: evidence.find_lines(causes, lang),
             find_remedies=lambda: self.find_remedies(causes),
         )
+
+    def _describe_takeover(self) -> str:
+        """Name the nodes in standby if no other node could take over a resource that cannot stop."""
+        search, leaf, lang = BlockerSearch(self._decision, self._facts), self._status.leaf, self._lang
+        others = [node for node in search.cluster.nodes if node.online and not node.unclean]
+        others = [node for node in others if node not in leaf.active_on]
+        if leaf.in_clone or not others or not all(node.standby for node in others):
+            return ""
+        causes = merge_causes(cause for node in others for cause in search.find_node_problems(node))
+        text = translate("why.separator", lang).join(cause.describe(lang) for cause in causes)
+        nodes = format_list([node.name for node in others], lang)
+        return translate("actual_state.no-takeover", lang, subject=leaf.name, nodes=nodes, causes=text)
 
     def find_causes(self) -> tuple[list[Cause], bool]:
         """Return the causes and whether they are proven.
@@ -302,7 +315,7 @@ class ResourceExplainer:
         for _ in range(MAX_SEARCH_ROUNDS):
             proven = prove_causes(suspects, self._runner, self._status.is_resolved)
             if proven:
-                return proven, True
+                return self._add_quorum(proven, suspects), True
             decision = self._scheduler.try_schedule(*(cause.edit for cause in suspects), explain=True)
             hidden = (
                 merge_causes(self._find_suspects(BlockerSearch(decision, self._facts))) if decision is not None else []
@@ -313,6 +326,12 @@ class ResourceExplainer:
                 break
             suspects = [*suspects, *new]
         return _select_shallowest(first), False
+
+    def _add_quorum(self, proven: list[Cause], suspects: Sequence[Cause]) -> list[Cause]:
+        """Put a lack of quorum first if the proof omits it because the return of a node restores quorum as well."""
+        if self._status.situation != "stopped" or any("no-quorum" in cause.key for cause in proven):
+            return proven
+        return [*(cause for cause in suspects if cause.key.startswith("no-quorum")), *proven]
 
     def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
         status = self._status

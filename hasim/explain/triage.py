@@ -1,4 +1,7 @@
-"""The order of a diagnosis: what the client sees, refused commands, repeating failures, and then everything else."""
+"""The order of a diagnosis: what the client sees, refused commands, repeating failures, and then everything else.
+
+A refused command precedes the outage if it is older or would end it. Mistakes precede the states that were requested.
+"""
 
 from __future__ import annotations
 
@@ -6,9 +9,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
+from hasim.cluster.settle import settle
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
-from hasim.cluster.status.viewpoint import Viewpoint
+from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
@@ -17,14 +21,20 @@ from hasim.explain.causes.fencing_loop import find_fencing_loop
 from hasim.explain.causes.membership import is_starting
 from hasim.explain.causes.unnoticed_failure import describe_hidden_cause, find_unnoticed_failure
 from hasim.explain.checks import find_config_errors
+from hasim.explain.checks.options import find_unknown_parameters
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject
-from hasim.explain.refusals import PREPARATIONS, PastCommand, explain_refusals
+from hasim.explain.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.time_formats import get_timezone
+from hasim.tools.runtime.shell_runner import run_line
 
-TYPO_ERRORS = ("check.error.misspelled", "check.error.misplaced", "check.error.node", "check.error.attribute")
+TYPO_ERRORS = tuple(f"check.error.{kind}" for kind in ("misspelled", "misplaced", "unknown", "node", "attribute"))
 """The mistakes that are reported although they may be intended."""
+REQUESTED_CAUSES = frozenset(
+    ("target-role", "standby", "maintenance-mode", "unmanaged", "offline-power", "offline-software")
+)
+"""The keys of the causes that a user normally brings about on purpose."""
 
 
 def diagnose_cluster(
@@ -35,7 +45,8 @@ def diagnose_cluster(
     lang: str,
 ) -> list[Explanation]:
     """Explain every problem, most telling first. `viewpoint` is None if no node runs Pacemaker."""
-    refusals = list(explain_refusals(world, commands, lang))
+    refused = list(explain_refusals(world, commands, lang))
+    refusals = [explanation for _, explanation in refused]
     if viewpoint is None:
         return _merge_refusals(refusals, [explain_stopped_cluster(world, world.nodes[0], lang, records)])
     problems = explain_problems(world, records, lang, viewpoint.node)
@@ -47,21 +58,66 @@ def diagnose_cluster(
     problems += [explain_subject(world, records, node, lang, viewpoint.node) for node in unmentioned]
     hidden, recovered = _explain_faults(world, records, problems, viewpoint, lang)
     outage = explain_outage(world, records, viewpoint, lang)
-    first = [outage] if outage else []
+    first, refusals = _rank_outage(outage, refused, world) if outage else ([], refusals)
     covered = _find_top(world, viewpoint, outage.primitive) if outage else None
     problems = [
         item for item in (*problems, *hidden) if not covered or _find_top(world, viewpoint, item.primitive) != covered
+    ]
+    failed = {item.primitive for item in recovered}
+    problems = [
+        _mention_failure(item) if item.primitive in failed and _is_requested(item) else item for item in problems
     ]
     explained = {item.primitive for item in (*first, *problems)}
     recovered = [item for item in recovered if item.primitive not in explained]
     missing = [item for item in problems if refusals and (item.situation == "missing" or item.subject in outsiders)]
     others = [item for item in problems if item not in missing]
     others.sort(key=lambda item: (item.subject not in looping, not _is_repeating(item)))
-    findings = [*first, *_merge_refusals(refusals, missing), *others]
-    mistakes = list(_explain_config_errors(world, [*findings, *recovered], viewpoint, lang))
+    requested = [item for item in others if _is_requested(item) and item.subject not in looping]
+    findings = [*first, *_merge_refusals(refusals, missing), *(item for item in others if item not in requested)]
+    mistakes = list(_explain_config_errors(world, [*findings, *requested, *recovered], viewpoint, lang))
     # A move or ban was requested on purpose, unlike a failure.
     leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
-    return [*findings, *(item for item in mistakes if item not in leftovers), *recovered, *leftovers]
+    return [*findings, *(item for item in mistakes if item not in leftovers), *requested, *recovered, *leftovers]
+
+
+def _is_requested(explanation: Explanation) -> bool:
+    """Return whether a finding only describes a state that a command or a power switch has asked for."""
+    is_plain = not (explanation.mistake or explanation.hidden_cause or explanation.actual_state)
+    keys = _list_keys(explanation)
+    return is_plain and explanation.situation != "unmanaged.down" and bool(keys) and keys <= REQUESTED_CAUSES
+
+
+def _list_keys(explanation: Explanation) -> set[str]:
+    return {cause.key for cause in explanation.causes}
+
+
+def _rank_outage(
+    outage: Explanation, refused: Sequence[tuple[PastCommand, Explanation]], world: World
+) -> tuple[list[Explanation], list[Explanation]]:
+    """Return the outage with the refusals that belong before it, and the other refusals."""
+    early = [item for command, item in refused if _precedes_outage(command)]
+    late = [item for _, item in refused if item not in early]
+    if culprit := next((item for item in late if _ends_outage(item, world)), None):
+        late.remove(culprit)
+        return [replace(culprit, symptom=outage.symptom), *early, replace(outage, symptom="")], late
+    return [*early, outage], late
+
+
+def _ends_outage(refusal: Explanation, world: World) -> bool:
+    """Return whether the client gets the page after the corrected command has run on a copy of the world."""
+    for change in (change for remedy in refusal.remedies[:1] for change in remedy.changes if change.crm):
+        sim = Simulation(world)
+        run_line(sim, change.node, change.crm)
+        settle(sim)
+        response = http_client.probe_website(sim)
+        return response is not None and response.seen == http_client.OK
+    return False
+
+
+def _precedes_outage(command: PastCommand) -> bool:
+    """Return whether a command was entered in a running cluster whose website worked or did not exist yet."""
+    viewpoint = find_viewpoint(command.before)
+    return viewpoint is not None and _find_outage(command.before, viewpoint) is None
 
 
 def _merge_refusals(refusals: Sequence[Explanation], missing: Sequence[Explanation]) -> list[Explanation]:
@@ -70,12 +126,13 @@ def _merge_refusals(refusals: Sequence[Explanation], missing: Sequence[Explanati
     is_obstructed = bool(keys - {"join.no-conf", "join.auth", "offline-software", "absent"})
     nodes = {item.subject for item in missing if item.situation in ("missing", "node")}
 
-    def is_early(topic: str, node: str) -> bool:
+    def is_early(refusal: Explanation) -> bool:
+        topic, node = refusal.fields["topic"], refusal.fields["node"]
         if topic in PREPARATIONS:
-            return topic != "unit" or not is_obstructed
+            return topic != "unit" or not is_obstructed or not CLUSTER_SERVICES.search(refusal.subject)
         return topic in ("authentication", "setup") and not is_obstructed and (not nodes or node in nodes)
 
-    first = [item for item in refusals if is_early(item.fields["topic"], item.fields["node"])]
+    first = [item for item in refusals if is_early(item)]
     return [*first, *missing, *(item for item in refusals if item not in first)]
 
 
@@ -86,8 +143,8 @@ def _find_outsiders(world: World, commands: Sequence[PastCommand], viewpoint: Vi
     return {node for node in absent if all(command.before.stacks[node].cib is None for command in commands)}
 
 
-def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, lang: str) -> Explanation | None:
-    """Explain why the client does not get the web page. Return None if it does, or if there is no website."""
+def _find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitive, http_client.ClientResponse] | None:
+    """Return the address, the web server, and the response if there is a website whose client gets no page."""
     sim, running = Simulation(world), find_running(world)
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     leaves = [leaf for leaf in cluster.leaves() if not leaf.removed]
@@ -98,8 +155,15 @@ def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: View
     response = http_client.probe_website(sim)
     if response is None and not (running.get(server.configured_id) and running.get(address.configured_id)):
         response = http_client.request_page(sim, http_client.find_floating_address(sim))
-    if response is None or response.seen == http_client.OK:
+    return None if response is None or response.seen == http_client.OK else (address, server, response)
+
+
+def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, lang: str) -> Explanation | None:
+    """Explain why the client does not get the web page. Return None if it does, or if there is no website."""
+    if (outage := _find_outage(world, viewpoint)) is None:
         return None
+    address, server, response = outage
+    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     nodes, kind = format_list(list(response.servers), lang), response.seen.replace(" ", "-")
     symptom = translate(f"symptom.{kind}", lang, address=response.address, nodes=nodes)
     rings = {node: ring for node in response.servers if (ring := world.stacks[node].corosync)}
@@ -110,6 +174,11 @@ def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: View
     suspects: list[Primitive] = [server, address] if len(response.servers) == 1 else [address]
     for leaf in suspects if response.seen != http_client.ERROR else ():
         explanation = explain_subject(world, records, leaf.configured_id, lang, viewpoint.node)
+        if leaf is address and _is_requested(explanation):  # Undoing the request does not help a broken server.
+            behind = explain_subject(world, records, server.configured_id, lang, viewpoint.node)
+            explanation = (
+                behind if behind.hidden_cause and _list_keys(explanation) <= _list_keys(behind) else explanation
+            )
         is_telling = explanation.mistake or explanation.hidden_cause or explanation.actual_state
         if is_telling or not explanation.situation.startswith("running"):
             return replace(explanation, symptom=symptom)
@@ -136,7 +205,7 @@ def _explain_faults(
     failed = {failure.resource.configured_id for failure in cluster.failures} | {
         name for name in counts if counts[name]
     }
-    hidden, recovered = [], []
+    hidden, recovered, running = [], [], find_running(world)
     for top in (top for top in cluster.resources if not top.removed):
         names = [leaf.configured_id for leaf in top.leaves()]
         is_known = any(item.primitive in names for item in known)
@@ -144,6 +213,10 @@ def _explain_faults(
             describe_hidden_cause(world, cib, top.id, lang) or find_unnoticed_failure(world, cib, top.id, lang)
         ):
             hidden.append(top.id)
+        else:  # A copy that was started by hand is invisible to the cluster.
+            strays = (leaf for leaf in top.leaves() if len(leaf.active_on) == 1 and not leaf.in_clone)
+            doubled = [leaf.id for leaf in strays if len(running.get(leaf.id, ())) > 1 and not leaf.is_fence_device]
+            hidden += [name for name in doubled[:1] if all(item.primitive != name for item in known)]
         recovered += [name for name in dict.fromkeys(names) if name in failed]
     explain = partial(explain_subject, world, records, lang=lang, seen_from=viewpoint.node)
     return list(map(explain, hidden)), [_mention_failure(explain(name)) for name in recovered]
@@ -159,7 +232,7 @@ def _explain_config_errors(
 ) -> Iterator[Explanation]:
     """Explain the configuration mistakes that no other finding starts with."""
     decision = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone))
-    for error in find_config_errors(decision):
+    for error in (*find_config_errors(decision), *find_unknown_parameters(decision.cluster)):
         text, remedies = error.describe(lang), partial(error.list_remedies, lang)
         if (error.is_certain or error.message in TYPO_ERRORS) and not any(text in item.cause for item in known):
             situation = "ignored-option" if error.key.startswith("option:") else "config-error"

@@ -28,13 +28,13 @@ def list_refused(session: Session) -> list[str]:
 
 
 def test_client_comes_before_refusals_and_other_problems() -> None:
-    session = play(CREATE, "pcs resource disable app", "pcs resource disable httpd", "pcs resource enable htpd")
+    session = play(CREATE, "pcs resource disable app", "pcs resource disable httpd", "pcs resource enable appp")
     outage, refusal, other = session.diagnose()
     assert outage.cause.startswith("Clients cannot open http://192.168.0.203/: node1 has the address but refuses")
     assert "target-role=Stopped" in outage.cause
-    assert refusal.remedies[0].commands == ("pcs resource enable httpd",)
+    assert refusal.remedies[0].commands == ("pcs resource enable app",)
     assert other.subject == "app"
-    assert "pcs resource enable htpd" in render_answer(session, "app", "en")
+    assert "pcs resource enable appp" in render_answer(session, "app", "en")
     assert "失敗" in session.diagnose(lang="ja")[1].cause
 
 
@@ -96,6 +96,9 @@ def test_disabling_a_safeguard_comes_with_a_warning() -> None:
 
 def test_correction_does_not_overwrite_the_correct_option() -> None:
     (finding,) = play("crm_attribute -n stoith-enabled -v true").diagnose()
+    assert str(finding.remedies[0]).endswith("check stonith-enabled, which is already set to a different value")
+    assert "as if stoith-enabled=true were not set" in finding.cause
+    (finding,) = play("crm_attribute -n stoith-enabled -v false").diagnose()
     assert str(finding.remedies[0]) == "remove stoith-enabled, because stonith-enabled is already set"
 
 
@@ -152,6 +155,8 @@ def test_a_corrected_corosync_conf_is_not_blamed_before_the_restart() -> None:
     session.run("node2", "cp /root/good.conf /etc/corosync/corosync.conf")
     causes = " ".join(finding.cause for finding in session.diagnose())
     assert "Corosync on node2 has not been restarted" in causes
+    assert "network partition" not in session.why("node2", seen_from="node1").cause
+    assert "the resources on node2 stop" in str(session.why("node2", seen_from="node1").remedies[0])
     assert "does not list" not in causes
 
 
@@ -176,3 +181,112 @@ def test_a_misspelled_metapackage_fails_the_installation() -> None:
     session = Session("bare", os="el9")
     assert session.run("node1", "dnf install -y --enablerepo=highavailability pcs fence-aggents-all").exit == 1
     assert "fence-aggents-all" in session.diagnose()[0].cause
+
+
+def test_a_command_that_was_refused_before_the_outage_comes_first() -> None:
+    refusal, outage = play("pcs resource meta htpd migration-threshold=2", "pcs resource disable httpd").diagnose()
+    assert refusal.situation == "refused"
+    assert outage.symptom
+
+
+def test_a_misspelled_option_comes_before_a_requested_state() -> None:
+    mistake, standby = play("crm node standby node2", "crm_attribute -n no-qourum-policy -v stop").diagnose()
+    assert (mistake.situation, standby.subject) == ("ignored-option", "node2")
+
+
+@pytest.mark.parametrize(("name", "text"), [("p", "Did you mean ip?"), ("host", "no parameter host")])
+def test_an_unknown_parameter_is_reported(name: str, text: str) -> None:
+    (finding,) = play(f"crm_resource -r vip --set-parameter {name} --parameter-value 192.168.0.204").diagnose()
+    assert text in finding.cause
+
+
+def test_a_dead_unmanaged_resource_is_not_called_active() -> None:
+    session = play("crm configure property maintenance-mode=true", "pkill -9 httpd")
+    assert "httpd is down on node1 and is not restarted because it is unmanaged" in session.diagnose()[0].cause
+    assert "停止していますが" in session.why("httpd", lang="ja").cause
+
+
+def test_a_requested_state_does_not_hide_a_failure() -> None:
+    assert "failed earlier" in play("pkill -9 httpd", "crm resource unmanage httpd").diagnose()[0].cause
+    session = play("pcs resource update httpd configfile=/ec/httpd.conf", "pcs resource disable vip")
+    assert "/ec/httpd.conf" in session.diagnose()[0].cause
+    assert "vip is disabled" in session.diagnose()[0].cause
+
+
+def test_a_copy_that_was_started_by_hand_is_reported() -> None:
+    (finding,) = play("node2# httpd -k start").diagnose()
+    assert "actually running on node1 and node2" in finding.cause
+
+
+def test_a_failed_kill_is_reported_until_another_succeeds() -> None:
+    line = "kill -9 $(pdiof pacemaker-schedulerd)"
+    assert list_refused(play(line)) == [line]
+    assert list_refused(play(line, "pkill -9 pacemaker-sched")) == []
+
+
+def test_a_missing_ssh_key_is_named() -> None:
+    assert "with ssh-keygen" in play("ssh-copy-id -i /root/.ssh/fence_key root@node2").diagnose()[0].cause
+
+
+def test_a_wrong_address_in_the_hosts_file_is_named() -> None:
+    session = play('echo "192.168.1.202 node2" > /etc/hosts', "scp /etc/hosts node2:/root", scenario="bare")
+    finding = session.diagnose()[0]
+    assert "maps node2 to 192.168.1.202" in finding.cause
+    assert str(finding.remedies[0]) == "change the address of node2 to 192.168.0.202 in /etc/hosts on node1"
+
+
+@pytest.mark.parametrize("repair", ["commands", "pcs"])
+def test_a_server_that_the_group_lacks_is_added_to_it(repair: str) -> None:
+    session = Session("two-servers", configure="property stonith-enabled=false")
+    session.run("node1", "crm configure primitive vip IPaddr2 params ip=192.168.0.203 op monitor interval=10s")
+    session.run("node1", "crm configure group web vip httpd")
+    session.run("node1", "crm configure primitive httpd apache op monitor interval=10s")
+    session.settle()
+    refusal, outage = session.diagnose()
+    assert "The group web exists, but without that member." in refusal.cause
+    assert str(outage.remedies[0]) == "add httpd to the group web"
+    session.run("node1", *getattr(outage.remedies[0], repair))
+    session.settle()
+    assert session.diagnose() == []
+
+
+def test_a_refused_command_that_would_end_the_outage_explains_it() -> None:
+    refusal, outage = play("pcs resource disable httpd", "pcs resource enable htpd").diagnose()
+    assert refusal.cause.startswith("Clients cannot open")
+    assert refusal.remedies[0].commands == ("pcs resource enable httpd",)
+    assert outage.cause.startswith("httpd is not running")
+
+
+def test_a_lack_of_quorum_is_named_although_a_ping_rule_blocks_as_well() -> None:
+    session = play("pcs property set no-quorum-policy=stop", "pcs cluster stop --all", "node2# pcs cluster start")
+    assert "no quorum" in session.diagnose()[0].cause
+
+
+def test_a_standby_is_named_although_fencing_blocks_the_failover() -> None:
+    device = "pcs stonith create s fence_apc ip=192.168.0.9 username=u password=p pcmk_host_map='node1:1;node2:2'"
+    session = play("crm node standby node2", device, "pcs property set stonith-enabled=true")
+    session.apply({"fault": "power-off", "node": "node1"})
+    session.wait(30)
+    assert "vip cannot move to node2: node2 is in standby" in session.diagnose()[0].cause
+
+
+def test_an_unclean_node_whose_services_never_started_is_started_first() -> None:
+    session = play("pcs property set stonith-enabled=true", "pcs cluster stop --all", "pcs cluster start")
+    assert "its cluster services are not running" in session.why("node2").cause
+    assert str(session.why("node2").remedies[0]) == "start node2 and its cluster services"
+
+
+def test_a_failed_start_of_corosync_names_the_missing_key() -> None:
+    edit = "sed -i 's/^totem {/&\\n crypto_hash: sha256/; /crypto_hash: none/d' /etc/corosync/corosync.conf"
+    session = play(edit, "rm -f /etc/corosync/authkey", "systemctl restart corosync pacemaker")
+    (refusal,) = (item for item in session.diagnose() if item.situation == "refused")
+    assert "Could not open /etc/corosync/authkey" in refusal.cause
+    assert "only if no node has it" in str(refusal.remedies[0])
+
+
+def test_joining_a_group_is_not_blamed_on_stickiness() -> None:
+    session = Session("two-servers", configure="property stonith-enabled=false")
+    for line in ("primitive a Dummy", "primitive b Dummy", "group g a b"):
+        session.run("node1", f"crm configure {line}")
+        session.settle()
+    assert "stickiness was too low" not in session.why("b").cause

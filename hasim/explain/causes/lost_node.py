@@ -86,7 +86,10 @@ class LostNodeCauseBuilder:
     def blame_unclean(self, node: Node) -> Cause:
         """Return the cause for an unclean node, including why it has not been fenced."""
         start, problem = changes.start_node(node.name), self.facts.fencing.get(node.name)
-        fixes = (*self._suggest_device_changes(node), *self._suggest_manual_fencing(node), *self.suggest_rejoin(node))
+        manual, rejoin = self._suggest_manual_fencing(node), self.suggest_rejoin(node)
+        # A node whose services are merely stopped does not have to be switched off.
+        is_stopped = self.facts.missing_nodes.get(node.name) == "software"
+        fixes = (*self._suggest_device_changes(node), *(rejoin + manual if is_stopped else manual + rejoin))
         if not self.cluster.options.fencing_enabled:
             return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, elements=("stonith-enabled",))
         if not self.cluster.has_fence_device:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import permutations
 
@@ -16,7 +16,7 @@ from hasim.cluster.world import Simulation, World
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.linux.machine import COROSYNC_PORT
-from hasim.linux.network.reachability import passes_firewalls
+from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
 from hasim.tools.pcs.cluster import pcsd_client
 
 _ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
@@ -84,7 +84,18 @@ def _blame_conf(node: str, text: str, error: str) -> Cause:
         return _blame("space", node, line=str(text.count("\n", 0, space.end()) + 1), code=f"U+{ord(space[1]):04X}")
     if name := re.fullmatch(r"failed to parse node address '([A-Za-z][\w.-]*)'", error):
         return _blame("unresolved", node, name=name[1])
-    return _blame("bad-conf", node, error=error)
+    return _blame("no-key" if re.search(r"authkey: No such file", error) else "bad-conf", node, error=error)
+
+
+def diagnose_hosts(world: World, node: str, names: Iterable[str]) -> Iterator[Cause]:
+    """Yield the machines among `names` that /etc/hosts on a node lacks, or maps to an address that is not theirs."""
+    for name in names:
+        found, address = lookup_hosts_file(Simulation(world), node, name), world.network.addresses[name]
+        if found is None and name != node:
+            yield _blame("no-host", node, name=name, address=address)
+        elif found and found not in (address, *world.machines[name].addresses):
+            if name != node or not is_loopback(found):
+                yield _blame("wrong-host", node, name=name, address=address, wrong=found)
 
 
 def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
@@ -148,7 +159,9 @@ def diagnose_pcsd(world: World) -> Iterator[Cause]:
     for node, peer in permutations(nodes, 2):
         causes += _diagnose_firewall(world, node, peer, "pcsd", "tcp", pcsd_client.PORT)
     if not causes and not is_set_up:
-        causes = [_blame("auth", node) for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
+        hosts = (cause for node in nodes for cause in diagnose_hosts(world, node, world.nodes))
+        causes = [cause for cause in hosts if cause.key == "join.wrong-host"]
+        causes += [_blame("auth", node) for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
     yield from causes
 
 

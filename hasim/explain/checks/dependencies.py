@@ -11,7 +11,7 @@ from hasim.cib import INFINITY, Element
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.agents.storage_prerequisites import read_prerequisites
 from hasim.cluster.status.service_availability import ADDRESS_AGENTS, MONITORING_AGENTS, is_server
-from hasim.core.resource import Bundle, Clone, Primitive, Resource
+from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.ordering.configured import OrderKind, read_order_kind
@@ -186,7 +186,10 @@ def find_stranded_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
             related, fields = frozenset({top.id, servers[0].id}), {"server": servers[0].id}
             fields["node"] = top.assigned_nodes[0].name
             key, fix = f"resource:{top.id} stranded", _colocate(cluster, top, servers[0])
-            yield ConfigError(key, top.id, related, "check.error.stranded", fields, Symptom.PLACEMENT, fix=fix)
+            message = "check.error.stranded"
+            if isinstance(top, Group) and isinstance(servers[0], Primitive) and len(together[servers[0]]) == 1:
+                message, fix = f"{message}.group", changes.add_to_group(servers[0].id, top.id)
+            yield ConfigError(key, top.id, related, message, fields, Symptom.PLACEMENT, fix=fix)
 
 
 def check_storage(cluster: WorkingSet) -> Iterator[ConfigError]:

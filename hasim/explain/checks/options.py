@@ -13,12 +13,13 @@ from hasim.cib.schema.enumerations import has_legacy_schema
 from hasim.cib.secrets import is_secret
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.support.settings import SETTINGS, SettingScope, SettingSupport, SettingUse
-from hasim.core.resource import Resource
+from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import load_table, load_toml, split_toml
 from hasim.explain.checks.config_error import ConfigError, Symptom
 from hasim.explain.remedies import RemedyChange, changes, cib_edits
+from hasim.linux.programs.real_names import is_within_one_edit
 from hasim.tools.crm.language.agents import FENCING_PARAMETERS
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
@@ -55,6 +56,23 @@ def check_options(cluster: WorkingSet) -> Iterator[ConfigError]:
             for value in get_close_matches(option.value.lower(), choices, 1, cutoff=0):
                 intended = _Option(option.place, option.owner, option.name, value)
                 yield _build_error(cluster, option, intended, choices=", ".join(choices))
+
+
+def find_unknown_parameters(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield a possible error for each parameter that an OCF agent does not declare and that resembles no option.
+
+    `check_options` accepts these, because a real cluster may have another release of the agent.
+    """
+    for option in _iter_options(cluster):
+        leaf = option.owner
+        if option.place != "parameter" or not isinstance(leaf, Primitive) or leaf.agent_class != "ocf":
+            continue
+        known = _list_parameters(leaf)
+        is_generic = option.name.startswith(("trace_", "OCF_", "CRM_"))
+        if known and option.name not in known and not is_generic and not any(_check_name(cluster, option)):
+            name, fields = leaf.configured_id, {"name": option.name, "agent": ":".join(filter(None, leaf.agent))}
+            key, related = f"resource:{name} {option.name}", frozenset({leaf.top.id})
+            yield ConfigError(key, name, related, "check.error.unknown", fields, is_certain=False)
 
 
 def _iter_options(cluster: WorkingSet) -> Iterator[_Option]:
@@ -110,6 +128,8 @@ def _check_name(cluster: WorkingSet, option: _Option) -> Iterator[ConfigError]:
     places = sorted(known, key=lambda place: place != option.place)
     exact = [(place, name) for place in places if name in known[place]]
     similar = [(place, match) for place in places for match in _find_similar(name, known[place])]
+    if option.place == "parameter":  # The similarity of a short name, such as ip, is low after a single typo.
+        similar += [("parameter", match) for match in sorted(parameters) if is_within_one_edit(name, match)]
     for place, match in (exact or similar)[:1]:
         intended = _Option(place, None if place == "property" else owner, match, option.value)
         yield _build_error(cluster, option, intended, is_certain=is_certain)
@@ -138,10 +158,12 @@ def _build_error(
     affected = [option.owner] if option.owner else cluster.resources if intended.place != "property" else []
     # A parameter that is also set correctly cannot be the reason for a failure.
     leaves = intended.owner.leaves() if intended.owner and intended.place == "parameter" else ()
-    is_redundant = any(intended.name in get_parameters(leaf) for leaf in leaves)
+    values = {get_parameters(leaf)[intended.name] for leaf in leaves if intended.name in get_parameters(leaf)}
     if intended.place != "parameter" and kind == "misspelled":  # Renaming it would overwrite the correct option.
         target = intended.place, intended.owner, intended.name
-        is_redundant = any((item.place, item.owner, item.name) == target for item in _iter_options(cluster))
+        values = {item.value for item in _iter_options(cluster) if (item.place, item.owner, item.name) == target}
+    is_redundant = bool(values)
+    removal = "option.remove" if option.value in values else "option.conflict"
     fields = {
         "where": option.place,
         "instead": "clone" if intended.owner not in (None, option.owner) else intended.place,
@@ -161,14 +183,14 @@ def _build_error(
         partial(_set_option, intended)
         if intended.place in ("meta", "property", "rsc_defaults") and not is_redundant
         else None,
-        _build_fix(cluster.cib, option, intended, "option.remove" if is_redundant else f"option.{kind}"),
+        _build_fix(cluster.cib, option, intended, removal if is_redundant else f"option.{kind}"),
     )
 
 
 def _build_fix(cib: Cib, option: _Option, intended: _Option, key: str) -> RemedyChange:
     """Return the change that deletes an option and sets the intended one. Operations and passwords get no command."""
     verbs = [] if key == "option.value" else [(f"remedy.delete-{option.place}", option)]
-    verbs += [] if key == "option.remove" else [(f"remedy.{intended.place}", intended)]
+    verbs += [] if key in ("option.remove", "option.conflict") else [(f"remedy.{intended.place}", intended)]
     steps = []
     for verb, item in () if "operation" in (option.place, intended.place) or is_secret(intended.name) else verbs:
         target = item.owner.configured_id if item.owner else ""

@@ -358,6 +358,13 @@ def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = Fals
     return _build(key, f"remedy.{verb}", edit, fields, target=resource, id=id_, role=role, xml=write_xml_line(element))
 
 
+def add_to_group(resource: str, group: str) -> RemedyChange:
+    """Append a primitive that is in no group to an existing group."""
+    crm, pcs = f"crm configure modgroup {group} add {resource}", f"pcs resource group add {group} {resource}"
+    edit = partial(cib_edits.move_element, id=resource, parent=group)
+    return RemedyChange("colocate.group", crm, crm, edit, {"resource": resource, "group": group}, pcs=pcs)
+
+
 def add_dependency(
     cib: Cib, resource: str, other: str, missing: Collection[str], failed: str, cleanup: CibEdit
 ) -> RemedyChange:

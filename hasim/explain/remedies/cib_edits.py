@@ -21,6 +21,13 @@ def remove_element(cib: Cib, id: str) -> Cib:
     return cib if element is None else cib.edit(element, None)
 
 
+def move_element(cib: Cib, id: str, parent: str) -> Cib:
+    """Make an element the last child of another; return the same CIB if either does not exist."""
+    element, rest = cib.by_id(id), remove_element(cib, id)
+    target = rest.by_id(parent)
+    return cib if element is None or target is None else rest.edit(target, target.with_child(element))
+
+
 def put_constraint(cib: Cib, constraint: Element) -> Cib:
     """Add a constraint, or replace the one with the same id."""
     kept = remove_element(cib, constraint.id)

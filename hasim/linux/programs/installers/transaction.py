@@ -163,10 +163,12 @@ def _is_mistake(context: MachineContext, name: str) -> bool:
     catalog = list_catalog(context)
     if name in list_entries(context.machine.os, "foreign_names") or any(package.matches(name) for package in catalog):
         return True
-    return len(name) >= _MIN_TYPO_LENGTH and any(_is_typo(name, p.name) for p in catalog if p.programs or p.requires)
+    return len(name) >= _MIN_TYPO_LENGTH and any(
+        _is_misspelled_package(name, p.name) for p in catalog if p.programs or p.requires
+    )
 
 
-def _is_typo(typed: str, name: str) -> bool:
+def _is_misspelled_package(typed: str, name: str) -> bool:
     """Return whether `typed` is a misspelling of `name`. Different digits indicate another version, not a typo."""
     return re.sub(r"\D", "", typed) == re.sub(r"\D", "", name) and is_within_one_edit(typed, name)
 
