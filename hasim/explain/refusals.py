@@ -262,6 +262,8 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
         units = (name if "." in name else f"{name}.service" for name in change.operands)
         if "not " not in command.result.stderr:  # An unknown unit is inactive too.
             return all(machine.is_active(unit) == (change.verbs[-1] == "start") for unit in units)
+    if change.topic == "signal" and command.before.stacks[command.node].launcher is None:
+        return True  # The cluster ran no process on that node.
     if viewpoint is None or change.edits_file:
         return False
     if change.topic == "group" and not command.result.exit and _MISSING_MEMBER.search(command.result.stderr):

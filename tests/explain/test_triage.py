@@ -222,6 +222,7 @@ def test_a_failed_kill_is_reported_until_another_succeeds() -> None:
     line = "kill -9 $(pdiof pacemaker-schedulerd)"
     assert list_refused(play(line)) == [line]
     assert list_refused(play(line, "pkill -9 pacemaker-sched")) == []
+    assert list_refused(play("pcs cluster stop", "kill -9 $(pidof pacemaker-schedulerd)")) == []
 
 
 def test_a_missing_ssh_key_is_named() -> None:
