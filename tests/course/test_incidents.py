@@ -29,8 +29,6 @@ GENERIC_ATTEMPTS: dict[str, Solution] = {
 }
 REAL_FIXES: dict[str, set[str]] = {}
 """The generic attempts that remove the cause of an incident."""
-SINGLE_REPAIR = {"strangers-after-reboot"}
-"""The incidents whose repair is the same on every node and does not involve a name or a value."""
 
 open_incident = lru_cache(maxsize=2)(load_incident)
 
@@ -86,7 +84,7 @@ def test_memorized_solution_fails_in_another_variant(name: str) -> None:
         ]
         return meets_goals(other, simulate(other.session, *inputs, settle=False))
 
-    assert all(is_solved(load_incident(name, seed)) for seed in (1, 2)) == (name in SINGLE_REPAIR)
+    assert not all(is_solved(load_incident(name, seed)) for seed in (1, 2))
 
 
 def test_library_covers_every_level_and_topic() -> None:
