@@ -11,6 +11,7 @@ from itertools import groupby, product
 
 from hasim.cib import Cib, write_xml_line
 from hasim.cib.secrets import MASK, find_secrets, mask_text, replace_spans
+from hasim.cluster.status.cluster_status import unpack_cached
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.data import load_toml
@@ -76,7 +77,7 @@ def explain_refusals(
         elif not _is_repetition(command, succeeded):
             pending[command.node, command.line] = command
     for command in list(pending.values())[-MAX_REFUSALS:]:
-        if _is_in_place(command, world) or _is_outdated_test(command, world):
+        if _is_in_place(command, world) or _is_redundant_test(command, world):
             continue
         line, after = _find_working_line(command, world)
         if after is not None and _edits_cib(command) and _read_cib(after) == _read_cib(world):
@@ -126,10 +127,14 @@ def _describe_missing_key(command: PastCommand, world: World, lang: str) -> str:
     return translate("actual_state.missing-key", lang, file=found[1], node=command.node)
 
 
-def _is_outdated_test(command: PastCommand, world: World) -> bool:
-    """Return whether a command only tested something, and would have another result now."""
-    if not _parse_line(command.line)[0].has_flag("is_test"):
+def _is_redundant_test(command: PastCommand, world: World) -> bool:
+    """Return whether a command is a test that confirmed a known failure or would have another result now."""
+    change, viewpoint = _parse_line(command.line)[0], find_viewpoint(world)
+    if not change.has_flag("is_test"):
         return False
+    failures = unpack_cached(viewpoint.cib, int(world.now), world.timezone).failures if viewpoint else ()
+    if any(item.node.name == command.node and item.resource.configured_id in change.operands for item in failures):
+        return True
     result = run_line(Simulation(world), command.node, command.line)
     return (result.exit, result.stderr) != (command.result.exit, command.result.stderr)
 

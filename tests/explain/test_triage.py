@@ -291,3 +291,9 @@ def test_joining_a_group_is_not_blamed_on_stickiness() -> None:
         session.run("node1", f"crm configure {line}")
         session.settle()
     assert "stickiness was too low" not in session.why("b").cause
+
+
+def test_a_trial_start_that_confirms_a_known_failure_is_not_reported() -> None:
+    session = play("pcs resource update httpd configfile=/ec/httpd.conf")
+    assert session.run("node1", "crm_resource --force-start -r httpd").exit
+    assert list_refused(session) == []
