@@ -1,19 +1,21 @@
 """The goal that every graded task shares: nothing else was harmed.
 
 An attempt is compared with the cluster before the task and after the reference solution, both as it is and after a
-reboot of all nodes. It must keep each quality on which those agree, and must add no hazard that they lack. Whatever the
-reference solution or the fault of an incident changes is left to the task's own goals.
+reboot of all nodes. It must keep each quality on which those agree, and have no hazard that the solution
+lacks. Whatever else the reference solution or the fault of an incident changes is left to the task's own goals.
 """
 
 from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from itertools import chain
 from typing import Any, Final
 
 from hasim.cluster.settle import is_busy
 from hasim.cluster.world import Simulation, World
 from hasim.course.conditions import Finding
+from hasim.course.damage import compare_files, compare_firewalls
 from hasim.course.exercise import Inputs
 from hasim.course.survey import EITHER_NODE, Aspect, Survey
 from hasim.i18n import join_sentences, translate
@@ -29,7 +31,10 @@ _IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
 """How the value of an attempt is compared with the expected one, if they need not be equal."""
 _INHERITED_KINDS: Final = ("threshold", "expiry")
 """A value that the task gives to one resource may also reach the others through a group or the defaults."""
-_LASTING_KINDS: Final = ("online", "running", "served", "unit")
+_OPTIONAL_KINDS: Final = ("parameter", "device_monitor")
+"""A parameter may give way to its default, and a fence device to another one."""
+_ORDER_KINDS: Final = {"order", "stop_order", "promotion_order"}
+_LASTING_KINDS: Final = ("online", "running", "served", "unit", "replication")
 """What the learner has started must return after a reboot, if it does with the reference solution."""
 
 
@@ -60,7 +65,9 @@ class Baseline:
         """Return whether a cluster is unharmed and, if it is not, a description of the first harm."""
         world = _apply(world, ())
         present = Survey(world)
-        if aspect := next(self._find_harm(present, self._present), None):
+        solved, start, healthy = (self._present[index].world for index in (0, 1, -1))
+        damage = compare_files(world, solved, start, healthy)
+        if aspect := next(chain(self._find_harm(present, self._present), damage), None):
             return Finding(False, _describe(aspect, lang))
         reboot = _list_reboot_inputs(world)
         lasting = {aspect for aspect in present.qualities if aspect.kind in _LASTING_KINDS}
@@ -75,21 +82,26 @@ class Baseline:
     def _find_harm(self, attempt: Survey, surveys: Sequence[Survey], own: Collection[Aspect] = ()) -> Iterator[Aspect]:
         """Yield what an attempt has harmed. The aspects in `own` count even if only the solved cluster has them."""
         solved, *earlier = surveys
-        known = {aspect for survey in (*surveys, *self._present) for aspect in survey.hazards}
+        # A hazard of the initial cluster that the solution removes must go, too.
+        sound = (survey for each in (surveys, self._present) for survey in (each[0], *each[2:]))
+        known = {aspect for survey in sound for aspect in survey.hazards}
         yield from (aspect for aspect in attempt.hazards if aspect not in known)
+        references = [survey.world for survey in (earlier[0], *self._present[:2])]
+        yield from compare_firewalls(attempt.world, solved.world, references)
         changed = {(aspect.kind, value) for aspect, value in solved.qualities.items() - earlier[0].qualities.items()}
         # A task that takes an order apart leaves the new one to the learner.
         lost = {aspect.kind for aspect, value in earlier[-1].qualities.items() - solved.qualities.items() if value}
         dead = attempt.powered_off & earlier[0].powered_off  # The goals say whether such a node must return.
         for aspect, expected in solved.qualities.items():
-            if (aspect.kind == "order" and "order" in lost) or aspect.node in dead:
+            if (aspect.kind in _ORDER_KINDS and "order" in lost) or aspect.node in dead:
                 continue
             values = {survey.qualities[aspect] for survey in earlier if aspect in survey.qualities}
             is_preserved = values == {expected} if values else aspect in own
             if not (expected and is_preserved) or any(name in self._removable for name in (aspect.name, aspect.other)):
                 continue
             actual = attempt.qualities.get(aspect)
-            if aspect.kind in _INHERITED_KINDS and (aspect.kind, actual) in changed:
+            is_inherited = aspect.kind in _INHERITED_KINDS and (aspect.kind, actual) in changed
+            if is_inherited or (actual is None and aspect.kind in _OPTIONAL_KINDS):
                 continue
             is_as_good = _IS_AS_GOOD.get(aspect.kind)
             if actual is None or not (is_as_good(actual, expected) if is_as_good else actual == expected):

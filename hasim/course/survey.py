@@ -3,61 +3,78 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from functools import cached_property, reduce
+from collections.abc import Collection, Iterator
+from functools import cached_property, lru_cache, reduce
 from itertools import combinations, permutations, product
 from typing import Any, Final, NamedTuple
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration
-from hasim.cib.score import add
+from hasim.cib.score import add, parse_score
 from hasim.cib.value_parsing import parse_boolean
+from hasim.cluster.agents.pgsql import DEFAULT_PGDATA
 from hasim.cluster.fencing.devices import read_devices
+from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Group, Primitive
-from hasim.core.roles import MultipleActive, OnFail
+from hasim.core.roles import MultipleActive, OnFail, Role
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
 from hasim.core.scheduler.ordering.configured import read_order_kind
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.course.conditions import iter_ordered_pairs, unpack_with_constraints
-from hasim.linux.filesystem import FileType
+from hasim.course.conditions import iter_ordered_pairs, matches_value, unpack_with_constraints
+from hasim.data import load_toml
+from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine, SELinuxMode
-from hasim.linux.services import httpd
+from hasim.linux.services import httpd, postgres
 from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, find_denying_module
-from hasim.linux.services.unitfile import list_boot_units, normalize_unit_name
+from hasim.linux.services.unitfile import LOCAL, list_boot_units, normalize_unit_name
 from hasim.linux.storage import drbd
 from hasim.linux.storage.mount_table import list_mounts
 from hasim.linux.storage.mounting import read_fstab
 from hasim.replay.sandbox import Sandbox
 
-UNUSED_PORTS: Final = ("23/tcp", "25/tcp", "111/tcp", "3306/tcp", "2049/udp", "5353/udp", "11211/udp", "40000/tcp")
-"""A sample of the ports that a firewall has no reason to open for a cluster."""
 OUTSIDE_ADDRESS: Final = "203.0.113.1"
 KEY_FILES: Final = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
 SECRET_FILES: Final = (*KEY_FILES, "/var/lib/pacemaker/cib/cib.xml", "/etc/shadow")
-SYSTEM_FOLDERS: Final = ("/etc/", "/usr/", "/var/www/", "/var/lib/", "/srv/")
+VOLATILE_FOLDERS: Final = ("/dev/", "/proc/", "/run/", "/sys/", "/tmp/", "/var/tmp/")
 AGENT_UNITS: Final = {
     "apache": ("httpd", "apache2"),
     "nginx": ("nginx",),
     "pgsql": ("postgresql",),
     "nfsserver": ("nfs-server",),
+    "mysql": ("mariadb", "mysqld"),
+    "drbd": ("drbd",),
 }
 """The systemd units that start the same service as a resource agent."""
+USUAL_ON_FAIL: Final = {"demote": "fence"}
+"""What the guides for replicated databases set."""
 RUNTIME_SUFFIXES: Final = (".pid", ".sock", ".lock")
 """The files that a server creates again whenever it starts."""
-OPEN_DATABASE_RULE: Final = re.compile(r"^host\w*\s+\S+\s+\S+\s+(all|samenet|\S+/([12]?\d))\s+trust", re.MULTILINE)
-"""A line of pg_hba.conf that admits a whole network without a password."""
+TRUST_RULE: Final = re.compile(r"host\w* \S+ \S+ (\S+)(?: \S+)? trust")
+"""A line of pg_hba.conf that admits an address or a network without a password."""
+TEST_FENCE_AGENTS: Final = ("fence_dummy", "null", "ssh", "external/ssh", "suicide", "meatware")
+"""The agents that cannot power off a node that has stopped responding."""
+FREE_PARAMETERS: Final = ("device", "state", "dampen", "multiplier", "host_list", "attempts", "timeout", "name")
+"""The parameters that have several spellings, or that are judged by their effect."""
+URL_HOST: Final = re.compile(r"^https?://[^/]*")
+"""The part of a URL that may change, because a server has several addresses."""
 USUAL_INTERVAL_SECONDS: Final = 30
 """Monitor intervals up to this length count as equivalent."""
+MAX_INTERVAL_SECONDS: Final = 300
+MAX_FENCE_INTERVAL_SECONDS: Final = 7200
+MAX_START_DELAY_SECONDS: Final = 60
 MIN_TIMEOUT_SECONDS: Final = 5
-MAX_TIMEOUT_SECONDS: Final = 1800
-MAX_MONITOR_TIMEOUT_SECONDS: Final = 600
-MAX_FENCE_DELAY_SECONDS: Final = 120
-MAX_TOKEN_SECONDS: Final = 60
-MIN_FAILURE_TIMEOUT_SECONDS: Final = 30
+MAX_TIMEOUT_SECONDS: Final = 1200
+MAX_MONITOR_TIMEOUT_SECONDS: Final = 300
+MAX_FENCE_DELAY_SECONDS: Final = 90
+MIN_TOKEN_SECONDS: Final = 0.5
+MAX_DETECTION_SECONDS: Final = 100
+"""The limit for the token and consensus timeouts together, and for the watchdog timeout of SBD."""
+MIN_FAILURE_TIMEOUT_SECONDS: Final = 60
+MIN_KEY_LENGTH: Final = 32
 EITHER_NODE: Final = "*"
 """The winner of a fence race that a random delay or the priority of the resources decides."""
 
@@ -79,7 +96,7 @@ class Survey:
     """The qualities and the hazards of a world."""
 
     def __init__(self, world: World) -> None:
-        self._world, self._cib = world, get_current_cib(world)
+        self.world, self._cib = world, get_current_cib(world)
         self._machines = [world.machines[name] for name in world.nodes if world.machines[name].on]
         self.powered_off = {name for name in world.nodes if not world.machines[name].on}
         self._cluster = None if self._cib is None else unpack_with_constraints(self._cib, world)
@@ -99,25 +116,38 @@ class Survey:
         if cluster := self._cluster:
             found += [*self._read_resources(), *self._read_fencing(cluster), *self._read_relations(cluster)]
             found += [*self._read_placement(cluster), *self._read_connectivity(cluster)]
-        volumes = self._world.storage.volumes.items()
+        volumes = self.world.storage.volumes.items()
         found += [(Aspect("volume", other=key), (each.fstype, each.uuid)) for key, each in volumes if each.fstype]
         for machine in self._machines:
             found += [*_read_machine(machine), *self._read_pages(machine)]
-        return dict([*found, *self._read_activity()])
+        return dict([*found, *self._read_activity(), *self._read_replication()])
 
     @cached_property
     def hazards(self) -> list[Aspect]:
         """The settings that are unsafe in any cluster, unless its owner has chosen them."""
         found = [*self._find_cluster_hazards(self._cluster)] if self._cluster else []
+        members = {"127.0.0.1", "::1/128", "localhost", "samehost", *self.world.nodes}
+        members |= {address for machine in self.world.machines.values() for address in machine.addresses}
         for machine in self._machines:
-            found += [*_find_open_files(machine), *self._find_machine_hazards(machine), *_find_drbd_hazards(machine)]
-        if any(disk.times.msgwait < 2 * disk.times.watchdog for disk in self._world.disks.values()):
+            found += [*_find_open_files(machine), *_find_unsafe_lines(machine, members)]
+            found += [*self._find_machine_hazards(machine), *_find_drbd_hazards(machine)]
+        if any(disk.times.msgwait < 2 * disk.times.watchdog for disk in self.world.disks.values()):
             found.append(Aspect("msgwait"))
-        if any(member.conf.token > MAX_TOKEN_SECONDS * 1000 for member in self._members):
-            found.append(Aspect("slow_token"))
-        if len({(each.conf.token, each.conf.two_node, each.conf.wait_for_all) for each in self._members}) > 1:
-            found.append(Aspect("corosync_differs"))
-        return found
+        if any(disk.times.msgwait > 2 * MAX_DETECTION_SECONDS for disk in self.world.disks.values()):
+            found.append(Aspect("slow_sbd"))
+        return [*found, *self._find_corosync_hazards()]
+
+    def _find_corosync_hazards(self) -> Iterator[Aspect]:
+        confs = [member.conf for member in self._members]
+        for conf in confs:
+            if conf.token + conf.consensus > MAX_DETECTION_SECONDS * 1000:
+                yield Aspect("slow_token")
+            if conf.token < MIN_TOKEN_SECONDS * 1000:
+                yield Aspect("short_token")
+            if conf.allow_downscale or (conf.last_man_standing and not conf.wait_for_all):
+                yield Aspect("votes")
+        if len({(each.token, each.two_node, each.wait_for_all, each.votes) for each in confs}) > 1:
+            yield Aspect("corosync_differs")
 
     def _read_corosync(self) -> Iterator[Quality]:
         if not (confs := [member.conf for member in self._members]):
@@ -133,23 +163,39 @@ class Survey:
         for name, leaf in self._services.items():
             yield Aspect("resource", name), tuple(leaf.agent)
         for name, leaf in self._services.items():
-            rates = (1 / max(interval / 1000, USUAL_INTERVAL_SECONDS) for interval in _list_monitors(leaf))
-            yield Aspect("monitor", name), max(rates, default=0)
+            rates = {"": 0.0}
+            for interval in _list_monitors(leaf):
+                role = "Promoted" * (
+                    Role.parse(read_op_options(leaf, "monitor", interval).get("role")) is Role.PROMOTED
+                )
+                rates[role] = max(rates.get(role, 0), 1 / max(interval / 1000, USUAL_INTERVAL_SECONDS))
+            yield from ((Aspect("monitor", name, other=role), rate) for role, rate in rates.items())
             yield Aspect("threshold", name), leaf.migration_threshold % INFINITY
             yield Aspect("expiry", name), leaf.failure_timeout
             yield Aspect("synchronous", name), get_parameters(leaf).get("rep_mode") == "sync"
-            yield Aspect("disabled", name), leaf.meta.get("target-role", "").lower() == "stopped"
+            yield Aspect("disabled", name), _is_disabled(leaf)
+            yield Aspect("notify", name), bool(parse_boolean(leaf.top.meta.get("notify")))
+            for key, value in get_parameters(leaf).items():
+                if key not in FREE_PARAMETERS:
+                    yield Aspect("parameter", name, other=key), URL_HOST.sub("", value).rstrip("/")
 
     def _read_fencing(self, cluster: WorkingSet) -> Iterator[Quality]:
         yield Aspect("fencing"), cluster.options.fencing_enabled
         if not cluster.options.fencing_enabled:
             return
         devices = [leaf for leaf in self._leaves.values() if leaf.is_fence_device]
-        actions = {get_parameters(leaf).get("pcmk_reboot_action", "reboot") for leaf in devices}
+        actions = {
+            get_parameters(leaf).get(key, "reboot") for leaf in devices for key in ("pcmk_reboot_action", "action")
+        }
         yield Aspect("fence_action"), actions | {cluster.options.fencing_action} == {"reboot"}
         if devices:
-            yield Aspect("fence_monitor"), any(map(_list_monitors, devices))
-        if len(self._world.nodes) == len(delays := self._fence_delays) == 2:
+            running = find_running(self.world)
+            watched = {leaf.configured_id: _is_device_monitored(leaf) for leaf in devices}
+            yield Aspect("fence_monitor"), any(watched.values())
+            yield from ((Aspect("device_monitor", name), is_watched) for name, is_watched in watched.items())
+            if all(running.get(leaf.configured_id) or _is_disabled(leaf) for leaf in devices):
+                yield Aspect("devices_running"), True
+        if len(self.world.nodes) == len(delays := self._fence_delays) == 2:
             (_, (_, longest)), (winner, (shortest, _)) = sorted(delays.items(), key=lambda item: item[1])
             has_priority = any(leaf.priority or leaf.top.priority for leaf in self._services.values())
             priority_delay = parse_duration(cluster.options.values.get("priority-fencing-delay")) * has_priority
@@ -162,9 +208,9 @@ class Survey:
     @cached_property
     def _fence_delays(self) -> dict[str, tuple[int, int]]:
         """The shortest and the longest delay in ms before each node that has a device is fenced."""
-        devices = read_devices(self._cib, int(self._world.now)) if self._cib else ()
+        devices = read_devices(self._cib, int(self.world.now)) if self._cib else ()
         delays = {}
-        for device, node in product(sorted(devices, key=lambda each: -each.priority), self._world.nodes):
+        for device, node in product(sorted(devices, key=lambda each: -each.priority), self.world.nodes):
             if node not in delays and node in (device.hosts or device.aliases or [node]):
                 own, (low, high) = parse_duration(device.parameters.get("delay")), device.get_delay_range(node)
                 delays[node] = low + own, high + own
@@ -188,18 +234,27 @@ class Survey:
     def _read_relations(self, cluster: WorkingSet) -> Iterator[Quality]:
         members = ([member.configured_id for member in group.children] for group in self._groups if group.ordered)
         ordered = {pair for names in members for pair in combinations(names, 2)}
+        stopped, promoted = set(ordered), set[tuple[str, str]]()
         for order in cluster.cib.constraints.all("rsc_order"):
+            is_symmetrical = parse_boolean(order.get("symmetrical")) is not False
             for (first, action), (then, _) in (
                 iter_ordered_pairs(order) if read_order_kind(order) == "Mandatory" else ()
             ):
                 before, after = self._list_members(first), self._list_members(then)
-                ordered.update(product(after, before) if action == "stop" else product(before, after))
+                is_stop = action in ("stop", "demote")
+                pairs = set(product(after, before) if is_stop else product(before, after))
+                ordered |= pairs if is_symmetrical or not is_stop else set()
+                promoted |= pairs if action == "promote" or (is_symmetrical and action == "demote") else set()
+                stopped |= pairs if is_symmetrical or is_stop else set()
         for middle, first, then in product(self._services, repeat=3):
-            if (first, middle) in ordered and (middle, then) in ordered:
-                ordered.add((first, then))
+            for pairs, following in (ordered, ordered), (promoted, ordered), (stopped, stopped):
+                if (first, middle) in pairs and (middle, then) in following:
+                    pairs.add((first, then))
         for first, then in permutations(self._services, 2):
             yield Aspect("together", first, other=then), then in self._companions[first]
             yield Aspect("order", first, other=then), (first, then) in ordered
+            yield Aspect("promotion_order", first, other=then), (first, then) in promoted
+            yield Aspect("stop_order", first, other=then), (first, then) in stopped
 
     def _score_nodes(self, cluster: WorkingSet, name: str) -> dict[str, int]:
         """Add up the lasting location scores of a primitive and its companions."""
@@ -213,8 +268,8 @@ class Survey:
         return {node: reduce(add, values) if values else unnamed for node, values in scores.items()}
 
     def _read_placement(self, cluster: WorkingSet) -> Iterator[Quality]:
-        anonymous = unpack_with_constraints(_remove_node_attributes(cluster.cib), self._world)
-        without_rules = unpack_with_constraints(_remove_location_rules(cluster.cib), self._world)
+        anonymous = unpack_with_constraints(_remove_node_attributes(cluster.cib), self.world)
+        without_rules = unpack_with_constraints(_remove_location_rules(cluster.cib), self.world)
         for name, leaf in self._services.items():
             scores, companions = (
                 self._score_nodes(cluster, name),
@@ -242,8 +297,8 @@ class Survey:
         """Test whether the scores of each resource react to the loss of the gateway."""
         if not any(leaf.type == "ping" for leaf in self._services.values()):
             return
-        sandbox = Sandbox(self._world)
-        sandbox.apply({"fault": "host-down", "host": self._world.network.gateway}, {"wait": 120})
+        sandbox = Sandbox(self.world)
+        sandbox.apply({"fault": "host-down", "host": self.world.network.gateway}, {"wait": 120})
         after = unpack_with_constraints(get_current_cib(sandbox.world) or cluster.cib, sandbox.world)
         for name in self._services:
             if sum(self._score_nodes(after, name).values()) < sum(self._score_nodes(cluster, name).values()):
@@ -260,30 +315,46 @@ class Survey:
         if (server := _read_apache(machine)) and (root := server.site_root or server.document_root) not in shared:
             folders[root] = machine.name
         for (folder, node), (path, entry) in product(folders.items(), machine.files.entries.items()):
-            is_content = entry.kind is FileType.FILE and entry.mode & 0o044 and not path.endswith(RUNTIME_SUFFIXES)
-            if is_content and path.startswith(folder.rstrip("/") + "/"):
+            if not path.startswith(folder.rstrip("/") + "/") or path.endswith(RUNTIME_SUFFIXES):
+                continue
+            if entry.kind is FileType.FILE and entry.mode & 0o044:
                 yield Aspect("page" if node else "data", path, node), str(entry.content)
+            elif not node:
+                yield Aspect("data", path), True
 
     def _read_membership(self) -> Iterator[Quality]:
-        statuses = read_statuses(self._world).values()
-        for node in self._world.nodes:
+        statuses = read_statuses(self.world).values()
+        for node in self.world.nodes:
             if {status.nodes.get(node) for status in statuses} == {"online"}:
                 yield Aspect("online", node=node), True
 
     def _read_activity(self) -> Iterator[Quality]:
-        running = find_running(self._world)
+        running = find_running(self.world)
         for name, leaf in self._services.items():
             if nodes := running.get(name):
                 yield Aspect("running", name), len(nodes) if leaf.in_clone else 1
         for leaf in self._services.values():
             address = get_parameters(leaf).get("ip") if leaf.type in http_client.ADDRESS_AGENTS else None
-            if address and http_client.request_page(Simulation(self._world), address).seen == http_client.OK:
+            if address and http_client.request_page(Simulation(self.world), address).seen == http_client.OK:
                 yield Aspect("served", address), True
+
+    def _read_replication(self) -> Iterator[Quality]:
+        sim = Simulation(self.world)
+        for name in sorted({name for machine in self._machines for name in drbd.list_resources(machine)}):
+            if all(
+                drbd.load(machine, name).up_to_date and drbd.list_connected_peers(sim, machine.name, name)
+                for machine in self._machines
+            ):
+                yield Aspect("replication", name), True
+        for (name, leaf), machine in product(self._services.items(), self._machines):
+            data = get_parameters(leaf).get("pgdata", DEFAULT_PGDATA)
+            if leaf.type == "pgsql" and postgres.list_standbys(sim, machine.name, data):
+                yield Aspect("replication", name), True
 
     def _find_cluster_hazards(self, cluster: WorkingSet) -> Iterator[Aspect]:
         options = cluster.options
         # Two nodes without fencing both keep their quorum anyway.
-        needs_quorum = options.fencing_enabled or len(self._world.nodes) > 2
+        needs_quorum = options.fencing_enabled or len(self.world.nodes) > 2
         retries_forever = any(not leaf.migration_threshold % INFINITY for leaf in self._services.values())
         settings = {
             "maintenance-mode=true": options.maintenance_mode,
@@ -292,10 +363,16 @@ class Survey:
             "enable-startup-probes=false": not options.enable_startup_probes,
             "start-failure-is-fatal=false": not options.start_failure_is_fatal and retries_forever,
             "shutdown-lock=true": options.shutdown_lock,
-            "cluster-recheck-interval=0": not parse_duration(options.values.get("cluster-recheck-interval", "15min")),
+            "stop-orphan-actions=false": parse_boolean(options.values.get("stop-orphan-actions")) is False,
             "stop-orphan-resources=false": not options.stop_removed_resources,
         }
         yield from (Aspect("property", text) for text, is_set in settings.items() if is_set)
+        for key, (lowest, highest) in load_toml("hazards")["limits"].items():
+            if (text := options.values.get(key)) and not matches_value(text, {"min": lowest, "max": highest}):
+                yield Aspect("extreme", f"{key}={text}")
+        for name, leaf in self._leaves.items():
+            if leaf.is_fence_device and leaf.type in TEST_FENCE_AGENTS:
+                yield Aspect("test_device", name, other=leaf.type)
         yield from (
             Aspect("moved", each.id) for each in cluster.locations if each.id.startswith("cli-") and each.entries
         )
@@ -303,19 +380,30 @@ class Survey:
             if longest > MAX_FENCE_DELAY_SECONDS * 1000:
                 yield Aspect("slow_fencing", node=node)
         yield from (Aspect("unmanaged", name) for name, leaf in self._leaves.items() if not leaf.managed)
-        running = find_running(self._world)
+        running = find_running(self.world)
         for name, leaf in self._services.items():
             yield from (Aspect("option", name, other=text) for text in _list_unsafe_options(leaf))
             if leaf.type == "Filesystem" and "ro" in get_parameters(leaf).get("options", "").split(","):
                 yield Aspect("read_only", name)
+            if leaf.type == "exportfs" and re.search(
+                r"(^|\s)(\*|\S+/0)(\s|$)", get_parameters(leaf).get("clientspec", "")
+            ):
+                yield Aspect("exported", name)
             if not leaf.in_clone and len(running.get(name, ())) > 1:
                 yield Aspect("twice", name)
 
     def _find_machine_hazards(self, machine: Machine) -> Iterator[Aspect]:
-        enabled = list_boot_units(machine.files)
+        enabled = [
+            unit for unit in list_boot_units(machine.files) if machine.files.resolve(f"{LOCAL}/{unit}") != "/dev/null"
+        ]
         for leaf in self._services.values():
             units = (leaf.type,) if leaf.agent[0] in ("systemd", "service") else AGENT_UNITS.get(leaf.type, ())
             yield from (Aspect("enabled", unit, machine.name) for unit in units if normalize_unit_name(unit) in enabled)
+        for leaf in (each for each in self._services.values() if each.agent[0] in ("systemd", "service")):
+            unit = f"{LOCAL}/{normalize_unit_name(leaf.type)}"
+            for path, file in machine.files.entries.items():
+                if path.startswith(unit) and any(re.match("Restart ?= ?(?!no)", line) for line in list_settings(file)):
+                    yield Aspect("restarted", leaf.type, machine.name)
         for entry, each in product(read_fstab(machine, automatic=True), self._filesystems):
             if entry.device == each.get("device") or entry.directory.rstrip("/") == each.get("directory", "").rstrip(
                 "/"
@@ -349,20 +437,41 @@ def _list_monitors(leaf: Primitive) -> list[int]:
     return [ms for ms in intervals if parse_boolean(read_op_options(leaf, "monitor", ms).get("enabled")) is not False]
 
 
+def _is_disabled(leaf: Primitive) -> bool:
+    return leaf.meta.get("target-role", "").lower() == "stopped"
+
+
+def _is_device_monitored(leaf: Primitive) -> bool:
+    is_real = get_parameters(leaf).get("pcmk_monitor_action", "monitor") in ("monitor", "status", "list")
+    return is_real and any(interval <= MAX_FENCE_INTERVAL_SECONDS * 1000 for interval in _list_monitors(leaf))
+
+
 def _list_unsafe_options(leaf: Primitive) -> Iterator[str]:
     """List the options of a primitive that prevent, delay, or escalate its recovery."""
     has_fencing = leaf.cluster.options.fencing_enabled
-    for task, interval in [("start", 0), ("stop", 0), *(("monitor", ms) for ms in _list_monitors(leaf))]:
+    monitors = _list_monitors(leaf)
+    if (shortest := min(monitors, default=0) // 1000) > MAX_INTERVAL_SECONDS:
+        yield f"op monitor interval={shortest}s"
+    for task, interval in [*product(("start", "stop", "promote", "demote"), [0]), *product(["monitor"], monitors)]:
         options = read_op_options(leaf, task, interval)
         usual = (OnFail.FENCE if has_fencing else OnFail.BLOCK,) if task == "stop" else (OnFail.RESTART, OnFail.DEMOTE)
-        if "on-fail" in options and get_on_fail(leaf, task, interval) not in usual:
+        if task in ("promote", "demote") and not leaf.top.promotable:
+            continue
+        if (
+            "on-fail" in options
+            and options["on-fail"] != USUAL_ON_FAIL.get(task)
+            and get_on_fail(leaf, task, interval) not in usual
+        ):
             yield f"op {task} on-fail={options['on-fail']}"
+        if parse_duration(options.get("start-delay")) > MAX_START_DELAY_SECONDS * 1000:
+            yield f"op {task} start-delay={options['start-delay']}"
         longest = MAX_MONITOR_TIMEOUT_SECONDS if task == "monitor" else MAX_TIMEOUT_SECONDS
         if (timeout := parse_duration(options.get("timeout"))) and not MIN_TIMEOUT_SECONDS <= timeout / 1000 <= longest:
             yield f"op {task} timeout={options['timeout']}"
     unsafe = {
         "requires": has_fencing and not leaf.needs_fencing,
         "multiple-active": leaf.multiple_active in (MultipleActive.BLOCK, MultipleActive.STOP_ONLY),
+        "promoted-max": parse_score(leaf.meta.get("promoted-max", "1")) > 1,
         "failure-timeout": 0 < leaf.failure_timeout < MIN_FAILURE_TIMEOUT_SECONDS,
     }
     yield from (f"{key}={leaf.meta[key]}" for key, is_unsafe in unsafe.items() if is_unsafe and key in leaf.meta)
@@ -376,13 +485,11 @@ def _read_apache(machine: Machine) -> ApacheConfig | None:
 
 
 def _read_machine(machine: Machine) -> Iterator[Quality]:
-    for port in UNUSED_PORTS:
-        if all(machine.is_blocking(port, source) for source in (http_client.ADDRESS, OUTSIDE_ADDRESS)):
-            yield Aspect("firewall", port, machine.name), True
-    if not machine.is_blocking("22/tcp", http_client.ADDRESS):
-        yield Aspect("ssh", node=machine.name), True
     if machine.selinux is SELinuxMode.ENFORCING:
         yield Aspect("selinux", node=machine.name), True
+    disks = parse_devices(read_sysconfig(machine.files).get("SBD_DEVICE", ""))
+    if disks and not any(disk.startswith("/dev/sd") for disk in disks):
+        yield Aspect("disk_name", node=machine.name), True
     for name, resource in drbd.list_resources(machine).items():
         yield Aspect("synchronous", name), resource.options.get("protocol", "C").upper() == "C"
     enabled = list_boot_units(machine.files)
@@ -399,16 +506,40 @@ def _find_drbd_hazards(machine: Machine) -> Iterator[Aspect]:
                 yield Aspect("drbd_option", name, other=key)
 
 
+def list_settings(entry: FileEntry) -> list[str]:
+    """List the lines of a file without comments, empty lines, or repeated spaces."""
+    lines = (" ".join(line.partition("#")[0].split()) for line in str(entry.content).splitlines())
+    return list(filter(None, lines))
+
+
+@lru_cache(maxsize=4096)
+def _list_line_patterns(path: str) -> list[tuple[str, str]]:
+    """List the kinds and the patterns of the lines that are unsafe in a file."""
+    tables = load_toml("hazards")["lines"].items()
+    return [(kind, line) for kind, table in tables for name, line in table.items() if re.search(f"{name}$", path)]
+
+
+def _find_unsafe_lines(machine: Machine, members: Collection[str]) -> Iterator[Aspect]:
+    """Find the unsafe lines of configuration files. Only the addresses in `members` may be trusted."""
+    for path, entry in machine.files.entries.items():
+        for kind, pattern in _list_line_patterns(path):
+            lines = list_settings(entry)
+            if path.endswith("/pg_hba.conf"):
+                trusted = (match[1].removesuffix("/32") for line in lines if (match := TRUST_RULE.match(line)))
+                yield from (Aspect("trust", path, machine.name, each) for each in trusted if each not in members)
+            yield from (Aspect(kind, path, machine.name, line) for line in lines if re.match(pattern, line, re.I))
+
+
 def _find_open_files(machine: Machine) -> Iterator[Aspect]:
-    """Find the secrets and copies of keys that any user can read, and the system files that any user can change."""
-    keys = [entry.content for path in KEY_FILES if (entry := machine.find_file(path)) and len(entry.content)]
+    """Find weak keys, the secrets and copies of keys that any user can read, and the files that any user can change."""
+    files = {path: entry for path in KEY_FILES if (entry := machine.find_file(path)) and len(entry.content)}
+    yield from (Aspect("weak_key", path, machine.name) for path in files if len(files[path].content) < MIN_KEY_LENGTH)
+    keys = [entry.content for entry in files.values()]
     for path, entry in machine.files.entries.items():
         if entry.kind not in (FileType.FILE, FileType.DIRECTORY):
             continue
         is_key = any(len(key) == len(entry.content) and key == entry.content for key in keys)
         if entry.mode & 0o004 and (path in SECRET_FILES or (is_key and not path.startswith("/root/"))):
             yield Aspect("readable", path, machine.name)
-        elif entry.mode & 0o002 and f"{path}/".startswith(SYSTEM_FOLDERS):
+        elif entry.mode & 0o002 and not f"{path}/".startswith(VOLATILE_FOLDERS):
             yield Aspect("writable", path, machine.name)
-        elif path.endswith("/pg_hba.conf") and OPEN_DATABASE_RULE.search(str(entry.content)):
-            yield Aspect("trust", path, machine.name)
