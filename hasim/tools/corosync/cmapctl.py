@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from hasim.cib import Unsupported
@@ -36,8 +37,9 @@ def _run(context: NodeContext, arguments: list[str]) -> int:
     corosync = context.sim.stacks[context.node].corosync
     if corosync is None or not corosync.ring[1]:
         return context.fail("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")
-    if arguments == ["-s", "quorum.cancel_wait_for_all", "u8", "1"]:
-        cancel_wait_for_all(context.sim, context.node)
+    if setting := re.fullmatch(r"-s quorum\.cancel_wait_for_all u8 ([0-9]{1,3})", " ".join(arguments)):
+        if int(setting[1]) % 256:
+            cancel_wait_for_all(context.sim, context.node)
         return 0
     unknown = next((argument for argument in arguments if argument.startswith("-") and argument != "-g"), None)
     if unknown is not None:
