@@ -14,6 +14,7 @@ from hasim.cib.secrets import mask_value
 from hasim.cluster import World
 from hasim.cluster.status import records
 from hasim.cluster.status.cluster_status import get_current_cib, get_node_cib
+from hasim.linux.events import ShutdownCheckDue
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
 from hasim.replay.steps import Step
@@ -44,8 +45,9 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
     if not isinstance(action, RunAction):
         return
     died = {record.node for record in step.records if isinstance(record, records.KillRecord) and record.pid is None}
+    shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
     for name in after.nodes:
-        if before.machines[name] is not after.machines[name]:
+        if before.machines[name] is not after.machines[name] and name not in shutting_down:
             yield from _caption_machine(name, before.machines[name], after.machines[name], make)
         old, new = before.stacks[name].launcher, after.stacks[name].launcher
         if name in died:  # The exit is already captioned, and systemd may restart the service.

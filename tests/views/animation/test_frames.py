@@ -125,6 +125,12 @@ def test_summary_describes_input(given_inputs: tuple[Data, ...], expected: str) 
     assert expected in animation.summary
 
 
+def test_services_that_stop_for_a_reboot_are_not_reported() -> None:
+    session = Session("tutorial")
+    animate(session, *run_and_settle("systemctl enable --now firewalld", "node2"))
+    assert "firewalld" not in animate(session, *run_and_settle("reboot", "node2")).summary
+
+
 def test_removed_target_role_of_group_member_is_not_reported() -> None:
     session = Session("tutorial")
     animate(session, *run_and_settle("crm resource stop httpd"), *run_and_settle("crm resource start httpd"))
