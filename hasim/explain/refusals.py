@@ -64,6 +64,17 @@ class _Change:
         return bool(load_toml("changing_commands")[self.topic].get(name))
 
 
+def is_changing_command(line: str) -> bool:
+    """Return whether a command line consists of commands that are meant to change something.
+
+    Examples
+    --------
+    >>> is_changing_command("crm node online node2"), is_changing_command("crm status")
+    (True, False)
+    """
+    return bool(_parse_line(line))
+
+
 def explain_refusals(
     world: World, commands: Sequence[PastCommand], lang: str
 ) -> Iterator[tuple[PastCommand, Explanation]]:

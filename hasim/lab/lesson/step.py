@@ -15,6 +15,7 @@ from hasim.course.notebooks import language
 from hasim.course.registry import list_ids, load_step
 from hasim.course.task import list_observations
 from hasim.i18n import translate
+from hasim.explain.refusals import is_changing_command
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
@@ -310,6 +311,8 @@ class StepPanel:
     def _has_only_inspected(self, last: Step, since: int) -> bool:
         """Return whether the learner has only looked something up, in a step that asks for a change."""
         if self._step.checks_commands or last.result.exit or since < len(self._start.history):
+            return False
+        if isinstance(action := last.input.action, RunAction) and is_changing_command(action.line):
             return False
         return not _has_changed_since(self._controller.session, self._start)
 

@@ -183,6 +183,12 @@ def test_lookup_is_not_a_failed_attempt(lesson: LessonKernel) -> None:
     assert "✘" in panel.card.html
 
 
+def test_command_without_effect_is_a_failed_attempt(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    type_commands(lesson.board, "node2", "crm node online node2")
+    assert "✘" in panel.card.html
+
+
 def test_lookup_is_an_attempt_if_step_asks_for_one(lesson: LessonKernel) -> None:
     goals = {"ran": "crm_mon"}
     lesson.shell.user_ns["step"] = define_activity("mine/status", text="Look.", goals=goals, solution="crm_mon -1")
