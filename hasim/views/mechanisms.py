@@ -174,13 +174,17 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
     """Read the mechanisms of a world, given each node's status report."""
     sim = Simulation(world)
     networks = world.network.links[: max((count_links(sim, node) for node in world.nodes), default=0) or None]
-    pairs = list(combinations((node for node in world.nodes if world.machines[node].power != "off"), 2))
+    pairs = [frozenset(pair) for pair in combinations(world.nodes, 2)]
+    off = {node for node in world.nodes if world.machines[node].power == "off"}
     devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
     fencing_enabled = next((get_cluster_option(sim, node, "stonith-enabled", "true") for node in reports), "true")
     return Mechanisms(
         votes=dict(_collect_votes(sim)),
         quorum_device=next((device.host for device in devices if device), ""),
-        links=tuple(frozenset(frozenset(pair) for pair in pairs if not net.is_connected(*pair)) for net in networks),
+        links=tuple(
+            frozenset(pair for pair in pairs if (pair in net.cuts if pair & off else not net.is_connected(*pair)))
+            for net in networks
+        ),
         unplugged=tuple(network.unplugged for network in networks),
         membership=dict(_collect_membership_timers(sim)),
         beliefs=_collect_beliefs(sim, reports),

@@ -87,6 +87,14 @@ def test_votes_are_shown_per_partition() -> None:
     assert not frame["warning"]
 
 
+def test_cut_link_is_shown_while_a_node_is_off() -> None:
+    session = start("property stonith-enabled=false")
+    session.fault("cut", between=["node1", "node2"])
+    session.fault("power-off", node="node2")
+    session.settle()
+    assert draw(session)["links"] == [[["node1", "node2"]]]
+
+
 def test_losing_one_of_two_links_does_not_split_cluster() -> None:
     session = start("property stonith-enabled=false", links=2)
     session.fault("cut", between=["node1", "node2"])

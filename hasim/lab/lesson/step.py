@@ -14,8 +14,8 @@ from hasim.course.checkpoints import is_read_only, summarize_configuration, summ
 from hasim.course.notebooks import language
 from hasim.course.registry import list_ids, load_step
 from hasim.course.task import list_observations
-from hasim.i18n import translate
 from hasim.explain.refusals import is_changing_command
+from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK

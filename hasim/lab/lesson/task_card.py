@@ -47,7 +47,7 @@ class TaskCard(TerminalPane, Card):
             if self._node not in self.nodes:
                 self._node = max(self.nodes, key=lambda node: session.world.machines[node].on)
             super().refresh()
-            lines = self.text.split("\n")[:-1]
+            lines = self.terminal.text.split("\n")[:-1]
             pairs = zip(self._earlier_texts.get(self._node, lines), lines, strict=False)
             self.earlier_lines = len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
             self._earlier_texts[self._node] = lines[: self.earlier_lines]

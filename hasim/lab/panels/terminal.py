@@ -86,8 +86,11 @@ class TerminalPane(FrontendWidget):
             state["key"] = self._editor_keys.setdefault(node, f"hasim-editor-{uuid4().hex}")
         else:
             self._editor_keys.pop(node, None)
+        text = terminal.text
+        if isinstance(mode, ClosedMode):
+            text += translate("panel.terminal.offline", self._lang, node=node) + "\n"
         with self.hold_sync():
-            update_traits(self, text=terminal.text, state=state)
+            update_traits(self, text=text, state=state)
 
     def handle_request(self, message: TerminalMessage) -> None:
         """Handle a request from the browser once. The browser waits for the reply even if the request fails."""

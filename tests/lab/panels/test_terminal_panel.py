@@ -38,6 +38,16 @@ def test_terminal_scrollback_is_preserved_per_node(panel: TerminalPanel) -> None
     assert (left.state["node"], left.text) == ("node1", "")
 
 
+def test_terminal_says_why_it_has_no_prompt(board: Board, panel: TerminalPanel) -> None:
+    pane = panel.panes[1]
+    board.power("node2", on=False)
+    pane.refresh()
+    assert "node2 is not running" in pane.text
+    board.power("node2", on=True)
+    pane.refresh()
+    assert "not running" not in pane.text
+
+
 def test_pasted_lines_settle_and_form_single_undo_step(board: Board, panel: TerminalPanel) -> None:
     send(panel.panes[0], "submit", text="false\ncrm node standby node1")
     assert board.session.running()["httpd"] == ["node2"]
