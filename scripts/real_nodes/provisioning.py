@@ -10,8 +10,6 @@ from hasim.cluster import World
 from hasim.linux.machine import Machine
 
 HERE = Path(__file__).parent
-REMOTED = os.environ.get("PACEMAKER_REMOTED", "/usr/sbin/pacemaker-remoted")
-"""The daemon from the pacemaker-remote package, which cannot be installed together with Pacemaker."""
 PCSD_PASSWORD = "hacluster"
 COROSYNC_CONF = "/etc/corosync/corosync.conf"
 COPIED_FILES = ("/etc/hosts", "/etc/httpd/conf.d/server-status.conf", "/etc/pacemaker/authkey")
@@ -49,15 +47,9 @@ KillMode=mixed
 [Install]
 WantedBy=multi-user.target
 """
-REMOTE_UNIT = """\
-[Service]
-ExecStart=/usr/sbin/pacemaker-remoted
-KillMode=process
-Restart=on-failure
-SuccessExitStatus=100
-[Install]
-WantedBy=multi-user.target
-"""
+INSTALL_REMOTED = """\
+dpkg-deb --fsys-tarfile /var/cache/real-nodes/pacemaker-remote_*.deb | tar -x --keep-directory-symlink -C / ./lib ./usr
+rm /usr/sbin/pacemakerd"""
 INITIAL_CIB = """\
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>
 <crm_config>{properties}</crm_config><nodes/><resources/><constraints/>{defaults}</configuration><status/></cib>
@@ -117,9 +109,7 @@ def format_node_script(world: World, name: str) -> str:
     wants = "/etc/systemd/system/multi-user.target.wants"
     units = [unit for unit in COPIED_UNITS if machine.files.find(f"{wants}/{unit}.service", follow=False)]
     if "pacemaker_remote" in units:
-        files["/lib/systemd/system/pacemaker_remote.service"] = REMOTE_UNIT
-        commands.append(f"cp {REMOTED} /tmp/remoted; mv /tmp/remoted /usr/sbin/pacemaker-remoted")
-        commands.append("rm /usr/sbin/pacemakerd")
+        commands.append(INSTALL_REMOTED)
     commands += [f"systemctl enable {unit}" for unit in units]
     return "".join(format_write(path, text) for path, text in files.items()) + "\n".join(commands) + "\n"
 

@@ -31,7 +31,7 @@ for package in "$downloads"/*.deb; do
     dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C "$folder" --exclude=./usr/share/{doc,locale,man}
 done
 
-# Hosts with the Debian profile install these packages when a session asks for Apache.
+# Only some hosts install these packages: Apache with the Debian profile, and the daemon of Pacemaker Remote nodes.
 mkdir -p "$folder/var/cache/real-nodes"
 cd "$folder/var/cache/real-nodes"
-apt-get download -qq -o APT::Sandbox::User=root apache2 apache2-data
+apt-get download -qq -o APT::Sandbox::User=root apache2 apache2-data pacemaker-remote
