@@ -91,7 +91,6 @@ class NamespaceHosts:
         self.folder = folder
         self.world = world
         self.remotes = remotes
-        self.interface = world.network.interface
         self.members = tuple(name for name in world.nodes if name not in remotes)
         self.names = (*self.members, *remotes)
         self.addresses = {name: world.network.addresses[name] for name in self.names}
@@ -101,7 +100,7 @@ class NamespaceHosts:
         self._init_pids: dict[str, int] = {}  # The PID of each running host's init process, in this PID namespace.
         self._holders: dict[str, subprocess.Popen[bytes]] = {}
         self._blackholes: set[tuple[str, str]] = set()  # The (node, address) pairs whose traffic is dropped.
-        self._unplugged: set[str] = set()
+        self._unplugged: set[str] = set()  # The bridge ports, named NODE-LINK, whose cables are unplugged.
         # Maps each booting host to an event that is set if its power is cut during the boot.
         self._booting: dict[str, threading.Event] = {}
         # A host exits with the thread that started it, so these threads must persist.
@@ -138,7 +137,8 @@ class NamespaceHosts:
         self._run_on_gateway(
             "ip link set lo up; ip link add br0 address 02:00:00:a8:00:01 type bridge forward_delay 0 mcast_snooping 0;"
             + "".join(f"ip addr add {at}/32 dev br0;" for at in sorted(network.hosts - {*self.addresses.values()}))
-            + "ip link set br0 up; ip route add 192.168.0.0/24 dev br0"
+            + "ip link set br0 up; ip route add 192.168.0.0/24 dev br0;"
+            + "ip link add br1 up type bridge forward_delay 0 mcast_snooping 0"
         )
         self._switch = PowerSwitchServer(
             listen_in_namespace(self._init_pids["gateway"]),
@@ -203,18 +203,22 @@ class NamespaceHosts:
             time.sleep(0.05)
         self._holders[name], self._init_pids[name] = holder, pid
         threading.Thread(target=self._watch, args=(name, holder), daemon=True).start()
-        cable = "down" if name in self._unplugged else "up"
-        self._run_on_gateway(
-            f"ip link add {name} type veth peer name {self.interface} netns {pid};ip link set {name} master br0 {cable}"
-        )
-        self.run(
-            name,
-            f"ip link set {self.interface} up; ip addr add {self.addresses[name]}/24 brd + dev {self.interface};"
-            f"ip route add default via {self.world.network.gateway}",
-        )
+        for link, network in enumerate(self.world.network.links):
+            if address := self._get_address(name, link):
+                port, interface = f"{name}-{link}", network.interface
+                self._run_on_gateway(
+                    f"ip link add {port} type veth peer name {interface} netns {pid};"
+                    f"ip link set {port} master br{link} {'down' if port in self._unplugged else 'up'}"
+                )
+                self.run(name, f"ip link set {interface} up; ip addr add {address}/24 brd + dev {interface}")
+        self.run(name, f"ip route add default via {self.world.network.gateway}")
         for node, address in self._blackholes:
             if node == name:
                 self._add_blackhole(node, address)
+
+    def _get_address(self, name: str, link: int) -> str:
+        """Return a host's address on a network, or "" if it is not connected to that network."""
+        return (self.world.network.links[link].addresses if link else self.addresses).get(name, "")
 
     def power_off(self, name: str) -> None:
         """Cut a machine's power: its processes end at once and its files remain."""
@@ -223,8 +227,8 @@ class NamespaceHosts:
                 self._booting.pop(name).set()
             if name not in self._init_pids:
                 return
-            if name != "gateway":  # Remove the link first, or the kernel would notify peers of closed connections.
-                self._run_on_gateway(f"ip link del {name}")
+            if name != "gateway":  # Remove the links first, or the kernel would notify peers of closed connections.
+                self._run_on_gateway(f"ip link del {name}-0; ip link del {name}-1")
             holder, pid = self._holders.pop(name), self._init_pids.pop(name)
             if holder.poll() is None:
                 os.kill(pid, signal.SIGKILL)
@@ -275,6 +279,7 @@ class NamespaceHosts:
     def apply_fault(self, kind: str, where: Mapping[str, object]) -> None:
         """Inject or repair a fault. `kind` is the fault's name in session files."""
         node, host = str(where.get("node")), str(where.get("host"))
+        link = 1 if where.get("link") else 0
         match kind:
             case "power-off":
                 self.power_off(node)
@@ -283,12 +288,12 @@ class NamespaceHosts:
                     self.power_on(node)
                     self.start(node)
             case "unplug" | "plug":
-                (self._unplugged.add if kind == "unplug" else self._unplugged.discard)(node)
-                self._run_on_gateway(f"ip link set {node} {'down' if kind == 'unplug' else 'up'}")
+                (self._unplugged.add if kind == "unplug" else self._unplugged.discard)(f"{node}-{link}")
+                self._run_on_gateway(f"ip link set {node}-{link} {'down' if kind == 'unplug' else 'up'}")
             case "cut" | "heal":
                 first, other = map(str, where["between"])  # type: ignore[call-overload]
                 for near, far in ((first, other), (other, first)):
-                    self._set_reachable(near, self.addresses[far], kind == "heal")
+                    self._set_reachable(near, self._get_address(far, link), kind == "heal")
             case "unreachable" | "reachable":
                 self._set_reachable(node, host, kind == "reachable")
             case "host-down" | "host-up" if host in self.addresses.values():
@@ -302,13 +307,14 @@ class NamespaceHosts:
     def _set_reachable(self, node: str, address: str, reachable: bool) -> None:
         if reachable:
             self._blackholes.discard((node, address))
-            self.run(node, f"ip neigh del {address} dev {self.interface}")
+            self.run(node, f"ip neigh del {address} dev {self.world.network.get_link_for(address).interface}")
         else:
             self._blackholes.add((node, address))
             self._add_blackhole(node, address)
 
     def _add_blackhole(self, node: str, address: str) -> None:
-        self.run(node, f"ip neigh replace {address} lladdr {BLACKHOLE_MAC} dev {self.interface} nud permanent")
+        interface = self.world.network.get_link_for(address).interface
+        self.run(node, f"ip neigh replace {address} lladdr {BLACKHOLE_MAC} dev {interface} nud permanent")
 
     def _run_on_gateway(self, line: str) -> None:
         if "gateway" in self._init_pids:

@@ -109,7 +109,7 @@ def format_node_script(world: World, name: str) -> str:
     wants = "/etc/systemd/system/multi-user.target.wants"
     units = [unit for unit in COPIED_UNITS if machine.files.find(f"{wants}/{unit}.service", follow=False)]
     if "pacemaker_remote" in units:
-        commands.append(INSTALL_REMOTED)
+        commands += [INSTALL_REMOTED, f"echo hacluster:{PCSD_PASSWORD} | chpasswd"]
     commands += [f"systemctl enable {unit}" for unit in units]
     return "".join(format_write(path, text) for path, text in files.items()) + "\n".join(commands) + "\n"
 

@@ -24,6 +24,7 @@ HEADER_KEYS = frozenset(
         "course",
         "domains",
         "exercise",
+        "links",
         "os",
         "slip",
         "start",
@@ -52,8 +53,8 @@ def check_playable(header: Mapping[str, Any], inputs: Sequence[Mapping[str, Any]
             raise UnplayableSessionError(f"line {number}: {error}") from None
         if isinstance(action, FaultAction) and action.kind not in FAULTS:
             raise UnplayableSessionError(f"line {number}: real nodes support only the faults {', '.join(FAULTS)}")
-        if isinstance(action, FaultAction) and action.where.get("link"):
-            raise UnplayableSessionError(f"line {number}: real nodes have only one network")
+        if isinstance(action, FaultAction) and action.where.get("link") and header.get("links") != 2:
+            raise UnplayableSessionError(f"line {number}: the session has only one network")
         if isinstance(action, RunAction) and (program := KERNEL_PROGRAMS.search(action.line)):
             raise UnplayableSessionError(f"line {number}: real nodes have no disks or kernel modules for {program[1]}")
         if isinstance(action, RunAction) and action.typed is not None:

@@ -117,7 +117,6 @@ def test_compare_fails_without_recordings(tmp_path: Path) -> None:
         ({"scenario": "own"}, SETTLE, "scenarios"),
         ({"os": "ubuntu"}, SETTLE, "distributions"),
         ({"dialect": "1.1"}, SETTLE, "dialect"),
-        ({"links": 2}, SETTLE, "links"),
         ({"cib": "<cib/>"}, SETTLE, "cib"),
         ({"nodes": ["a", "b"]}, SETTLE, "nodes must"),
         ({}, {"fault": "broken", "node": "node1"}, "faults"),
