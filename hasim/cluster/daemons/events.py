@@ -475,10 +475,6 @@ class RemotedExitDue(ProcessTimer):
     """pacemaker-remoted finishes an orderly shutdown."""
 
 
-class LateFailCountDue(NamedTuple):
-    """The fail count of a failed connection reaches the CIB and aborts the transition."""
-
-
 # HTTP client
 
 

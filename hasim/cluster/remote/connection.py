@@ -29,8 +29,6 @@ from hasim.util.fast_replace import replace
 NOT_CONNECTED = 8
 """The execution status of operations whose results were lost with the connection."""
 DROPPED = "Action was pending when executor connection was dropped"
-FAIL_COUNT_DELAY_MS = 30
-"""The measured delay in milliseconds between an operation's result and the fail count update in the CIB."""
 
 
 def get_connection(sim: Simulation, host: str, node: str) -> daemon_state.RemoteConnection | None:
@@ -151,8 +149,9 @@ def mark_node_down(sim: Simulation, host: str, node: str, *, erase: bool = False
     dc = find_dc(sim, host)
     if dc:
         fail_actions_on(sim, dc, node)
-        if shutdown:
-            schedule_recheck(sim, dc)  # The scheduler then tries to reconnect.
+        # The next run of the scheduler reconnects after a shutdown, or recovers the resources of an unfenced node.
+        if shutdown or not daemon_state.get_controller(sim, dc).recheck:
+            schedule_recheck(sim, dc)
 
 
 def record_fencing(sim: Simulation, dc: str, node: str) -> bool:
@@ -210,27 +209,6 @@ def _mark_broken(sim: Simulation, host: str, node: str) -> None:
             sim.cancel(monitor.event)
             recurring[name] = replace(monitor, event=sim.schedule(0, events.MonitorDue(name), host))
     daemon_state.update_stack(sim, host, executor=replace(executor, recurring=recurring))
-
-
-@on(events.OperationResultRecorded)
-def schedule_late_abort(sim: Simulation, event: ScheduledEvent[events.OperationResultRecorded]) -> None:
-    """Run the scheduler once more after the start of a connection has failed.
-
-    The fail count reaches the CIB only after the scheduler has reacted to the failure, and interrupts the stop that
-    follows. On real nodes, this is a race of a few milliseconds. If the fail count arrives earlier, the lost node's
-    resources start elsewhere only after cluster-recheck-interval.
-    """
-    outcome = event.data.result
-    request = outcome.request
-    dc = find_dc(sim, event.node)
-    if dc and (request.provider, request.type, request.operation) == ("pacemaker", "remote", "start") and outcome.rc:
-        sim.schedule(FAIL_COUNT_DELAY_MS, events.LateFailCountDue(), dc)
-
-
-@on(events.LateFailCountDue)
-def on_late_abort(sim: Simulation, event: ScheduledEvent[events.LateFailCountDue]) -> None:
-    """Abort the transition that the failure triggered."""
-    abort(sim, event.node, "Transient attribute change")
 
 
 @on(events.RemoteShutdownRequested)
