@@ -129,6 +129,11 @@ class Dialect(StrEnum):
         return self is Dialect.V2_1
 
     @property
+    def reports_no_cluster_as_missing_input(self) -> bool:
+        """Whether ``crm_verify -L`` reports a missing input file if Pacemaker is not running."""
+        return self is Dialect.V2_1
+
+    @property
     def accepts_fence_policy(self) -> bool:
         """Whether ``no-quorum-policy=fence`` is accepted as the new name for ``suicide``."""
         return self is Dialect.V3_0

@@ -133,7 +133,7 @@ def test_answers_vary_across_exam_numbers() -> None:
             choose_values("protect", number).delay,
             choose_values("maintain", number).minutes,
         )
-        for number in range(1000)
+        for number in range(2000)  # With fewer, chance alone can take one of 25 equally likely values above 6%.
     ]
     assert all(max(Counter(column).values()) < 0.06 * len(answers) for column in zip(*answers, strict=True))
 

@@ -80,7 +80,7 @@ def test_invalid_table_is_explained(form: str, changes: str, message: str) -> No
         ("exercise", 'setup.inputs = "crm resource stop wbe"', "^setup: .*fails"),
         ("exercise", 'setup.configure = "primitve a Dummy"', "^setup: "),
         ("exercise", 'alternatives.a = "true"', "^alternatives.a: "),
-        ("exercise", 'wrong.a = "crm resource ban web node1"', "^wrong.a: "),
+        ("exercise", 'wrong.a = "pcs node standby node1"', "^wrong.a: "),
         ("exercise", 'misconceptions.a = { hint = "", met = [1], example = [] }', "not detected"),
         ("question", 'ask = "where htpd"', "^ask: .*'httpd'"),
         ("question", 'choices = ["node1"]', "^choices: .*'node2'"),

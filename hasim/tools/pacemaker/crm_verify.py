@@ -37,7 +37,7 @@ def crm_verify(context: ProgramContext, parsed: ParsedArgs) -> int:
     try:
         cib = _read_cib(context, parsed)
     except NotConnectedError:
-        if context.dialect is Dialect.V2_1:
+        if context.dialect.reports_no_cluster_as_missing_input:
             return context.fail("crm_verify: CIB query failed: Input file not available", 66)
         return context.fail("crm_verify: Live CIB query failed: Transport endpoint is not connected", 102)
     except ToolError as problem:
