@@ -22,10 +22,13 @@ def folder() -> Iterator[Path]:
 
 
 @pytest.mark.differential
-def test_agent_passes_ocf_tester(folder: Path) -> None:
+@pytest.mark.parametrize("number", range(3), ids=["lesson", "first-exercise", "second-exercise"])
+def test_agent_passes_ocf_tester(folder: Path, number: int) -> None:
     tester = require_program("ocf-tester")
     source = (ROOT / "notebooks" / "source" / "21-ocf-agent.md").read_text("utf-8")
-    (script,) = re.findall(r"(?ms)^```\{write\} .*?/Worker\n(.*?)^```", source)
+    scripts = re.findall(r"(?ms)^```\{write\} .*?/Worker\n(.*?)^```", source)
+    scripts += re.findall(r'(?ms)^solution = [^\n]*/Worker", text = """\n(.*?)^"""', source)
+    script = scripts[number].replace("=/run/worker.pid", f"={folder}/worker.pid")
     agent = folder / "Worker"
     agent.write_text(script, "utf-8")
     agent.chmod(0o755)
