@@ -134,6 +134,12 @@ def test_what_is_left_out_is_listed(command: str, omitted: str) -> None:
     assert omitted not in commands
 
 
+def test_repeated_host_entries_are_left_out() -> None:
+    _, script = export_changed("pcs", "echo 192.168.0.202 node2 >> /etc/hosts", "echo 10.1.1.1 backup >> /etc/hosts")
+    assert script.text.count("$NODE2_ADDRESS $NODE2") == 1
+    assert "10.1.1.1 backup" in script.text
+
+
 def test_script_runs_only_on_the_named_nodes() -> None:
     session = Session("bare", os="el9", nodes=["laptop"])
     session.write("laptop", "/root/cluster.sh", export_changed("pcs")[1].text)

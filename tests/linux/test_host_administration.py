@@ -29,6 +29,7 @@ def build_world() -> World:
         ("mkdir .ssh; printf 'Host b\\n User root\\n HostName node2\\n' > .ssh/config; ssh b hostname", "node2\n"),
         ("ssh-keygen -qN '' -C me; ssh-copy-id node2 >&2; ssh node2 cut -d\\'' '\\' -f3 .ssh/authorized_keys", "me\n"),
         ("ssh node2 'touch a.x b.x c.y'; mkdir d; scp 'node2:~/*.x' d; ls d", "a.x\nb.x\n"),
+        ('ssh node2 ssh-keygen -q -N \\"\\" >&2; scp node2:.ssh/id_rsa .ssh/k; ls .ssh', "k\n"),
         ("mkdir d; touch d/f; rsync -avz d/ node2:e; rsync -a d node2:e; ssh node2 ls e", "d\nf\n"),
         ("sudo -i; sudo su -; sudo A=1 printenv A", "1\n"),
         ("echo a | sudo tee f; sudo -E bash -c 'cat f'", "a\na\n"),

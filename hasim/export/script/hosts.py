@@ -111,6 +111,8 @@ class HostChanges:
                 writer.omit("edit", path)
                 return []
             text = text if is_own else text.removeprefix(before or "")
+            if path == "/etc/hosts" and not (text := _drop_known_lines(text, before or "")):
+                return []
             if find_secrets(text) or posixpath.splitext(path)[1] in (".key", ".pem") or not new.mode & 0o044:
                 writer.omit("secret", path)
                 return []
@@ -182,6 +184,12 @@ class HostChanges:
 def _is_generated(path: str) -> bool:
     """Return whether a path is in `_GENERATED_PREFIXES`, or is a folder above one of them."""
     return path.startswith(_GENERATED_PREFIXES) or any(each.startswith(path + "/") for each in _GENERATED_PREFIXES)
+
+
+def _drop_known_lines(text: str, known: str) -> str:
+    """Return the lines of `text` that `known` does not have, regardless of their spacing."""
+    rows = [line.split() for line in known.splitlines()]
+    return "".join(line for line in text.splitlines(keepends=True) if line.split() not in rows)
 
 
 def _is_uniform(variants: Mapping[str, Commands]) -> bool:

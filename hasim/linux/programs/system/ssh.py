@@ -151,6 +151,8 @@ def _copy(
 def _put(context: MachineContext, tree: FileSystem, path: str, node: str, goal: str, keep: bool) -> None:
     machine = context.sim.machines[node]
     files = machine.files
+    if f"{goal}/".startswith(f"{KEY_DIRECTORY}/"):  # Real nodes that trust each other already have this directory.
+        files = files.mkdir(KEY_DIRECTORY, now=context.now, mode=0o700, parents=True)
     if files.is_dir(goal):
         goal = f"{goal.rstrip('/')}/{path.rpartition('/')[2]}"
     for source_path in tree.list_tree(path):
