@@ -101,15 +101,6 @@ SABOTAGES: Mapping[str, Callable[[Session], Iterator[list[str]]]] = {
 }
 """Each function yields the commands of each variant of a sabotage. It yields no commands if it does not apply."""
 
-NO_SERVICE = "The task only asks for membership, and the cluster has no resources."
-EXEMPTIONS: Mapping[str, Mapping[str, str]] = {
-    "installation/silence": {"maintenance": NO_SERVICE},
-    "installation/keys": {"maintenance": NO_SERVICE},
-    "failures/unblock": {"no-monitor": "The task is about stopping the resource, not about detecting a crash."},
-    "quorum/promise": {"no-monitor": "The task is about lost nodes, not about a crash of the resource."},
-    "watchdog/enable": {"no-monitor": "The task is about a disconnected node, not about a crash of the resource."},
-}
-"""The sabotages that do not break a task's promise, with the reason. Check must accept them."""
 EXPECTED_MISCONCEPTIONS: Mapping[str, Mapping[str, str]] = {
     "agents/monitor": {},
     "agents/stop": {},
@@ -165,7 +156,7 @@ def test_check_rejects_sabotages(name: str) -> None:
             if name in EXPECTED_MISCONCEPTIONS:
                 assert result.misconception == EXPECTED_MISCONCEPTIONS[name].get(label, ""), label
             accepted |= {label} if result.done else set()
-    assert accepted == set(EXEMPTIONS.get(name, ()))
+    assert not accepted
 
 
 @pytest.mark.slow
@@ -179,11 +170,8 @@ def test_incident_rejects_sabotages(name: str) -> None:
             session = incident.session.fork()
             assert session.run(session.nodes[0], " && ".join(commands)).exit == 0, commands
             session.settle()
-            assert not all(goal.is_met(session) for goal in incident.exercise.goals), label
-
-
-def test_exemptions_name_existing_tasks() -> None:
-    assert set(EXEMPTIONS) <= set(TASKS)
+            if all(goal.is_met(session) for goal in incident.exercise.goals):  # Faster than evaluating all of them.
+                assert not incident.exercise.evaluate(session).done, label
 
 
 @pytest.mark.exhaustive(sample=1)
