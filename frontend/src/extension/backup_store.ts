@@ -9,13 +9,18 @@ export type CopyKey = [user: string, path: string, kernelId: string, savedAt: nu
 
 const store = createStore("hasim", "notebooks");
 
-/** Delete all expired copies, and list a user's copies of one or all notebooks, newest first. */
+const replaces = (key: CopyKey, other: CopyKey) => key[3] > other[3] && [0, 1, 2].every((i) => key[i] === other[i]);
+
+/**
+ * Delete all expired and replaced copies, and list a user's copies of one or all notebooks, newest first.
+ * A replaced copy remains if its tab was closed right after writing the next one.
+ */
 export async function listCopies(user: string, path?: string): Promise<CopyKey[]> {
   const all = await keys<CopyKey>(store);
-  const expired = all.filter(([, , , savedAt]) => Date.now() - savedAt > MAX_AGE_MS);
-  await deleteCopies(expired);
+  const stale = all.filter((key) => Date.now() - key[3] > MAX_AGE_MS || all.some((other) => replaces(other, key)));
+  await deleteCopies(stale);
   return all
-    .filter((key) => !expired.includes(key) && key[0] === user && (path === undefined || key[1] === path))
+    .filter((key) => !stale.includes(key) && key[0] === user && (path === undefined || key[1] === path))
     .sort((first, second) => second[3] - first[3]);
 }
 
@@ -24,10 +29,8 @@ export async function readCopy(key: CopyKey): Promise<string> {
 }
 
 export async function writeCopy(user: string, path: string, kernelId: string, text: string): Promise<void> {
-  const now = Date.now();
-  await set([user, path, kernelId, now] satisfies CopyKey, text, store);
-  const copies = await listCopies(user, path);
-  await deleteCopies(copies.filter(([, , id, savedAt]) => id === kernelId && savedAt < now));
+  await set([user, path, kernelId, Date.now()] satisfies CopyKey, text, store);
+  await listCopies(user, path); // deletes the previous copy
 }
 
 export async function deleteCopies(copies: CopyKey[]): Promise<void> {
