@@ -32,6 +32,8 @@ class TaskCard(TerminalPane, Card):
         for terminal in controller.task_terminals.values():
             if isinstance(terminal.mode, RunningMode):  # Every task starts at a prompt.
                 terminal.interrupt()
+        if node and not controller.session.world.machines[node].on:  # It would have no prompt.
+            node = ""
         super().__init__(controller, node, lang, controller.task_terminals, kind=kind, card_lang=lang)
         self.observe(lambda _: self.refresh(), "content")
         controller.observe(lambda _: self.refresh(), ["revision", "ticks"])
