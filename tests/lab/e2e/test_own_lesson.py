@@ -31,11 +31,11 @@ def test_template_runs_as_a_lesson_and_is_graded(lab_page: LabPage, capsys: pyte
     page.locator("[data-hasim-cell=exercise] .hasim-run").first.click()
     page.wait_for_selector("[data-hasim-cell=exercise] .hasim-live .hasim-card")
     lab_page.save_screenshot("own-exercise")
-    lab_page.add_cell("%%on node1\npcs resource ban web node1")
+    lab_page.add_cell("%%on node1\npcs resource ban web node1 --wait\npcs resource clear web")
     page.click(".hasim-exercise-check:visible")
     page.wait_for_selector(".hasim-exercise[data-hasim-card=done]:visible")
     lab_page.save()
-    lab_page.read_saved("predict:", '\\"pcs resource ban web node1\\"')
+    lab_page.read_saved("predict:", '\\"pcs resource ban web node1 --wait\\"')
     assert list(source.parent.glob(".hasim/week-3*"))
     capsys.readouterr()
     assert main(["grade", str(lab_page.path), "--exercises", str(source)]) == 0
