@@ -210,8 +210,9 @@ def _list_symptoms(session: Session, slip: Slip) -> set[str]:
             symptoms.add("unmanaged")
         if element.tag == "rsc_location" and element.id.startswith("cli-"):
             symptoms.add("leftover constraint")
-        if typo and typo in re.findall(r"[A-Za-z]+|\d+", f"{pair[0] or ''} {element.get('node') or ''}"):
-            symptoms.add(f"misspelled name: {pair[0] or element.get('node')}")
+        unknown_node = element.get("node") if element.get("node") not in session.nodes else None
+        if typo and typo in re.findall(r"[A-Za-z]+|\d+", f"{pair[0] or ''} {unknown_node or ''}"):
+            symptoms.add(f"misspelled name: {pair[0] or unknown_node}")
     return symptoms
 
 

@@ -250,8 +250,11 @@ def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[
             any(word == other or (word not in names and _is_typo(word, other)) for other in new.operands)
             for word in old.operands
         ]
-        if old.topic == "resource" and "create" in new.verbs and "update" in old.verbs and "=" in refused.line:
-            if set(refused.line.split()[3:]) <= set(command.line.split()):  # The update came too early.
+        is_edit = "set" in old.verbs or ("update" in old.verbs and "=" in refused.line)
+        if old.topic == "resource" and is_edit and {"create", "primitive"} & {*new.verbs}:
+            # The edit came too early, so the new definition must include it.
+            wanted, given = (set(re.findall(r"[\w./-]+", past.line)[3:]) for past in (refused, command))
+            if wanted - {"set"} <= given:
                 return True
         elif old.topic == "resource":
             settings = [

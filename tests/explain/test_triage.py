@@ -38,6 +38,13 @@ def test_client_comes_before_refusals_and_other_problems() -> None:
     assert "失敗" in session.diagnose(lang="ja")[1].cause
 
 
+@pytest.mark.parametrize(("value", "is_reported"), [("old", True), ("new", False)])
+def test_edit_that_preceded_its_resource_is_reported_until_it_applies(value: str, is_reported: bool) -> None:
+    edit = "crm resource param app set fake new"
+    session = play(edit, f"crm configure primitive app ocf:pacemaker:Dummy params fake={value}")
+    assert list_refused(session) == [edit] * is_reported
+
+
 def test_failure_is_not_hidden_by_another_member_of_the_group() -> None:
     session = play("pcs resource update httpd configfile=/ec/httpd.conf", "pcs resource disable vip")
     assert "/ec/httpd.conf" in "".join(map(str, session.diagnose()))
