@@ -72,12 +72,12 @@ def test_lessons_run_in_pyodide(folder: Path) -> None:
     unexpected = []
     for name, result in found.items():
         cells = json.loads((ROOT / "notebooks" / "ja" / name).read_text(encoding="utf-8"))["cells"]
+        assert bool(result["cells"]) == any(cell["cell_type"] == "code" for cell in cells), name
         waiting = {cell["id"] for cell in cells if LIBRARY_USE.search("".join(cell["source"]))}
         unexpected += [
             (name, cell, text) for cell, text in result["errors"] if cell not in waiting or text not in missing
         ]
     assert unexpected == []
-    assert min(each["cells"] for each in found.values()) > 0
 
 
 def test_lock_file_defers_plotting_libraries(folder: Path) -> None:
