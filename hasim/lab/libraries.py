@@ -45,6 +45,8 @@ def call_when_loaded(callback: Callable[[], object]) -> None:
 
 async def prepare_cell(source: str) -> None:
     """Wait for the libraries if a cell uses them. The site's ``start.mjs`` calls this before every cell."""
+    if source.startswith("def _hasim_call"):  # A call from the extension, whose arguments may quote cells.
+        return
     if LIBRARY_USE.search(source) and not source.lstrip().startswith(("%%on", "%%write")):
         await _start_download()
     elif _download is None:
