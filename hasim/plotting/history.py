@@ -94,7 +94,8 @@ def plot_history(
     tick_size, total = get_font_size(mpl.rcParams["ytick.labelsize"]), len(lanes)
     action_rows = count_action_rows(timeline, height)
     downtime = describe_downtime(timeline, timeline.end, lang) if legend else []
-    header = (action_rows + 0.4 * bool(action_rows) + bool(downtime)) * get_row_height()
+    # The layout can shrink the Axes later, so the summary gets more than its own row.
+    header = (action_rows + 0.4 * bool(action_rows) + 1.5 * bool(downtime)) * get_row_height()
     top = max(0.4, 1 - header / height)
     capacity = max(2, int(top * height / (1.25 * tick_size)))
     has_strip = bool(timeline.service_spans) and timeline.main_resource not in timeline.primitives and capacity > 3
