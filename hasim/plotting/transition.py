@@ -94,8 +94,13 @@ def _fit(graph: nx.DiGraph[int], max_size: tuple[float, float], lang: str, *, le
         boxes.add_edges_from(visible.edges)
         return _diagram.arrange_graph(boxes, notes, max_size, lanes)
 
+    def choose_detail(limit: int) -> GraphDiagram:
+        """Omit details rather than shrink the text."""
+        detailed = arrange(limit, compact=False)
+        return detailed if round(detailed.compute_scale(max_size), 2) == 1 else arrange(limit, compact=True)
+
     limits = _diagram.generate_limits(min(len(actions), MAX_BOXES))
-    return _diagram.select_diagram((arrange(n, compact=compact) for n in limits for compact in (False, True)), max_size)
+    return _diagram.select_diagram(map(choose_detail, limits), max_size)
 
 
 def _add_action(boxes: nx.DiGraph[int], action: int, data: dict[str, Any], lang: str, *, compact: bool) -> None:
