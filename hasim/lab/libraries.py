@@ -21,6 +21,8 @@ LIBRARY_USE: Final = re.compile(
     r"|\.(downtime|events|failcounts|placement|predictions|scores|\w*to_(data)?frame|\w+_graph)\b"
 )
 """Matches cells that must wait for the download. Imports are synchronous, so they cannot wait for it themselves."""
+EXTENSION_CALL_PREFIX: Final = "def _hasim_call():"
+"""The start of the code that the extension runs. It never waits, although its arguments may quote cells."""
 
 _download: asyncio.Future[None] | None = None
 _callbacks: list[Callable[[], object]] = []
@@ -45,7 +47,7 @@ def call_when_loaded(callback: Callable[[], object]) -> None:
 
 async def prepare_cell(source: str) -> None:
     """Wait for the libraries if a cell uses them. The site's ``start.mjs`` calls this before every cell."""
-    if source.startswith("def _hasim_call"):  # A call from the extension, whose arguments may quote cells.
+    if source.startswith(EXTENSION_CALL_PREFIX):
         return
     if LIBRARY_USE.search(source) and not source.lstrip().startswith(("%%on", "%%write")):
         await _start_download()

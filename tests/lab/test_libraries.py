@@ -1,5 +1,6 @@
 """Tests for the library status on CPython. The download itself is tested in test_lite.py."""
 
+import asyncio
 import inspect
 import json
 import re
@@ -7,6 +8,7 @@ import sys
 
 import pytest
 
+from hasim.lab import libraries
 from hasim.lab.board import Board
 from hasim.lab.libraries import LIBRARY_USE, get_plot_status
 from hasim.session import Session
@@ -32,6 +34,17 @@ def test_methods_that_return_library_objects_wait_for_download(cls: type) -> Non
     ]
     assert names
     assert [name for name in names if not LIBRARY_USE.search(f"value.{name}()")] == []
+
+
+def test_call_from_extension_does_not_wait_for_download(monkeypatch: pytest.MonkeyPatch) -> None:
+    script = (ROOT / "frontend" / "src" / "extension" / "connection.ts").read_text(encoding="utf-8")
+    call = script.partition("function formatCall")[2].split("`")[1]
+    downloads: list[str] = []
+    monkeypatch.setattr(libraries, "_start_download", lambda: asyncio.sleep(0, downloads.append("started")))
+    asyncio.run(libraries.prepare_cell(call + "session.plot"))
+    assert downloads == []
+    asyncio.run(libraries.prepare_cell("session.plot"))
+    assert downloads == ["started"]
 
 
 def test_first_lesson_cell_does_not_wait_for_download() -> None:

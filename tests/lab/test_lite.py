@@ -174,6 +174,7 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
     page.wait_for_function(browser.READY)
     browser.click(page, ".hasim-action-kill")
     page.wait_for_selector(FAILED)
+    page.wait_for_function(browser.READY)  # A step is drawn first and saved last, and a restart would interrupt it.
     for end in (RESTART, SAVE):
         page.evaluate(end)
         if end is SAVE:
