@@ -466,9 +466,9 @@ class ConditionChecker:
 
     # Behavior
 
-    def check_served(self, address: str = VIRTUAL_ADDRESS, by: Nodes = "all") -> Iterator[Finding]:
+    def check_served(self, address: str = VIRTUAL_ADDRESS, by: Nodes = "all", client: str = "") -> Iterator[Finding]:
         """Check that a client gets the web page at an address from one of the nodes."""
-        node = predicates.get_serving_node(self._session, address)
+        node = predicates.get_serving_node(self._session, address, client)
         yield self._report(node in self._list_nodes(by), "served" if node else "not_served", address=address, node=node)
 
     def check_can_be_fenced(self, on: Nodes, /) -> Iterator[Finding]:

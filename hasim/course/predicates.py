@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from hasim.cib import Cib, Element
 from hasim.cluster.status.cluster_status import ClusterStatus, find_running
-from hasim.cluster.status.http_client import OK, request_page
+from hasim.cluster.status.http_client import ADDRESS, OK, request_page
 from hasim.cluster.world import Simulation
 from hasim.course.exercise import NoClusterError
 from hasim.engine import EventRecord
@@ -90,9 +90,9 @@ def list_cli_constraints(session: Session) -> list[str]:
     ]
 
 
-def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS) -> str:
-    """Return the node that answers an HTTP request to the address, or ""."""
-    response = request_page(Simulation(session.world), address)
+def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS, client: str = "") -> str:
+    """Return the node that answers an HTTP request to the address, or "". The default client is a local one."""
+    response = request_page(Simulation(session.world), address, client or ADDRESS)
     return response.servers[0] if response.seen == OK else ""
 
 

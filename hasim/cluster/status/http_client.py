@@ -144,8 +144,8 @@ def find_floating_address(sim: Simulation) -> str:
     return ""
 
 
-def request_page(sim: Simulation, address: str) -> ClientResponse:
-    """Request the page from an address and return the response.
+def request_page(sim: Simulation, address: str, client: str = ADDRESS) -> ClientResponse:
+    """Request the page at an address from the `client` address, and return the response.
 
     If two machines hold the address, requests alternate between them. This counts as an error (`DOUBLE`) unless the
     address is a globally unique clone.
@@ -155,9 +155,9 @@ def request_page(sim: Simulation, address: str) -> ClientResponse:
         return ClientResponse(address, DOUBLE, servers)
     if not servers:
         return ClientResponse(address, TIMEOUT)
-    if sim.machines[servers[0]].is_blocking(f"{PORT}/tcp", source=ADDRESS):
+    if sim.machines[servers[0]].is_blocking(f"{PORT}/tcp", source=client):
         return ClientResponse(address, TIMEOUT, servers)
-    connection = accept_connection(sim, servers[0], (address, PORT), ADDRESS, HttpRequest(PATH, is_logged=False))
+    connection = accept_connection(sim, servers[0], (address, PORT), client, HttpRequest(PATH, is_logged=False))
     response = connection.response if connection is not None else None
     if response is None:
         return ClientResponse(address, REFUSED, servers)
