@@ -6,13 +6,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Final
 
-from hasim.course.activity import Activity
+from hasim.course.activity import Activity, classify_table
 from hasim.course.incidents import INCIDENT_PREFIX
 from hasim.course.lessons import LESSONS, Lesson
 from hasim.course.quiz import Question
-from hasim.course.record import PREDICTION_PREFIX, NotebookRecord
+from hasim.course.record import PREDICTION_PREFIX, STEP_PREFIX, NotebookRecord
+from hasim.course.registry import STEP_SUFFIX
 from hasim.course.spaced_repetition import PracticeAttempt
-from hasim.i18n import translate
+from hasim.i18n import format_list, translate
 
 INDEX_NOTEBOOK: Final = "00-index.ipynb"
 EXAM_NOTEBOOK: Final = "23-exam.ipynb"
@@ -70,7 +71,7 @@ def format_progress(
     records: Mapping[str, NotebookRecord],
     lang: str,
 ) -> str:
-    """Summarize the learner's exercises and predictions, and recommend a lesson.
+    """Summarize the learner's steps, predictions and exercises, and recommend a lesson.
 
     A lesson is complete when each of its exercises has been solved at least once. Quizzes and predictions are graded
     by their first answer. `exercises` is keyed by id, and `records` by lesson name, with the most recent one last.
@@ -79,23 +80,38 @@ def format_progress(
     attempted = {attempt.exercise for attempt in attempts}
     solved = {attempt.exercise for attempt in attempts if attempt.solved}
     first_results = {attempt.exercise: attempt.solved for attempt in reversed(attempts)}
-    rows, started, complete = [], [], []
+    rows, started, complete, at_exercises = [], [], [], []
     for lesson in LESSONS:
         own = {name for name in exercises if name.partition("/")[0] in lesson.topics}
         own |= {INCIDENT_PREFIX + name for name in lesson.incidents}
+        record = records.get(lesson.name, NotebookRecord())
+        steps = [
+            STEP_PREFIX + name.removesuffix(STEP_SUFFIX) in record.answers
+            for name, table in lesson.activities.items()
+            if classify_table(table) == "step"
+        ]
         if own <= solved:
             complete.append(lesson)
-        answers = records.get(lesson.name, NotebookRecord()).select(PREDICTION_PREFIX).answers.values()
+        elif steps and steps[-1]:
+            at_exercises.append(lesson)
+        answers = record.select(PREDICTION_PREFIX).answers.values()
         predictions = [answer.get("correct") is True for answer in answers if isinstance(answer, dict)]
-        if own & attempted or predictions:
+        if own & attempted or predictions or any(steps):
             started.append(lesson)
             quizzes = [first_results[name] for name in own & attempted & questions]
             tally = f"{len(own & solved)} / {len(own)}{' ✔' if own <= solved else ''}"
             rows.append(
-                (_link(lesson, lang), tally, _format_answers(predictions, lang), _format_answers(quizzes, lang))
+                {
+                    "lesson": _link(lesson, lang),
+                    "steps": f"{sum(steps)} / {len(steps)}" if any(steps) else "",
+                    "predictions": _format_answers(predictions, lang),
+                    "solved": tally,
+                    "quizzes": _format_answers(quizzes, lang),
+                }
             )
     if not rows:
         return translate("course.progress.none", lang, lesson=_link(LESSONS[0], lang))
+    columns = [column for column in rows[0] if any(row[column] for row in rows)]
     core_total, core = (sum(lesson.is_core for lesson in group) for group in (LESSONS, complete))
     paragraphs = [
         translate(
@@ -106,24 +122,27 @@ def format_progress(
             optional=len(complete) - core,
             optional_total=len(LESSONS) - core_total,
         ),
-        _format_table(("lesson", "solved", "predictions", "quizzes"), rows, lang),
+        _format_table(columns, ([row[column] for column in columns] for row in rows), lang),
     ]
+    if at_exercises:
+        links = format_list([f"[{each.number}]({each.name}.ipynb)" for each in at_exercises], lang)
+        paragraphs.insert(1, translate("course.progress.exercises", lang, lessons=links))
     latest = next((each for name in reversed(list(records)) for each in started if each.name == name), None)
-    if lesson_to_take := _recommend_lesson(latest, started, complete):
+    if lesson_to_take := _recommend_lesson(latest, started, [*complete, *at_exercises]):
         key = "course.progress.finish" if lesson_to_take in started else "course.progress.next"
         paragraphs.append(translate(key, lang, lesson=_link(lesson_to_take, lang)))
     return "\n\n".join(paragraphs)
 
 
-def _recommend_lesson(latest: Lesson | None, started: Sequence[Lesson], complete: Sequence[Lesson]) -> Lesson | None:
+def _recommend_lesson(latest: Lesson | None, started: Sequence[Lesson], finished: Sequence[Lesson]) -> Lesson | None:
     """Choose the lesson that the learner worked on last if it is unfinished, or else the next one.
 
-    An exercise that was left unsolved in an earlier core lesson does not hold the learner back.
+    Unsolved exercises do not hold back a learner who has done a lesson's last step, or finished a later core lesson.
     """
-    remaining = [lesson for lesson in LESSONS if lesson not in complete]
+    remaining = [lesson for lesson in LESSONS if lesson not in finished]
     if latest in remaining:
         return latest
-    reached = max((lesson.number for lesson in complete if lesson.is_core), default=0)
+    reached = max((lesson.number for lesson in finished if lesson.is_core), default=0)
     return min(
         remaining,
         key=lambda each: (not each.is_core, each.number < reached if each.is_core else each not in started),

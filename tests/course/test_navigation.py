@@ -13,7 +13,7 @@ import pytest
 from hasim.course import load_exercises
 from hasim.course.lessons import LESSONS, Lesson, get_lesson
 from hasim.course.navigation import format_progress, format_title
-from hasim.course.record import RECORD_SUFFIX, NotebookRecord
+from hasim.course.record import RECORD_SUFFIX, STEP_PREFIX, NotebookRecord
 from hasim.course.spaced_repetition import PracticeAttempt
 from hasim.lab import exercise, show_progress, start_lesson
 from tests.support.lesson_runner import NOTEBOOKS
@@ -94,13 +94,25 @@ def test_progress_suggests_the_core_path_before_optional_lessons() -> None:
 def test_progress_shows_first_answers_to_quizzes() -> None:
     wrong = PracticeAttempt("failover/one-more", date(2026, 3, 2), False)
     solved = solve("failover/")
-    assert "✔ |  | 1 (0 correct) |" in format_progress(load_exercises(), [wrong, *solved], {}, "en")
-    assert "✔ |  | 1 (1 correct) |" in format_progress(load_exercises(), [*solved, wrong], {}, "en")
+    assert "✔ | 1 (0 correct) |" in format_progress(load_exercises(), [wrong, *solved], {}, "en")
+    assert "✔ | 1 (1 correct) |" in format_progress(load_exercises(), [*solved, wrong], {}, "en")
 
 
 def test_an_unsolved_exercise_in_an_earlier_lesson_does_not_hold_the_learner_back() -> None:
     attempts = [*solve("failover/")[1:], *solve("screens/", "installation/")]
     assert LINK.findall(format_progress(load_exercises(), attempts, {}, "en"))[-1] == "04-resources-and-groups"
+
+
+@pytest.mark.parametrize(("count", "expected"), [(1, "02-status-and-logs"), (11, "11-centos7-walkthrough")])
+def test_learner_who_has_done_the_steps_continues_with_the_next_lesson(count: int, expected: str) -> None:
+    lessons, records = [lesson for lesson in LESSONS if lesson.is_core][:count], {}
+    for lesson in lessons:
+        steps = re.findall(r'your_turn\("(.*)"\)', "\n".join(read_cells("en", lesson.name, "code")))
+        records[lesson.name] = NotebookRecord(answers={STEP_PREFIX + name: True for name in steps})
+    text = format_progress(load_exercises(), [], records, "en")
+    assert LINK.findall(text) == [*[lesson.name for lesson in lessons] * 2, expected]
+    assert len(re.findall(r"\| (\d+) / \1 \| 0 / ", text)) == count
+    assert "Quizzes" not in text
 
 
 def test_progress_shows_predictions_and_recommends_the_latest_unfinished_lesson(

@@ -152,7 +152,7 @@ def _read_checkpoints(path: Path, session: Session) -> list[RecordedCell]:
 
 
 def show_progress(*, lang: str | None = None) -> None:
-    """Display the solved exercises and the answered predictions of each lesson, and a link to the next lesson.
+    """Display the steps, predictions, and exercises that are done in each lesson, and a link to the next lesson.
 
     Progress is read from the autosave folder, so it covers the notebooks in the same folder as the current one.
 

@@ -448,7 +448,7 @@ class ExercisePanel:
 
     def _rewind(self) -> None:
         self.leave_trial()
-        self.board.controller.seek(0)
+        self.board.controller.seek(0, is_logged=False)
 
     def _show(self, remark: str = "") -> None:
         """Update everything after an action of the card. Subclasses add the outputs around it."""

@@ -182,7 +182,8 @@ class IncidentPanel(ExercisePanel):
         """Apply the next command or fault of the incident's history, and the waits around it."""
         start, inputs = self._find_replay_position(), self.exercise.setup.inputs
         if len(self.session.history) > (count := start - self._incident.history_index):
-            self.board.controller.seek(count)  # Discard the commands that the learner has typed since the last step.
+            # Discard the commands that the learner has typed since the last step.
+            self.board.controller.seek(count, is_logged=False)
         actions = [index for index in range(start, len(inputs)) if not inputs[index].keys() & {"wait", "settle"}]
         first, end, *_ = *actions, len(inputs), len(inputs)
         key = "incident.replay.history" if first < self._incident.trigger_index else "incident.replay.trigger"

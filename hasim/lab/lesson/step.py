@@ -10,8 +10,9 @@ from typing import Any, Final
 
 from hasim.cib import Unsupported
 from hasim.course import ExerciseError, Task
-from hasim.course.checkpoints import is_read_only, summarize_configuration, summarize_state
+from hasim.course.checkpoints import is_read_only, summarize_state
 from hasim.course.notebooks import language
+from hasim.course.record import STEP_PREFIX
 from hasim.course.registry import list_ids, load_step
 from hasim.course.task import list_observations
 from hasim.explain.refusals import is_changing_command
@@ -26,6 +27,7 @@ from hasim.lab.magics.shell import on
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_write_action
 from hasim.lab.notebook import CELL, display_markdown
+from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
     CardStatus,
@@ -281,6 +283,8 @@ class StepPanel:
         self._cancel_trial()
         if result.done:
             self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
+            if self._is_watching:  # Otherwise, it is being skipped.
+                RECORD.keep_answer(STEP_PREFIX + self._step.name, True)
             self._accept(session)
             self._mark(session, None)
             self._lesson.leave_steps(self._index)
@@ -290,15 +294,11 @@ class StepPanel:
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
             self._feedback = render_checklist(result.goals, observations, lang)
             text = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
-            suggests_restart = False
             if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
                 text = translate("step.failed", lang, node=action.node, status=status)
-                if summarize_configuration(session.world) != summarize_configuration(self._start.world):
-                    self._feedback += render_note(translate("step.blocked", lang))
-                    suggests_restart = True
             if self._last_trial and self._last_trial[0] is attempts[-1]:
                 text = translate("step.stuck", lang) if self._last_trial[1] else text
-            elif not (suggests_restart or self._lesson.is_project):
+            elif not self._lesson.is_project:
                 with suppress(RuntimeError):  # There is no event loop.
                     loop = asyncio.get_running_loop()
                     self._timer = loop.call_later(TRIAL_DELAY_SECONDS, self._run_trial, attempts[-1])

@@ -64,7 +64,8 @@ class TaskCard(TerminalPane, Card):
         attempts, rows = list_attempts(steps), []
         live = self._terminals[self._node].live_output if self._node in self._terminals else ""
         for step in attempts:
-            command, _, rest = format_inputs([step.input.to_json()], self._lang).partition("\n")
+            data = step.input.to_json() | {"typed": None}  # The output shows each reply after its prompt.
+            command, _, rest = format_inputs([data], self._lang).partition("\n")
             output = translate_notices(step.result.stdout + step.result.stderr, self._lang)
             is_last = step is attempts[-1]
             if is_last and not output:

@@ -212,11 +212,11 @@ class BoardController(ObservableBoardState):
         """Reapply the last undone click or cell."""
         self.run_step(translate("board.redo.command", self.lang), self.session.redo)
 
-    def seek(self, position: int) -> None:
+    def seek(self, position: int, *, is_logged: bool = True) -> None:
         """Go to the state after `position` inputs. Later inputs can be redone until a new one is applied."""
         last = len(self.session.history) + len(self.session.redo_stack)
         position = min(max(position, 0), last)
-        note = translate("panel.history.to", self.lang, moment=position, last=last)
+        note = translate("panel.history.to", self.lang, moment=position, last=last) if is_logged else ""
         self.run_step(note, lambda: self.session.seek(position), keep_panel=True)
 
     def toggle_clock(self) -> None:

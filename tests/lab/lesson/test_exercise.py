@@ -359,3 +359,9 @@ def test_first_answer_stays_with_its_revision(folder: Path) -> None:
     again = cell(name)
     assert again.check()
     assert grade_session("", again.session.dumps()).points == 100
+
+
+def test_playing_a_quiz_does_not_log_a_jump_in_the_history() -> None:
+    panel = exercise("failover/one-more", lang="en")
+    panel.play()
+    assert not panel.board.controller.outcome.lines

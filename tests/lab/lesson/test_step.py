@@ -10,11 +10,13 @@ from unittest.mock import patch
 import pytest
 
 from hasim.course import ExerciseError
+from hasim.course.record import STEP_PREFIX
 from hasim.lab import Board, your_turn
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.magics import predict
 from hasim.lab.page import skip_card
 from hasim.lab.panels.terminal import TerminalPane
+from hasim.lab.record import RECORD
 from tests.support.exercise_cases import define_activity
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
@@ -327,6 +329,28 @@ def test_finished_card_keeps_last_output(lesson: LessonKernel, line: str, output
         panel, _output = open_step(lesson, "added")
         panel.card.handle_request({"id": "", "request": {"type": "submit", "text": line}})
         assert output in panel.card.html.partition("<details open>")[2]
+
+
+def test_finished_card_shows_reply_only_after_its_question(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    type_commands(lesson.board, "node1", "read -p 'Sure? ' reply", "certainly", "pkill -9 httpd")
+    assert "Sure? certainly" in panel.card.html
+    assert panel.card.html.count("certainly") == 1
+
+
+def test_failed_command_after_harmless_change_does_not_suggest_start_over(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    type_commands(lesson.board, "node1", "crm configure property batch-limit=5", "false")
+    assert "start over" not in panel.card.html.lower()
+
+
+def test_step_counts_as_done_unless_it_is_skipped(lesson: LessonKernel) -> None:
+    open_step(lesson, "kill-2")
+    skip_card()
+    assert not RECORD.get_answer(f"{STEP_PREFIX}failover/kill")
+    open_step(lesson, "kill-2")
+    lesson.board.kill("httpd")
+    assert RECORD.get_answer(f"{STEP_PREFIX}failover/kill")
 
 
 def test_command_on_wrong_node_is_reported(lesson: LessonKernel) -> None:
