@@ -43,7 +43,7 @@ def delete_history(sim: Simulation, event: ScheduledEvent[events.HistoryDeletion
         else:
             drop_recorded_history(sim, host, node, resource)
         sim.imported_status = sim.imported_status.without(node, resource)
-        sim.record(CleanupRecord(sim.time, node, f"{resource} was cleaned up on {node}", resource=resource))
+        sim.record(CleanupRecord(sim.time, node, f"the history of {resource} was cleared on {node}", resource=resource))
         cib = get_cib(sim, host)
         section = put_property(cib.crm_config, "last-lrm-refresh", str(int(sim.now)))
         if section is not cib.crm_config:

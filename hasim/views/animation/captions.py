@@ -331,7 +331,7 @@ class EventCaptioner:
             nodes.discard(node)
 
     def on_cleanup(self, record: records.CleanupRecord) -> Caption:
-        """Caption a cleanup."""
+        """Caption a cleanup or a refresh, both of which delete the history of a resource."""
         return Caption("cleanup", CAUSE, (record.resource,), (record.node,))
 
     def on_double_mount(self, record: records.DoubleMountRecord) -> Caption:

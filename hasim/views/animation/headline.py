@@ -16,7 +16,7 @@ from hasim.i18n import join_sentences
 from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
 from hasim.views.animation.caption_context import MAX_NAMES, CaptionContext
-from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, STEP, Caption
+from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Caption
 from hasim.views.animation.narrative import Narrative, build_narrative
 from hasim.views.animation.results import describe_client_impact, list_results, merge_results
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
@@ -144,11 +144,14 @@ def _list_causes(narrative: Narrative) -> list[Caption]:
 
 def _rank_events(narrative: Narrative) -> Iterator[Caption]:
     """Yield the captions that may explain the result. A symptom counts as a cause only if nothing precedes it."""
-    has_cause = False
+    has_cause = has_started = False
     down: set[str] = set()
     for caption in narrative.captions:
         key = MONITOR_KEYS.get(caption.key, caption.key)
         is_secondary = has_cause and any(map(narrative.context.is_background, caption.resources))
+        has_started = has_started or key in START_KEYS
+        if key == "attribute" and has_started:
+            continue  # An agent sets its attributes when it starts.
         if caption.priority == CAUSE:
             priority = STEP if key in (*SETTING_KEYS, "cleanup") else CAUSE
         elif caption.resources and down.issuperset(caption.resources):

@@ -13,7 +13,8 @@ from hasim.cib import Cib, Element
 from hasim.cib.secrets import mask_value
 from hasim.cluster import World
 from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import get_current_cib, get_node_cib
+from hasim.cluster.status.cluster_status import get_node_cib
+from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.linux.events import ShutdownCheckDue
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
@@ -56,12 +57,25 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
             yield make("software.started" if old is None else "software.stopped", nodes=(name,))
         elif old is not None and new is not None and old.pid != new.pid:
             yield make("software.restarted", nodes=(name,))
-    # During a network partition, a command changes only the CIB of its own side.
-    for read_cib in (get_current_cib, partial(get_node_cib, node=action.node)):
-        old_cib, new_cib = read_cib(before), read_cib(after)
+    if quorate := tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name)):
+        yield make("quorum.gained", nodes=quorate)
+    # Each partition has its own CIB, so only copies of the same node can be compared.
+    for name in (viewpoint.node if (viewpoint := find_viewpoint(before)) else action.node, action.node):
+        old_cib, new_cib = (_read_cib(world, name) for world in (before, after))
         if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
             yield from caption_config_changes(old_cib, new_cib, make)
             break
+
+
+def _read_cib(world: World, node: str) -> Cib | None:
+    """Return the live CIB of a node, or else the one on its disk."""
+    return (get_node_cib(world, node) or world.stacks[node].disk) if node in world.stacks else None
+
+
+def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
+    """Return whether a partition gained quorum without a new member, as it does when ``wait_for_all`` is canceled."""
+    old, new = before.stacks[node].corosync, after.stacks[node].corosync
+    return old is not None and new is not None and old.members == new.members and new.quorate and not old.quorate
 
 
 def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, make: Callable[..., Caption]) -> Caption:

@@ -134,3 +134,42 @@ def test_return_after_a_failover_is_not_called_a_failover() -> None:
     lines += [*["pkill -9 httpd"] * 3, "crm resource cleanup web"]
     inputs = [item for line in lines for item in ({"at": "node2", "run": line}, {"settle": True})]
     assert "vip and httpd moved to node2" in animate(Session("tutorial"), *inputs).summary
+
+
+@pytest.mark.parametrize("line", ["corosync-cmapctl -s quorum.cancel_wait_for_all u8 1", "corosync-quorumtool -e 1"])
+def test_forced_quorum_is_the_cause_of_what_follows(line: str) -> None:
+    session = start_alone()
+    assert animate(session, *run_and_settle(line)).summary.startswith("node1 gained quorum. vip and httpd started")
+
+
+def test_attribute_of_a_starting_agent_is_not_a_cause() -> None:
+    session = start_alone()
+    session.apply({"at": "node1", "run": "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1"})
+    assert animate(session, {"settle": True}).summary.startswith("vip and httpd started")
+
+
+def start_alone() -> Session:
+    """Return a cluster in which node1 waits for node2, which is off."""
+    session = Session("tutorial")
+    session.run("node1", "sed -i 's/^quorum {/quorum {\\n two_node: 1/' /etc/corosync/corosync.conf")
+    session.run("node1", "crm configure property no-quorum-policy=stop startup-fencing=false")
+    session.power("node2", on=False)
+    session.run("node1", "systemctl restart corosync pacemaker")
+    session.settle()
+    return session
+
+
+def test_refresh_is_not_called_a_cleanup() -> None:
+    summary = animate(Session("tutorial"), *run_and_settle("crm resource refresh httpd")).summary
+    assert "history of" in summary
+    assert "cleaned" not in summary
+
+
+def test_change_of_viewpoint_is_not_a_configuration_change() -> None:
+    session = Session("tutorial")
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    session.run("node2", "crm configure property batch-limit=5")
+    session.settle()
+    frames = animate(session, {"at": "node1", "run": "systemctl stop pacemaker"}).frames
+    assert [event.text for frame in frames for event in frame.events if "batch-limit" in event.text] == []
