@@ -85,7 +85,7 @@ const createFencing = (origin: string, target: string, via = "") => ({
   phase: "pending",
   request: "",
 });
-const createPartition = (nodes: string[]) => ({ nodes, votes: null, countdown: null });
+const createPartition = (nodes: string[]) => ({ nodes, members: nodes, votes: null, countdown: null });
 const getLast = <Item>(items: Item[]) => items[items.length - 1];
 const getRect = (rects: Map<string, Rect>, name: string) => rects.get(name) ?? assert.fail(name);
 

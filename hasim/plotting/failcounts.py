@@ -49,6 +49,7 @@ from hasim.plotting._time_axis import (
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import ThresholdInterval, Timeline
 from hasim.views.cluster import ClusterView
+from hasim.views.labels import abbreviate_list
 from hasim.views.timeline_series import Moment, build_failcount_series, describe_downtime, describe_failcounts
 
 # These lengths are multiples of the font size.
@@ -152,28 +153,30 @@ def _list_series(
 
 
 def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[Period]:
-    """Yield the votes of the quorate partition, or else of the largest one."""
+    """Yield the votes of the partitions, in the color of the quorate or else the largest one."""
 
-    def count_votes(time: float) -> tuple[bool, int, int]:
+    def count_votes(time: float) -> list[tuple[bool, int, int]]:
         rows = (
             row.membership for row in timeline.membership if row.start <= time and (row.end is None or time < row.end)
         )
-        return max(((state == "quorate", votes, expected) for state, votes, expected in rows), default=(False, 0, 0))
+        return sorted({(state == "quorate", votes, total) for state, votes, total in rows if total}, reverse=True)
 
     times, palette = sorted({row.start for row in timeline.membership}), get_palette(ax)
-    changes = [(next(run), state) for state, run in groupby(times, count_votes)]
+    words = {True: "plot.history.votes.quorate", False: "plot.history.votes.inquorate"}
+    join = translate("list.separator", lang).join
+    changes = [(next(run), counts) for counts, run in groupby(times, count_votes)]
     ends = [*(time for time, _ in changes[1:]), timeline.end]
-    for (start, (is_quorate, votes, expected)), end in zip(changes, ends, strict=False):
-        if expected:
-            state = translate(f"plot.history.votes.{'quorate' if is_quorate else 'inquorate'}", lang)
-            fill = (
-                blend(ax, palette.ok, 0.3 if votes == expected else 0.14)
-                if is_quorate
-                else blend(ax, palette.warning, 0.4)
-            )
-            yield Period(
-                start, end, (f"{votes}/{expected} {state}", f"{votes}/{expected}", str(votes)), fill, f"votes:{votes}"
-            )
+    for (start, counts), end in zip(changes, ends, strict=False):
+        if not counts:
+            continue
+        labels = (
+            join(f"{votes}/{total} {translate(words[quorate], lang)}" for quorate, votes, total in counts),
+            join(f"{votes}/{total}" for _, votes, total in counts),
+            join(str(votes) for _, votes, _ in counts),
+        )
+        is_quorate, votes, total = counts[0]
+        fill = blend(ax, palette.ok, 0.3 if votes == total else 0.14) if is_quorate else blend(ax, palette.warning, 0.4)
+        yield Period(start, end, labels, fill, f"votes:{votes}")
 
 
 class _TimelineLayout:
@@ -326,11 +329,13 @@ class _TimelineLayout:
         yield Label(self.width - 0.6, plateaus[0][0] + 0.8, text, color, "right")
 
     def _add_thresholds(self, scene: Scene, time: float) -> None:
-        periods = defaultdict(set)
+        """Add the thresholds. A label names its resources, unless it applies to all that are plotted."""
+        periods, owners = defaultdict(set), defaultdict(set)
         for row in (row for item in self.series for row in item.thresholds if row.start <= time):
             end = self.right if row.end is None or row.end > time else row.end
             periods[row.threshold].add((max(row.start, self.timeline.start), end))
-        labels = []
+            owners[row.threshold].add(row.resource)
+        plotted = {item.resource for item in self.series if item.node}.union(*owners.values())
         for value, spans in sorted(periods.items(), reverse=True):
             level, covered = self.levels.get(value, value), self.left
             for start, end in sorted(spans):
@@ -340,8 +345,10 @@ class _TimelineLayout:
                         Curve(ends, _THRESHOLD_STYLE, f"threshold:{value}"), [self._locate(*at) for at in ends]
                     )
             x, y = self._locate(min(spans)[0], level)
-            text = "migration-threshold"
-            labels.append(
-                Label(min(x + 0.3, self.width - measure_text(text, 1)), y - 0.65, text, self.palette.muted, "left")
+            names = "" if owners[value] == plotted else abbreviate_list(sorted(owners[value]), 2, self.lang)
+            texts = [f"migration-threshold ({names})", names] if names else ["migration-threshold"]
+            scene.place(
+                Label(min(left, self.width - measure_text(text, 1)), y - 0.65, text, self.palette.muted, "left")
+                for text in texts
+                for left in (x + 0.3, self.width)
             )
-        scene.place(labels)

@@ -235,7 +235,7 @@ class _GraphLayout:
         name = shorten_text(resource.id, rect.width - 0.3, scale)
         scene.marks.append(Label(rect.x, rect.y, name, self.background if tones else color, scale=scale))
         if not tones:
-            key = "stopped"
+            key = "unmanaged" if resource.is_unmanaged else "stopped"
         elif resource.orphan:
             key = "orphan"
         elif resource.managed:

@@ -112,6 +112,11 @@ class ResourceView:
     cloned: bool = False
     group: str = ""
 
+    @property
+    def is_unmanaged(self) -> bool:
+        """Whether it is unmanaged for a reason other than being blocked."""
+        return not (self.managed or self.blocked)
+
     def has_reached_threshold(self, node: str) -> bool:
         """Return whether the fail count prevents the resource from running on `node`."""
         return self.fail_counts.get(node, 0) >= (self.threshold or INFINITY)
@@ -135,9 +140,9 @@ class ResourceView:
                 states[node] = "running"
             elif node in self.running:  # A probe is in progress and has not reported it yet.
                 states[node] = "untracked"
-        active = [node for node, state in states.items() if state in ("running", "untracked")]
+        active = [node for node, state in states.items() if state == "running"]
         if len(active) > 1 and not self.cloned and self.kind != FENCE:
-            states.update({node: "duplicate" for node in active if states[node] == "running"})
+            states.update(dict.fromkeys(active, "duplicate"))
         return states
 
 
@@ -150,8 +155,9 @@ class InstanceView:
     resource : ResourceView
     node : NodeView
     state : str
-        "running"; "duplicate" (also runs elsewhere although it is not a clone); "untracked" (runs unknown to the
-        cluster); "pending" (is changing its role); "dead" (only believed to run); "failed"; or "blocked".
+        "running"; "duplicate" (the cluster also runs it elsewhere although it is not a clone); "untracked" (runs
+        unknown to the cluster); "pending" (is changing its role); "dead" (only believed to run); "failed"; or
+        "blocked".
     """
 
     resource: ResourceView

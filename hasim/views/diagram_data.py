@@ -57,7 +57,7 @@ class InactiveData(TypedDict):
 
     id: str
     kind: str
-    reason: str
+    note: str
     selection: str
 
 
@@ -85,9 +85,10 @@ class VotesData(TypedDict):
 
 
 class PartitionData(TypedDict):
-    """A group of nodes that can reach each other."""
+    """A group of nodes that can reach each other. `votes` and `countdown` apply to `members`, which run Corosync."""
 
     nodes: list[str]
+    members: list[str]
     votes: VotesData | None
     countdown: CountdownData | None
 

@@ -41,7 +41,17 @@ def label_role(instance: InstanceView) -> str:
 
 
 def label_instance(instance: InstanceView, lang: str) -> str:
-    """Return the most important fact about an instance, or "" if it is simply running."""
+    """Return the most important fact about an instance and whether it is unmanaged, or "" if it is simply running."""
+    labels = _label_state(instance, lang), label_unmanaged(instance.resource, lang)
+    return translate("list.separator", lang).join(filter(None, labels))
+
+
+def label_unmanaged(resource: ResourceView, lang: str) -> str:
+    """Return the label of an unmanaged resource, or "" for any other."""
+    return translate("caption.unmanaged", lang) if resource.is_unmanaged else ""
+
+
+def _label_state(instance: InstanceView, lang: str) -> str:
     resource, node = instance.resource, instance.node
     if instance.state in _STATE_MESSAGES:
         return translate(_STATE_MESSAGES[instance.state], lang)
@@ -55,9 +65,7 @@ def label_instance(instance: InstanceView, lang: str) -> str:
         return (
             translate("caption.fail_count.past", lang) if count >= INFINITY else _label_failures(resource, count, lang)
         )
-    if not resource.managed:
-        return translate("caption.unmanaged", lang)
-    return translate("caption.connection", lang) if resource.kind == CONNECTION else ""
+    return translate("caption.connection", lang) if resource.kind == CONNECTION and resource.managed else ""
 
 
 def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:

@@ -95,6 +95,7 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
     matters = votes is not None and (is_split or any(mechanisms.links) or votes.expected > 2 or not votes.quorate)
     return {
         "nodes": names,
+        "members": [name for name in names if name in mechanisms.votes],
         "votes": _serialize_votes(votes, lang) if votes and matters else None,
         "countdown": serialize_countdown(timer, lang),
     }

@@ -231,10 +231,16 @@ def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown
 
 
 def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
-    # A partition without quorum cannot act, so its view matters only if no partition has quorum.
-    quorate = {name: report for name, report in reports.items() if report.quorate} or reports
-    observers = {tuple(list_peers(sim, name)): name for name in reversed(list(quorate))}
-    observers |= {tuple(list_peers(sim, name)): name for name, report in quorate.items() if report.dc == name}
+    # A partition without quorum cannot act, so its view matters only if no partition of its cluster has quorum.
+    clusters = {name: ring.conf.cluster_name for name in reports if (ring := sim.stacks[name].corosync)}
+    quorate = {clusters.get(name) for name, report in reports.items() if report.quorate}
+    relevant = {
+        name: report
+        for name, report in reports.items()
+        if report.quorate or not quorate or (name in clusters and clusters[name] not in quorate)
+    }
+    observers = {tuple(list_peers(sim, name)): name for name in reversed(list(relevant))}
+    observers |= {tuple(list_peers(sim, name)): name for name, report in relevant.items() if report.dc == name}
     beliefs: dict[str, dict[str, str]] = {}
     for members, observer in observers.items():
         report = reports[observer]

@@ -167,3 +167,15 @@ def test_plotting_into_axes_does_not_change_global_state() -> None:
     plot_small(BROKEN, "ja")
     assert dict(mpl.rcParams) == before
     assert pyplot.get_fignums() == []
+
+
+def test_cluster_copy_is_not_blamed_for_an_untracked_one() -> None:
+    nodes = NodeView("node1", "online"), NodeView("node2", "online")
+    mailer = ResourceView("mailer", roles={"node1": "Started"}, running=("node1", "node2"))
+    texts = set(read_texts(plot_placement(ClusterView(nodes, (mailer,))).figure))
+    assert texts & {"runs on", "untracked", "duplicate"} == {"runs on", "untracked"}
+
+
+def test_stopped_resource_is_labeled_as_unmanaged() -> None:
+    view = ClusterView((NodeView("node1", "online"),), (ResourceView("db", managed=False),))
+    assert "unmanaged" in read_texts(plot_small(view))

@@ -10,10 +10,11 @@ from hasim import Session
 from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message, translate
 from hasim.plotting.accessor import PLOT_KINDS
+from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.history import plot_history
 from hasim.plotting.overview import plot_overview
 from hasim.plotting.rendering import render_moments
-from hasim.replay.timeline import ActionMarker, Timeline
+from hasim.replay.timeline import ActionMarker, FailCountChange, ThresholdInterval, Timeline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
 from hasim.views.timeline_series import Moment
@@ -188,11 +189,29 @@ def test_history_and_timeline_describe_service_alike() -> None:
     assert {"Website", next(text for text in timeline if text.startswith("down for"))} <= history
 
 
+def test_different_thresholds_are_labeled_with_their_resources() -> None:
+    timeline = Timeline(
+        0,
+        60,
+        nodes=("node1",),
+        fail_counts=tuple(FailCountChange(50, "node1", name, 1, "failure") for name in ("httpd", "slow")),
+        thresholds=(ThresholdInterval("httpd", 2, 0, None), ThresholdInterval("slow", 3, 0, None)),
+    )
+    ax = plot_failcounts(timeline)
+    to_data = ax.transData.inverted()
+    levels = {
+        text.get_text(): int(to_data.transform(text.get_transform().transform(text.get_position()))[1])
+        for text in ax.texts
+        if "threshold" in text.get_text()
+    }
+    assert levels == {"migration-threshold (httpd)": 2, "migration-threshold (slow)": 3}
+
+
 def test_overview_shows_votes_after_partition() -> None:
     session = Session("tutorial", nodes=["node1", "node2", "node3"])
     session.fault("unplug", node="node1")
     session.settle()
-    assert {"Votes", "2/3 quorum", "no quorum"} <= set(read_texts(session.plot(votes=True)))
+    assert {"Votes", "2/3 quorum, 1/3 no quorum", "no quorum"} <= set(read_texts(session.plot(votes=True)))
 
 
 def test_reused_figure_keeps_nothing_of_earlier_session() -> None:

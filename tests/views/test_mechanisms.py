@@ -43,7 +43,8 @@ def find_time(session: Session, kind: type) -> int:
 
 def test_healthy_cluster_shows_no_countdowns_or_warnings() -> None:
     frame = draw(Session("tutorial"))
-    assert frame["partitions"] == [{"nodes": ["node1", "node2"], "votes": None, "countdown": None}]
+    nodes = ["node1", "node2"]
+    assert frame["partitions"] == [{"nodes": nodes, "members": nodes, "votes": None, "countdown": None}]
     assert [device["icon"] for device in frame["devices"]] == ["gateway"]
     assert not any(frame[key] for key in ("facts", "fencing", "warning", "monitors"))
     resources = frame["nodes"][0]["resources"]
@@ -85,6 +86,33 @@ def test_votes_are_shown_per_partition() -> None:
     assert votes == [(["node1", "node2"], 2, True), (["node3"], 1, False)]
     assert list_facts(session, "node3") == ["network cable unplugged", "node1 assumes that node3 is down"]
     assert not frame["warning"]
+
+
+def test_votes_do_not_apply_to_node_without_corosync() -> None:
+    session = start("property stonith-enabled=false", nodes=THREE)
+    session.run("node3", "systemctl stop pacemaker corosync")
+    assert [(part["nodes"], part["members"]) for part in draw(session)["partitions"]] == [(THREE, THREE[:2])]
+
+
+def test_node_of_another_cluster_is_shown_as_unclean() -> None:
+    session = Session("two-servers")
+    session.run("node2", "sed -i 's/cluster_name:.*/cluster_name: other/' /etc/corosync/corosync.conf")
+    for node in session.nodes:
+        session.run(node, "systemctl stop pacemaker corosync")
+    for node in session.nodes:
+        session.run(node, "systemctl start pacemaker")
+    session.run("node2", "corosync-quorumtool -e 1")
+    session.settle()
+    assert list_facts(session, "node2") == ["node1 sees node2 as UNCLEAN: it may still be running"]
+
+
+def test_unmanaged_resource_keeps_its_label_after_a_failure() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    session.run("node1", "crm resource unmanage httpd")
+    assert draw(session)["nodes"][0]["resources"][1]["note"] == "fail count 1/3, unmanaged"
+    session.kill("httpd")
+    assert [(item["id"], item["note"]) for item in draw(session)["inactive"]] == [("httpd", "unmanaged")]
 
 
 def test_cut_link_is_shown_while_a_node_is_off() -> None:

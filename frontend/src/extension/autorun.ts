@@ -5,6 +5,7 @@ import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { PageConfig } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import type { Connection } from "./connection";
+import type { LessonFlow } from "./lesson_flow";
 import { isCodeCell, isRunning, listOutputs } from "./notebooks";
 import { RECORD_KEY } from "./record";
 
@@ -15,6 +16,7 @@ export async function attachAutorun(
   app: JupyterFrontEnd,
   panel: NotebookPanel,
   connection: Connection,
+  flow: LessonFlow,
   ready: Promise<void>,
 ): Promise<void> {
   if (PageConfig.getOption("hasimAutorun") !== "true") return;
@@ -31,12 +33,10 @@ export async function attachAutorun(
   const sources = listSources();
   connection.call("check_autorun", context.path, sources);
   await approval;
-  // The command applies to the notebook in front, which changes while Jupyter restores a workspace.
+  // Only the notebook in front may take the focus, and that changes while Jupyter restores a workspace.
   await app.restored;
   while (isUntouched() && app.shell.currentWidget !== panel)
     await new Promise((resolve) => setTimeout(resolve, VISIBILITY_POLL_MS));
   if (!isUntouched() || listSources()[0] !== sources[0]) return;
-  notebook.deselectAll();
-  notebook.activeCellIndex = [...context.model.cells].findIndex(isCodeCell);
-  await app.commands.execute("notebook:run-cell-and-select-next");
+  await flow.start();
 }

@@ -7,6 +7,7 @@ import { attachBackup } from "./backup";
 import { Connection } from "./connection";
 import { Dock } from "./dock";
 import { DockPanel } from "./dock_panel";
+import { attachInlineCode } from "./inline_code";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
 import { attachNotebookState } from "./notebook_state";
@@ -44,10 +45,12 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   attachRecord(panel.context.model, connection);
   attachNotebookState(app, panel, connection);
   attachLessonKeys(app, panel, flow);
+  attachInlineCode(panel);
   const autorun = attachAutorun(
     app,
     panel,
     connection,
+    flow,
     attachBackup(app, panel, connection, () => dock.restore()),
   );
   connection.open();

@@ -109,6 +109,13 @@ export class LessonFlow {
     if (next && cell === this.panel.content.activeCell && readProgress(cell).state === "finished") this.select(next);
   }
 
+  /** Run the set-up cell and select the next one. The page stays at its title, however long the introduction is. */
+  async start(): Promise<void> {
+    const index = this.cells.findIndex(({ model }) => isCodeCell(model));
+    this.select(this.cells[index + 1] ?? this.cells[index]);
+    await this.execute(this.cells[index]);
+  }
+
   /** Reopen the card that was open when the kernel ended. */
   resume(): void {
     const { stop } = this;

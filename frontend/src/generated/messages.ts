@@ -181,7 +181,7 @@ export interface FrameData {
 export interface InactiveData {
   id: string;
   kind: string;
-  reason: string;
+  note: string;
   selection: string;
 }
 
@@ -237,6 +237,7 @@ export interface NodeData {
 
 export interface PartitionData {
   nodes: string[];
+  members: string[];
   votes: VotesData | null;
   countdown: CountdownData | null;
 }

@@ -19,7 +19,15 @@ from hasim.views.diagram_data import (
     RestrictionData,
     SceneData,
 )
-from hasim.views.labels import label_client, label_instance, label_node, label_role, list_node_labels, list_restrictions
+from hasim.views.labels import (
+    label_client,
+    label_instance,
+    label_node,
+    label_role,
+    label_unmanaged,
+    list_node_labels,
+    list_restrictions,
+)
 from hasim.views.mechanism_labels import serialize_mechanisms
 
 
@@ -54,6 +62,8 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
 
 def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> str:
     """Explain why no node can run a resource. Return "" if the reason is unknown for any node."""
+    if resource.is_unmanaged:
+        return label_unmanaged(resource, lang)
     reasons: dict[str, list[str]] = {}
     for node in view.nodes:
         if node.state in cluster.ABSENT_STATES:
@@ -92,7 +102,7 @@ def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[clust
         "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
         **serialize_mechanisms(view, lang),
         "client": _serialize_client(view.client, lang) if view.client else None,
-        "inactive": [_serialize_inactive(view, resource, lang) for resource in view.inactive],
+        "inactive": [_serialize_inactive(resource, lang) for resource in view.inactive],
     }
 
 
@@ -152,11 +162,11 @@ def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int
     }
 
 
-def _serialize_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> InactiveData:
+def _serialize_inactive(resource: cluster.ResourceView, lang: str) -> InactiveData:
     return {
         "id": resource.id,
         "kind": resource.kind,
-        "reason": explain_inactive(view, resource, lang),
+        "note": label_unmanaged(resource, lang),
         "selection": str(cluster.Selection("resource", (resource.id,))),
     }
 

@@ -1,5 +1,7 @@
 """Browser tests of how a lesson unfolds."""
 
+from typing import Any
+
 import pytest
 
 from scripts import browser
@@ -78,3 +80,20 @@ def test_open_card_and_move_label_stay_in_view(lab_page: LabPage) -> None:
     assert held.bounding_box()["width"] == pytest.approx(width, abs=2)
     lab_page.save_screenshot("moving")
     assert card.bounding_box()["y"] > 0
+
+
+@pytest.mark.exhaustive
+def test_lesson_starts_by_itself_and_stays_at_its_title(lab_page: LabPage) -> None:
+    def enable_autorun(route: Any) -> None:
+        response = route.fetch()
+        route.fulfill(response=response, body=response.text().replace('"appName"', '"hasimAutorun": true, "appName"'))
+
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    page.route("**/lab/**/10-final-project.ipynb*", enable_autorun)
+    lab_page.open_lesson("10-final-project.ipynb", "en")
+    lab_page.wait_for_board()
+    page.wait_for_function(browser.READY)
+    lab_page.save_screenshot("autorun")
+    assert page.evaluate("window.jupyterapp.shell.currentWidget.content.outerNode.scrollTop") == 0
+    assert page.locator("code > .hasim-unbroken", has_text="apt-get install -y").count() == 1

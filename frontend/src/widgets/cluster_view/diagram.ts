@@ -180,7 +180,7 @@ function createNode(node: NodeData, context: RenderContext): HTMLElement {
   const { frame } = context;
   const isGrid = usesGrid(frame);
   const index = findPartition(frame, node.name);
-  const partition = isGrid ? null : frame.partitions?.[index];
+  const partition = isGrid ? null : frame.partitions?.find(({ members }) => members.includes(node.name));
   const score = context.scores?.nodes[node.name];
   const state = isGrid && ["online", "fencing"].includes(node.state) ? node.short_label : node.label;
   const header = createBox(
@@ -298,11 +298,11 @@ function createInactive({ frame, labels, scores }: RenderContext) {
   const drawnIds = new Set(frame.nodes.flatMap((node) => node.resources.map(({ id }) => id)));
   const items = frame.inactive
     .filter(({ id }) => !drawnIds.has(id))
-    .map(({ id, selection }) => {
+    .map(({ id, note, selection }) => {
       const element = createElement(
         "span",
         `hasim-inactive-resource ${scores?.members.includes(id) ? "selected" : ""}`,
-        id,
+        note ? `${id} (${note})` : id,
       );
       element.title = id;
       return makeSelectable(element, selection, id);

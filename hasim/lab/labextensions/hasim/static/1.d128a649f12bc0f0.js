@@ -517,6 +517,7 @@
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
 .hasim-shell .jp-InputArea .cm-line span { color: inherit; font-weight: inherit; font-style: inherit; }
+.hasim-unbroken { white-space: nowrap; }
 .hasim-withheld { display: none !important; }
 
 /* A lesson; see lesson_flow.ts. The cells that the learner adds keep Jupyter's look. */
