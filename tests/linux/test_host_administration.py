@@ -60,6 +60,11 @@ def test_admin_command_prints_expected_output(line: str, stdout: str) -> None:
     ("line", "status", "message"),
     [
         ("hostnamectl set-hostname other", 3, "nodes="),
+        ("scp node2:/etc/hosts no/k", 1, 'scp: open local "no/k": No such file or directory'),
+        ("scp node2:/etc/hosts no/", 1, 'scp: open local "no/": Is a directory'),
+        ("scp /etc/hosts node2:no/k", 1, 'scp: dest open "no/k": No such file or directory\nscp: failed to upload'),
+        ("scp /etc/hosts node2:no/", 1, 'scp: dest open "no/": Failure'),
+        ("scp node2:/missing k", 1, "scp: /missing: No such file or directory"),
         ("nmcli con mod eth0 ipv4.addresses 10.0.0.1/24", 3, "addresses="),
         ("nmcli con mod eth0 ipv4.addresses 192.168.0.201/24 ipv4.method manual", 0, "no effect"),
         ("timedatectl set-timezone Asia/Tokyo", 0, "no effect"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import re
 
 from hasim.cib import Unsupported
@@ -134,27 +135,36 @@ def _copy(
     node, path, shown = source
     tree = context.sim.machines[node].files
     entry = tree.find(path)
-    local = shown.rpartition(":")[2]
+    local, target = shown.rpartition(":")[2], goal[2].rpartition(":")[2]
+    old = context.dialect.has_centos_7_programs
     if entry is None:
-        old = context.dialect.has_centos_7_programs
-        where = f"{local}" if old else f'stat {"local" if ":" not in shown else "remote"} "{local}"'
+        where = local if old or ":" in shown else f'stat local "{local}"'
         return context.fail(f"{'' if old and ':' not in shown else 'scp: '}{where}: No such file or directory")
     if entry.kind is FileType.DIRECTORY and not recursive:
-        return context.fail(f"{'' if context.dialect.has_centos_7_programs else 'scp: '}{local}: not a regular file")
+        return context.fail(f"{'' if old else 'scp: '}{local}: not a regular file")
     try:
-        _put(context, tree, tree.resolve(path), goal[0], goal[1], keep)
+        _put(context, tree, tree.resolve(path), goal, keep)
     except OSError as error:
-        return context.fail(f"scp: {goal[2].rpartition(':')[2]}: {error.strerror}")
+        if old or entry.kind is FileType.DIRECTORY:
+            return context.fail(f"scp: {target}: {error.strerror}")
+        if ":" not in goal[2]:
+            return context.fail(f'scp: open local "{target}": {error.strerror}')
+        reason = "Failure" if isinstance(error, IsADirectoryError) else error.strerror  # SFTP has no such status.
+        upload = "" if ":" in shown else f"\nscp: failed to upload file {local} to {target}"
+        return context.fail(f'scp: dest open "{target}": {reason}{upload}')
     return 0
 
 
-def _put(context: MachineContext, tree: FileSystem, path: str, node: str, goal: str, keep: bool) -> None:
+def _put(context: MachineContext, tree: FileSystem, path: str, target: tuple[str, str, str], keep: bool) -> None:
+    node, goal, shown = target
     machine = context.sim.machines[node]
     files = machine.files
     if f"{goal}/".startswith(f"{KEY_DIRECTORY}/"):  # Real nodes that trust each other already have this directory.
         files = files.mkdir(KEY_DIRECTORY, now=context.now, mode=0o700, parents=True)
     if files.is_dir(goal):
         goal = f"{goal.rstrip('/')}/{path.rpartition('/')[2]}"
+    elif shown.endswith("/") and not tree.is_dir(path):
+        raise IsADirectoryError(errno.EISDIR, "Is a directory")
     for source_path in tree.list_tree(path):
         entry = tree.entries[source_path]
         mtime = entry.mtime if keep else context.now
