@@ -155,7 +155,7 @@ class StepPanel:
         self._has_terminal = step.table.get("terminal", bool(node))
         self._hint_count, self._feedback, self._verdict, self._is_solving = 0, "", "", False
         self.status: CardStatus = "open"
-        self.card = TaskCard("step", view, view.controller.lang, node)
+        self.card = TaskCard("step", view, view.controller.lang, step.table.get("node", node))
 
     def display(self) -> None:
         """Display the card and start watching the cluster."""

@@ -11,7 +11,8 @@ import pytest
 
 from hasim.course import ExerciseError
 from hasim.course.record import STEP_PREFIX
-from hasim.lab import Board, your_turn
+from hasim.course.registry import load_step
+from hasim.lab import Board, kernel, your_turn
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.magics import predict
 from hasim.lab.page import skip_card
@@ -189,6 +190,12 @@ def test_command_without_effect_is_a_failed_attempt(lesson: LessonKernel) -> Non
     panel, _ = open_step(lesson, "kill-node2-2")
     type_commands(lesson.board, "node2", "crm node online node2")
     assert "✘" in panel.card.html
+
+
+def test_terminal_opens_on_the_node_of_the_step(lesson: LessonKernel) -> None:
+    solution = [{"at": "node2", "run": "touch x"}]
+    step = define_activity("mine/where", text="Find.", node="node1", goals={"probe": "ls x"}, solution=solution)
+    assert StepPanel(load_step(step), lesson.board.view, kernel.CURRENT.lesson).card._node == "node1"
 
 
 def test_lookup_is_an_attempt_if_step_asks_for_one(lesson: LessonKernel) -> None:
