@@ -1,11 +1,13 @@
 """Tests that every built-in "Your turn" step is solved by its solution in the lesson that uses it."""
 
 import re
+from itertools import product
 
 import pytest
 
 from hasim import Session
 from hasim.course.checkpoints import FOLDER, SUFFIX, RecordedCell, parse_cells
+from hasim.course.lessons import LESSONS
 from hasim.course.registry import list_ids, load_step
 
 RECORDINGS = {
@@ -58,3 +60,29 @@ def test_step_is_unsolved_before_its_solution_and_solved_after_it(edition: str) 
         if step_id:
             result = load_step(step_id).evaluate_since(session, since)
             assert result.done, (step_id, result.hint)
+
+
+@pytest.mark.parametrize(("tools", "other"), [("crm", r"\bpcs\b"), ("pcs", r"\bcrm(sh| )")])
+def test_steps_of_core_lessons_do_not_mention_the_other_tool(tools: str, other: str) -> None:
+    topics = {topic for lesson in LESSONS if lesson.is_core for topic in lesson.topics}
+    steps = [load_step(name, tools) for name in list_ids("step") if name.partition("/")[0] in topics]
+    for step, lang in product(steps, ("en", "ja")):
+        texts = [step.text.render(lang), *step.list_hints(lang), *(goal.hint.render(lang) for goal in step.goals)]
+        assert not re.search(other, " ".join(texts)), step.name
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+def test_closed_firewall_is_not_blamed_on_the_group() -> None:
+    cells = RECORDINGS["10-final-project.crm"]
+    session = Session.from_header(cells[0].header)
+    for cell in cells[: [cell.id for cell in cells].index("website") + 1]:
+        for data in cell.inputs:
+            session.apply(data)
+    for node in session.nodes:
+        session.run(node, "firewall-cmd --remove-service=http")
+    step = load_step("project/website")
+    assert [is_met for _, is_met in step.evaluate(session).goals] == [False, True, False, True]
+    session.run("node1", "crm configure delete web")
+    session.settle()
+    assert not step.goals[-1].is_met(session)
