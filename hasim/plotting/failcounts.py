@@ -175,7 +175,8 @@ def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[Peri
             join(str(votes) for _, votes, _ in counts),
         )
         is_quorate, votes, total = counts[0]
-        fill = blend(ax, palette.ok, 0.3 if votes == total else 0.14) if is_quorate else blend(ax, palette.warning, 0.4)
+        is_whole = votes == total and len(counts) == 1
+        fill = blend(ax, palette.ok, 0.3 if is_whole else 0.14) if is_quorate else blend(ax, palette.warning, 0.4)
         yield Period(start, end, labels, fill, f"votes:{votes}")
 
 
@@ -347,8 +348,9 @@ class _TimelineLayout:
             x, y = self._locate(min(spans)[0], level)
             names = "" if owners[value] == plotted else abbreviate_list(sorted(owners[value]), 2, self.lang)
             texts = [f"migration-threshold ({names})", names] if names else ["migration-threshold"]
-            scene.place(
-                Label(min(left, self.width - measure_text(text, 1)), y - 0.65, text, self.palette.muted, "left")
-                for text in texts
-                for left in (x + 0.3, self.width)
-            )
+            for text in texts:
+                right = self.width - measure_text(text, 1)
+                if scene.place(
+                    Label(at, y - 0.65, text, self.palette.muted, "left") for at in (min(x + 0.3, right), right)
+                ):
+                    break
