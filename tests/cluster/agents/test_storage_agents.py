@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import pytest
+
+from hasim import Session
 from hasim.cluster import Simulation, World, find_running, read_statuses
 from hasim.linux.storage.mount_table import list_mounts
 from tests.support.clusters import after, commit, fault, kill_daemon, servers, wait
@@ -96,3 +99,14 @@ def test_monitor_detects_lost_disk_at_check_level_10() -> None:
         world = after(servers(), format_shared_disk, commit(f"{BASE}{FS}{level}"))
         world = after(world, fault("disk-lost", node="node1", disk="/dev/sdb"), wait(40))
         assert find_running(world) == {"fs": [where]}
+
+
+@pytest.mark.parametrize(("mount", "status"), [("true", 1), ("mount /dev/data/web /mnt", 0)])
+def test_volume_group_monitor_misses_lost_disk_while_mounted(mount: str, status: int) -> None:
+    """On a real node, the agent's read of a mounted volume kept succeeding after the disk had gone."""
+    session = Session("two-servers")
+    session.run("node1", "vgcreate data /dev/sdb1; lvcreate -L 400 -n web data; mkfs.xfs /dev/data/web")
+    assert session.run("node1", mount).exit == 0
+    session.fault("disk-lost", node="node1", disk="/dev/sdb")
+    variables = "OCF_ROOT=/usr/lib/ocf OCF_CHECK_LEVEL=10 OCF_RESKEY_vgname=data OCF_RESKEY_vg_access_mode=system_id"
+    assert session.run("node1", f"{variables} /usr/lib/ocf/resource.d/heartbeat/LVM-activate monitor").exit == status

@@ -45,7 +45,10 @@ class LvmActivate(ResourceAgent):
         return self.is_running(call.machine, call.parameters)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Check for active volumes. At depth 10, also read from a volume, which fails without a path to the disk."""
+        """Check for active volumes. At depth 10, also read from the first one.
+
+        The read uses the page cache, so it succeeds without a path to the disk as long as that volume is in use.
+        """
         if not self._is_active(call):
             return ActionResult(NOT_RUNNING if call.probe else ERROR, after=CHECK_MS)
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
@@ -60,7 +63,13 @@ class LvmActivate(ResourceAgent):
             None,
         )
         lost = group is None or not all(can_reach(call.sim, call.node, place) for place in group.places)
-        return ActionResult(ERROR if level == "10" and lost else OK, after=CHECK_MS)
+        if level != "10" or not lost:
+            return ActionResult(OK, after=CHECK_MS)
+        return ActionResult(OK if group and self._is_cached(call, group) else ERROR, after=CHECK_MS)
+
+    def _is_cached(self, call: AgentCall, group: VolumeGroup) -> bool:
+        active = sorted(name for name in group.volumes if lvm.is_active(call.machine, group, name))
+        return any(lvm.is_open(call.sim, call.node, group, name) for name in active[:1])
 
     def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
         """Return the volume group to activate, or the error that prevents its activation."""
