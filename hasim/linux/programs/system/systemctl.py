@@ -310,6 +310,11 @@ def _make_links(context: MachineContext, parsed: ParsedOptions, unit: unitfile.U
             _report_link(
                 context, parsed, f"Created symlink {'from ' if old else ''}{link} {'to' if old else '→'} {unit.path}.\n"
             )
+        owner = link.split("/")[-2].rpartition(".")[0]
+        is_missing = owner.endswith(".service") and unitfile.read_unit(context.tree, owner) is None
+        if is_missing and not context.dialect.has_systemd_219:
+            notice = f"Unit {unit.path} is added as a dependency to a non-existent unit {owner}.\n"
+            _report_link(context, parsed, notice)
 
 
 def _disable(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
