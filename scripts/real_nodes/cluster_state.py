@@ -51,6 +51,8 @@ def read_configuration(run_command: CommandRunner, nodes: Iterable[str]) -> list
 
 def _format_settings(element: ET.Element) -> str:
     """Format an element as one line, without generated IDs and empty sets. Only the order of group members counts."""
+    if element.get("id") == "emulation":  # The longer default timeout of virtual machines.
+        return ""
     if element.tag == "nvpair":
         return f"{element.get('name')}={element.get('value')}"
     attributes = [

@@ -41,4 +41,6 @@ umount -l /run/machine
 # Wait until the network and the files have been set up from outside.
 mkfifo /run/boot
 read -r </run/boot
+# A host that runs a virtual machine has the command in this file.
+[ ! -e /run/init ] || exec setpriv --bounding-set "$dropped" sh /run/init
 exec setpriv --bounding-set "$dropped" env -i container=hasim /lib/systemd/systemd --unit=multi-user.target

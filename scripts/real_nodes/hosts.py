@@ -71,6 +71,11 @@ class HostOutput:
     exit: int
 
 
+def make_unreachable_output(name: str) -> HostOutput:
+    """Return the result of a command for a machine that is off."""
+    return HostOutput("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
+
+
 def _call(*command: str, timeout: float = 240, stdin: str = "") -> HostOutput:
     niced = ["nice", "-n", str(NICENESS - os.nice(0)), *command]
     try:
@@ -86,6 +91,10 @@ class NamespaceHosts:
 
     The hosts are set up but do not run systemd until `start` is called. `has_arbiter` adds a host for corosync-qnetd.
     """
+
+    OVERLAY_FOLDERS: tuple[str, ...] = (".",)
+    """The folders in `REAL_NODES_OVERLAY` whose visible files are added to the root file system."""
+    BOOT_DELAY_SECONDS = BOOT_MS / 1000
 
     def __init__(self, folder: Path, world: World, remotes: tuple[str, ...] = (), has_arbiter: bool = False) -> None:
         self.folder = folder
@@ -130,7 +139,8 @@ class NamespaceHosts:
         extra, key, network = self.folder / "extra", self.folder / "key", self.world.network
         extra.mkdir()
         if overlay := os.environ.get("REAL_NODES_OVERLAY"):  # One layer of an overlay cannot contain another.
-            subprocess.run(["cp", "-aT", overlay, str(extra)], check=True)
+            for part in self.OVERLAY_FOLDERS:
+                subprocess.run(["cp", "-a", "-t", extra, *Path(overlay, part).glob("[!.]*")], check=True)
         subprocess.run(["ssh-keygen", "-q", "-t", "rsa", "-b", "2048", "-N", "", "-f", str(key)], check=True)
         self._holders["gateway"] = self._start_holder("unshare", "--net", "--kill-child", "sleep", "infinity")
         self._init_pids["gateway"] = self._find_child_pid(self._holders["gateway"])
@@ -176,7 +186,7 @@ class NamespaceHosts:
         """Run a shell command on a node."""
         pid = self._init_pids.get(name)
         if pid is None:
-            return HostOutput("", f"ssh: connect to host {name} port 22: No route to host\n", 255)
+            return make_unreachable_output(name)
         enter = ["nsenter", "-t", str(pid), "-m", "-n", "-u", "-i", "-p", "-r", "--wdns=/root"]
         enter += ["setpriv", "--bounding-set", DROPPED_CAPABILITIES]
         return _call(*enter, "bash", "-c", line, timeout=timeout, stdin=stdin)
@@ -203,6 +213,7 @@ class NamespaceHosts:
             time.sleep(0.05)
         self._holders[name], self._init_pids[name] = holder, pid
         threading.Thread(target=self._watch, args=(name, holder), daemon=True).start()
+        interfaces = {}
         for link, network in enumerate(self.world.network.links):
             if address := self._get_address(name, link):
                 port, interface = f"{name}-{link}", network.interface
@@ -210,7 +221,13 @@ class NamespaceHosts:
                     f"ip link add {port} type veth peer name {interface} netns {pid};"
                     f"ip link set {port} master br{link} {'down' if port in self._unplugged else 'up'}"
                 )
-                self.run(name, f"ip link set {interface} up; ip addr add {address}/24 brd + dev {interface}")
+                interfaces[interface] = address
+        self._connect(name, interfaces)
+
+    def _connect(self, name: str, interfaces: Mapping[str, str]) -> None:
+        """Configure a host's network, given the address of each interface."""
+        for interface, address in interfaces.items():
+            self.run(name, f"ip link set {interface} up; ip addr add {address}/24 brd + dev {interface}")
         self.run(name, f"ip route add default via {self.world.network.gateway}")
         for node, address in self._blackholes:
             if node == name:
@@ -243,13 +260,18 @@ class NamespaceHosts:
         return Path(next(fields[1] for fields in mounts if fields[2] == "cgroup2"), f"{self.folder.name}-{name}")
 
     def _watch(self, name: str, holder: subprocess.Popen[bytes]) -> None:
-        """Handle a shutdown that the host itself requests. A reboot ends a PID namespace with SIGHUP."""
+        """Handle a shutdown that the host itself requests."""
         status = holder.wait()
         with self._power_lock:
             if self._holders.get(name) is holder:
+                is_reboot = self._is_reboot(name, status)
                 self.power_off(name)
-                if status == -signal.SIGHUP:
+                if is_reboot:
                     self._schedule_boot(name)
+
+    def _is_reboot(self, name: str, status: int) -> bool:
+        """Return whether a host that ended with this status is rebooting, which ends a PID namespace with SIGHUP."""
+        return status == -signal.SIGHUP
 
     def _set_power(self, name: str, state: str) -> None:
         """Switch a machine on or off. Booting takes as long as in the simulation, and then the daemons start."""
@@ -264,7 +286,7 @@ class NamespaceHosts:
         self._boot_pool.submit(self._boot, name, self._booting[name])
 
     def _boot(self, name: str, power_cut: threading.Event) -> None:
-        if not power_cut.wait(BOOT_MS / 1000):
+        if not power_cut.wait(self.BOOT_DELAY_SECONDS):
             self.power_on(name)
             self.start(name)
             self._booting.pop(name, None)

@@ -14,9 +14,10 @@ from hasim.cib.duration import parse_duration
 from hasim.replay.scenarios.config_files import TUTORIAL_CONFIG
 from hasim.session import Session
 from scripts.real_nodes.cluster_state import CHECK_WEB_SERVER, read_cluster_state, read_configuration
+from scripts.real_nodes.guests import VirtualHosts
 from scripts.real_nodes.hosts import ARBITER, ARBITER_ADDRESS, TIMEOUT_MESSAGE, HostOutput, NamespaceHosts
 from scripts.real_nodes.provisioning import PCSD_PASSWORD
-from scripts.real_nodes.validation import UnplayableSessionError, check_playable
+from scripts.real_nodes.validation import UnplayableSessionError, check_playable, needs_kernel
 
 Line = dict[str, Any]
 IDLE_STATES = ("S_IDLE", "S_NOT_DC")
@@ -37,8 +38,8 @@ SETTLE_TIMEOUT_SECONDS = 150
 POLL_SECONDS = 3.5
 COMMAND_TIMEOUT_SECONDS = 900
 LOAD_CONTROLLER = """\
-until timeout 1 crmadmin -q -S $(hostname); do sleep 0.1; done
-for _ in {1..100}; do timeout 1 crmadmin -q -S $(hostname); done"""
+until timeout 5 crmadmin -q -S $(hostname); do sleep 0.1; done
+for _ in {1..100}; do ((SECONDS > 20)) || timeout 5 crmadmin -q -S $(hostname); done"""
 PRINT_CONTROLLER_STATE = """\
 if ! pidof -q corosync || ! pidof -q pacemakerd; then
     case $(systemctl is-system-running) in running | degraded) echo none ;; *) echo rebooting ;; esac
@@ -82,7 +83,8 @@ def record(session: Path, recording: Path, folder: Path) -> None:
     check_playable(header, lines)
     text = json.dumps([header, lines])
     world, remotes = Session.from_header(header).world, tuple(header.get("remotes", ()))
-    with NamespaceHosts(folder, world, remotes, has_arbiter=ARBITER_ADDRESS in text) as hosts:
+    hosts_class = VirtualHosts if needs_kernel(lines) else NamespaceHosts
+    with hosts_class(folder, world, remotes, has_arbiter=ARBITER_ADDRESS in text) as hosts:
         try:
             _set_up_scenario(hosts, header, has_pcsd=bool(NEEDS_PCSD.search(text)))
             recorder = CourseRecorder(hosts) if "course" in header else SessionRecorder(hosts)
@@ -117,8 +119,9 @@ def _start_cluster(hosts: NamespaceHosts, header: Line) -> None:
     first, *others = hosts.members
     # The controller with the most CPU time wins the election, so put load on the first node.
     hosts.run(first, LOAD_CONTROLLER)
-    if (dc := _wait_for_dc(hosts)) != first:
-        hosts.run(dc, "systemctl restart pacemaker")
+    for _ in others:
+        if (dc := _wait_for_dc(hosts)) != first:
+            hosts.run(dc, "systemctl restart pacemaker")
     if _wait_for_dc(hosts) != first:
         raise NondeterministicRunError(f"{first} is not DC")
     _order_states(hosts)
@@ -164,7 +167,9 @@ def _find_web_server(hosts: NamespaceHosts) -> list[str]:
 def _configure(hosts: NamespaceHosts, text: str) -> None:
     if text:
         hosts.write(hosts.members[0], "/root/load.crm", text)
-        loaded = hosts.run(hosts.members[0], "crm configure load update /root/load.crm")
+        # crm rejects resources while fencing is enabled without a device, which is where some lessons begin.
+        force = "--force " if "stonith-enabled=true" in text and "stonith:" not in text else ""
+        loaded = hosts.run(hosts.members[0], f"crm {force}configure load update /root/load.crm")
         if loaded.exit:
             raise UnplayableSessionError(f"crm rejects the configuration: {loaded.stdout}{loaded.stderr}")
 
@@ -189,6 +194,8 @@ def _copy_logs(hosts: NamespaceHosts, recording: Path) -> None:
         hosts.power_on(name)
         for suffix, path in (("log", "/var/log/pacemaker/pacemaker.log"), ("messages", "/var/log/messages")):
             recording.with_suffix(f".{name}.{suffix}").write_text(hosts.run(name, f"cat {path}").stdout)
+        if isinstance(hosts, VirtualHosts):
+            recording.with_suffix(f".{name}.console").write_text(hosts.read_console(name))
 
 
 class SessionRecorder:

@@ -12,6 +12,8 @@ packages=(
     apache2-bin corosync-qdevice corosync-qnetd csync2 curl dbus fence-agents firewalld inetutils-telnet iptables
     openssh-server postgresql rsyslog sudo systemd systemd-sysv
 )
+# Only virtual machines get these packages.
+guest_packages=(busybox-static drbd-utils kmod linux-image-amd64 lvm2 nfs-kernel-server nginx qemu-guest-agent sbd udev xfsprogs)
 if ! dpkg-query --status "${required[@]}" >/dev/null; then
     echo "First run: apt-get install --no-install-recommends ${required[*]}" >&2
     exit 1
@@ -19,17 +21,27 @@ fi
 
 downloads=$(mktemp -d)
 trap 'rm -r "$downloads"' EXIT
-apt-get install -qq --download-only --no-install-recommends --no-upgrade \
-    -o Dir::Cache::Archives="$downloads" -o APT::Sandbox::User=root "${packages[@]}" "$@"
-
-# On Debian 12, /bin, /lib, and /sbin are links into /usr, which folders of the same names would hide.
-mkdir -p "$folder"/usr/{bin,lib,sbin}
-chmod 755 "$folder"
-ln -sf usr/{bin,lib,sbin} "$folder"
 shopt -s nullglob
-for package in "$downloads"/*.deb; do
-    dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C "$folder" --exclude=./usr/share/{doc,locale,man}
-done
+
+# Usage: unpack FOLDER PACKAGE...
+unpack() {
+    local target=$1 package
+    shift
+    apt-get install -qq --download-only --no-install-recommends --no-upgrade \
+        -o Dir::Cache::Archives="$downloads" -o APT::Sandbox::User=root "$@"
+    # On Debian 12, /bin, /lib, and /sbin are links into /usr, which folders of the same names would hide.
+    mkdir -p "$target"/usr/{bin,lib,sbin}
+    chmod 755 "$target"
+    ln -sf usr/{bin,lib,sbin} "$target"
+    for package in "$downloads"/*.deb; do
+        [ ! -e "$package.done" ] || continue
+        dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C "$target" \
+            --exclude=./usr/share/{doc,locale,man} --exclude='*/kernel/'{sound,drivers/{gpu,media,net/*/*}}
+        touch "$package.done"
+    done
+}
+unpack "$folder" "${packages[@]}" "$@"
+unpack "$folder/.guest" "${guest_packages[@]}"
 
 # Only some hosts install these packages: Apache with the Debian profile, and the daemon of Pacemaker Remote nodes.
 mkdir -p "$folder/var/cache/real-nodes"

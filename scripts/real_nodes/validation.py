@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from hasim.core.errors import SessionError
-from hasim.replay.inputs import FaultAction, RunAction, SettleAction, parse_input
+from hasim.replay.inputs import DISK_FAULTS, FaultAction, RunAction, SettleAction, parse_input
 from scripts.real_nodes.hosts import ADDRESS_POOL, ADDRESSES, FAULTS
 
 SCENARIOS = ("tutorial", "two-servers", "bare")
@@ -33,8 +33,8 @@ HEADER_KEYS = frozenset(
 )
 OPERATING_SYSTEMS = ("debian12", "el9", "sles15")
 """The distributions whose paths and defaults the hosts can adopt. The programs are always those of Debian 12."""
-KERNEL_PROGRAMS = re.compile(r"\b(modprobe|sbd|pvcreate|vgcreate|mkfs|drbdadm|exportfs|nfs-server|iscsiadm)\b")
-"""The programs that need disks or kernel modules, which a namespace cannot have."""
+KERNEL_PROGRAMS = re.compile(r"\b(modprobe|sbd|pvcreate|vgcreate|mkfs|drbdadm|exportfs|nfs-server)\b")
+"""The programs that need disks or kernel modules, which only virtual machines have."""
 PACKAGE_MANAGERS = re.compile(r"\b(apt|dnf|yum|zypper)\b")
 """The programs that at most start services on the hosts, where every package is already installed."""
 
@@ -45,22 +45,27 @@ class UnplayableSessionError(Exception):
 
 def check_playable(header: Mapping[str, Any], inputs: Sequence[Mapping[str, Any]]) -> None:
     """Raise UnplayableSessionError unless real nodes can play the header and every input."""
-    names = _check_header(header)
+    names, faults = _check_header(header), (*FAULTS, *DISK_FAULTS)
     for number, line in enumerate(inputs, 2):
         try:
             action = parse_input(dict(line), names).action
         except SessionError as error:
             raise UnplayableSessionError(f"line {number}: {error}") from None
-        if isinstance(action, FaultAction) and action.kind not in FAULTS:
-            raise UnplayableSessionError(f"line {number}: real nodes support only the faults {', '.join(FAULTS)}")
+        if isinstance(action, FaultAction) and action.kind not in faults:
+            raise UnplayableSessionError(f"line {number}: real nodes support only the faults {', '.join(faults)}")
         if isinstance(action, FaultAction) and action.where.get("link") and header.get("links") != 2:
             raise UnplayableSessionError(f"line {number}: the session has only one network")
-        if isinstance(action, RunAction) and (program := KERNEL_PROGRAMS.search(action.line)):
-            raise UnplayableSessionError(f"line {number}: real nodes have no disks or kernel modules for {program[1]}")
+        if isinstance(action, RunAction) and "iscsiadm" in action.line:
+            raise UnplayableSessionError(f"line {number}: real nodes have no iSCSI target")
         if isinstance(action, RunAction) and action.typed is not None:
             raise UnplayableSessionError(f"line {number}: real nodes have no terminal for typed replies")
     if not any(isinstance(parse_input(dict(line), names).action, SettleAction) for line in inputs):
         raise UnplayableSessionError('no state would be recorded; add {"settle": true}')
+
+
+def needs_kernel(inputs: Sequence[Mapping[str, Any]]) -> bool:
+    """Return whether the inputs need disks or kernel modules."""
+    return any(line.get("fault") in DISK_FAULTS or KERNEL_PROGRAMS.search(line.get("run", "")) for line in inputs)
 
 
 def check_slip(commands: str) -> None:

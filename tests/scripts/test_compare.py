@@ -120,7 +120,7 @@ def test_compare_fails_without_recordings(tmp_path: Path) -> None:
         ({"cib": "<cib/>"}, SETTLE, "cib"),
         ({"nodes": ["a", "b"]}, SETTLE, "nodes must"),
         ({}, {"fault": "broken", "node": "node1"}, "faults"),
-        ({}, {"fault": "disk-lost", "node": "node1", "disk": "/dev/sdb"}, "faults"),
+        ({}, COMMAND | {"run": "iscsiadm -m session"}, "iSCSI"),
         ({}, {"fault": "unplug", "node": "node1", "link": 1}, "one network"),
         ({}, {"fault": "power-off", "node": "node3"}, "node3"),
         ({}, COMMAND | {"typed": ["y"]}, "terminal"),

@@ -12,7 +12,7 @@ from hasim.course.lessons import get_lesson
 from scripts.real_nodes import course
 from scripts.real_nodes.__main__ import UNPLAYABLE, main
 from scripts.real_nodes.compare import find_differences, read_recording
-from scripts.real_nodes.validation import check_playable
+from scripts.real_nodes.validation import check_playable, needs_kernel
 from tests.scripts.test_compare import STATE
 
 RECORDINGS = [path for folder in (course.FOLDER, course.SLIP_FOLDER) for path in sorted(folder.glob("*.session.jsonl"))]
@@ -102,8 +102,21 @@ def test_repeated_states_are_counted_from_slip() -> None:
 
 
 def test_unplayable_section_is_explained() -> None:
-    section = [SECTION[0], {"at": "node1", "run": "modprobe softdog"}, SECTION[2]]
-    assert describe_edition([section], {}).endswith("no disks or kernel modules for modprobe.")
+    section = [SECTION[0], {"at": "node1", "run": "iscsiadm -m session"}, SECTION[2]]
+    assert describe_edition([section], {}).endswith("cannot be run: real nodes have no iSCSI target.")
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ({"at": "node1", "run": "modprobe softdog"}, True),
+        ({"at": "node1", "run": "mkfs.xfs /dev/sdb1"}, True),
+        ({"fault": "disk-lost", "node": "node1"}, True),
+        ({"fault": "unplug", "node": "node1"}, False),
+    ],
+)
+def test_disks_and_modules_need_virtual_machines(line: dict[str, str], expected: bool) -> None:
+    assert needs_kernel([*SECTION[1:], line]) == expected
 
 
 def test_lesson_is_found_by_number_or_name() -> None:
