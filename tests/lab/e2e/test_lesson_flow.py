@@ -1,6 +1,5 @@
 """Browser tests of how a lesson unfolds."""
 
-from typing import Any
 
 import pytest
 
@@ -8,6 +7,12 @@ from scripts import browser
 from tests.lab.lab_page import LabPage
 
 pytestmark = pytest.mark.browser
+
+ENABLE_AUTORUN = """document.addEventListener("readystatechange", () => {
+  const config = document.getElementById("jupyter-config-data");
+  if (config) config.textContent = JSON.stringify({...JSON.parse(config.textContent), hasimAutorun: true});
+}, {once: true})"""
+"""A script that sets the page option that `hasim lab` sets."""
 
 SOURCES = "[...window.jupyterapp.shell.currentWidget.model.cells].map((cell) => cell.sharedModel.getSource())"
 
@@ -84,13 +89,9 @@ def test_open_card_and_move_label_stay_in_view(lab_page: LabPage) -> None:
 
 @pytest.mark.exhaustive
 def test_lesson_starts_by_itself_and_stays_at_its_title(lab_page: LabPage) -> None:
-    def enable_autorun(route: Any) -> None:
-        response = route.fetch()
-        route.fulfill(response=response, body=response.text().replace('"appName"', '"hasimAutorun": true, "appName"'))
-
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})
-    page.route("**/lab/**/10-final-project.ipynb*", enable_autorun)
+    page.add_init_script(ENABLE_AUTORUN)
     lab_page.open_lesson("10-final-project.ipynb", "en")
     lab_page.wait_for_board()
     page.wait_for_function(browser.READY)
