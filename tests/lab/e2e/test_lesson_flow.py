@@ -1,6 +1,5 @@
 """Browser tests of how a lesson unfolds."""
 
-
 import pytest
 
 from scripts import browser
