@@ -15,7 +15,7 @@ done </modules
 target=0
 for disk in sda sdb sdc sdd sde sdf sdg; do
     echo "0 $target 0" >/sys/class/scsi_host/host0/scan
-    until [ -e /dev/$disk ]; do sleep 0.05; done
+    until [ -e /sys/block/$disk/device/state ]; do sleep 0.05; done
     case ${lost:-} in *$disk*) echo offline >/sys/block/$disk/device/state ;; esac
     target=$((target + 1))
 done
