@@ -1,4 +1,5 @@
 // Runs the set-up cell of an installed lesson when it opens, so that the cluster appears without a key press.
+// The course index runs whenever it comes to the front, because the progress that it shows would be out of date.
 // Enabled by the page option `hasimAutorun`, which `hasim lab`, Binder and the JupyterLite site set.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
@@ -22,21 +23,29 @@ export async function attachAutorun(
   if (PageConfig.getOption("hasimAutorun") !== "true") return;
   const { content: notebook, context } = panel;
   const listSources = () => [...context.model.cells].filter(isCodeCell).map((cell) => cell.sharedModel.getSource());
-  const isUntouched = () =>
-    !panel.isDisposed &&
-    !listOutputs(context.model).length &&
-    !context.model.getMetadata(RECORD_KEY) &&
-    !notebook.widgets.some(isRunning);
-  const approval = new Promise((resolve) => connection.subscribe("hasim.autorun", resolve));
+  const isIndex = () => listSources()[0]?.endsWith("; show_progress()");
+  const isUntouched = () => !listOutputs(context.model).length && !context.model.getMetadata(RECORD_KEY);
+  const shouldRun = () => !panel.isDisposed && (isIndex() || isUntouched()) && !notebook.widgets.some(isRunning);
+  let approve = () => {};
+  connection.subscribe("hasim.autorun", () => approve());
+
+  async function run(): Promise<void> {
+    if (!shouldRun()) return;
+    const sources = listSources();
+    await new Promise<void>((resolve) => {
+      approve = resolve;
+      connection.call("check_autorun", context.path, sources);
+    });
+    // Only the notebook in front may take the focus, and that changes while Jupyter restores a workspace.
+    await app.restored;
+    while (shouldRun() && app.shell.currentWidget !== panel)
+      await new Promise((resolve) => setTimeout(resolve, VISIBILITY_POLL_MS));
+    if (shouldRun() && listSources()[0] === sources[0]) await flow.start();
+  }
+
   await Promise.all([ready, panel.sessionContext.ready, panel.revealed]);
-  if (!isUntouched()) return;
-  const sources = listSources();
-  connection.call("check_autorun", context.path, sources);
-  await approval;
-  // Only the notebook in front may take the focus, and that changes while Jupyter restores a workspace.
-  await app.restored;
-  while (isUntouched() && app.shell.currentWidget !== panel)
-    await new Promise((resolve) => setTimeout(resolve, VISIBILITY_POLL_MS));
-  if (!isUntouched() || listSources()[0] !== sources[0]) return;
-  await flow.start();
+  app.shell.currentChanged?.connect((_, { newValue }) => {
+    if (newValue === panel && isIndex()) void run();
+  }, panel);
+  await run();
 }
