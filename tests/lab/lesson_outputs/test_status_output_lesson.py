@@ -47,5 +47,6 @@ def test_detection_takes_almost_all_of_the_outage(edition: str, lessons: LessonR
     assert "Connection refused" in output
     killed, detected = (float(row.split()[1]) for row in get_check_output(notebook, "events").splitlines()[1:])
     assert 9 < detected - killed < 10
-    (downtime,) = re.findall(r"(\d+\.\d) ?(?:s|秒)", get_check_output(notebook, "kill-now"))[-1:]
+    caption = get_check_output(notebook, "kill-now").splitlines()[0]  # A description of the figure may follow.
+    (downtime,) = re.findall(r"\d+\.\d", caption)
     assert 0 < float(downtime) - (detected - killed) < 1
