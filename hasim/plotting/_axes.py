@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import sys
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from importlib.util import find_spec
+from os.path import commonprefix
 from pathlib import Path
 from typing import Any, ClassVar, Final, cast
 
@@ -210,6 +213,38 @@ def shorten_text(text: str, width: float, size: float, *, bold: bool = False) ->
         if measure_text(short, size, bold=bold) <= width:
             return short
     return "…"
+
+
+def shorten_names(names: Iterable[str], width: float, size: float, *, bold: bool = False) -> dict[str, str]:
+    """Return a distinct label of at most `width` for each name, by first removing the words that all names share.
+
+    Examples
+    --------
+    >>> list(shorten_names(["server1.example.com", "server2.example.com"], 50, 10).values())
+    ['server1', 'server2']
+    """
+    labels = {name: name for name in names}
+    for remove in (_remove_shared_suffix, _remove_shared_prefix):
+        if len(labels) > 1 and any(measure_text(label, size, bold=bold) > width for label in labels.values()):
+            labels = dict(zip(labels, remove(list(labels.values())), strict=True))
+    short = {name: shorten_text(label, width, size, bold=bold) for name, label in labels.items()}
+    for label, count in Counter(short.values()).items():
+        if count > 1:  # Start these labels where the names differ.
+            alike = [name for name in short if short[name] == label]
+            shared = len(commonprefix(alike))
+            short |= {name: shorten_text(f"…{name[shared - 1 :]}", width, size, bold=bold) for name in alike}
+    return short
+
+
+def _remove_shared_suffix(names: list[str]) -> list[str]:
+    shared = commonprefix([name[:0:-1] for name in names])[::-1]
+    suffix = re.sub(r"^[^._-]*", "", shared)
+    return [name.removesuffix(suffix) + ("" if suffix[:1] in ("", ".") else "…") for name in names]
+
+
+def _remove_shared_prefix(names: list[str]) -> list[str]:
+    prefix = re.sub(r"[._-][^._-]*$|^[^._-]*$", "", commonprefix(names))
+    return [f"…{name.removeprefix(prefix)}" for name in names] if len(prefix) > 1 else names
 
 
 @lru_cache(maxsize=4096)
