@@ -68,8 +68,6 @@ class Lesson:
     pause_seconds : float
         The simulated time that passes before each cell or click while the cluster is healthy. It can change when a
         monitor operation detects a failure, so check the lesson's text after changing it.
-    plots_votes : bool
-        Whether the timeline has a strip for the votes.
     """
 
     name: str
@@ -87,7 +85,6 @@ class Lesson:
     prerequisite: int | None = None
     is_core: bool = False
     pause_seconds: float = 60
-    plots_votes: bool = False
 
     @classmethod
     def from_compiled(cls, name: str, compiled: Mapping[str, Any], folder: Path | None = None) -> Lesson:

@@ -101,6 +101,5 @@ def _list_outages(session: Session, resource: str) -> list[tuple[float, float | 
     timeline = session.timeline()
     if resource:
         return [(row.start, row.end) for row in timeline.select_outages([resource])]
-    spans = timeline.service_spans
-    current = spans[-1] if spans and spans[-1].end == session.world.time else None
-    return [(span.start / 1000, None if span is current else span.end / 1000) for span in spans if not span.nodes]
+    outages = (span for span in timeline.service_spans if not span.nodes)
+    return [(span.start / 1000, None if span.is_current else span.end / 1000) for span in outages]

@@ -321,7 +321,7 @@ def describe_lesson() -> Schema:
         "topics": _describe_list(STRING | {"pattern": "^[A-Za-z0-9_-]+$"}) | nonempty_set,
         "setup": setup | {"then": describe_table(setup["then"]["properties"] | {"exercise": STRING})},
         "pause_seconds": _NUMBER,
-        **dict.fromkeys(("plots_votes", "is_core"), BOOLEAN),
+        "is_core": BOOLEAN,
         **dict.fromkeys(("minutes", "prerequisite"), _INTEGER),
     }
     return describe_table(keys)

@@ -124,7 +124,7 @@ class BoardView:
         elif not controller.has_hidden_steps:  # The menu items would reveal the result.
             selection = Selection.parse(pick)
             if selection.kind == "resource" and selection.names[0] in list_movable(controller.session):
-                controller.selected = selection.names[0]
+                controller.select(selection.names[0])
             title = format_menu_title(controller, selection)
             self._listener.show_menu(pick, title, self._list_items(pick), lang)
 

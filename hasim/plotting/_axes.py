@@ -5,19 +5,17 @@ from __future__ import annotations
 import re
 import sys
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from importlib.util import find_spec
-from os.path import commonprefix
+from itertools import takewhile
 from pathlib import Path
 from typing import Any, ClassVar, Final, cast
 
 import matplotlib as mpl
 from matplotlib import font_manager
-from matplotlib.artist import Artist
 from matplotlib.axes import Axes
-from matplotlib.backend_bases import RendererBase
 from matplotlib.colors import to_hex, to_rgb, to_rgba
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
@@ -49,22 +47,6 @@ class DescribedFigure(Figure):
             DescribedFigure.last_overview = self.overview_of
         alt = get_alt_text(self)
         return {"text/plain": alt}, {"image/png": {"alt": alt}}
-
-
-class LabelUpdater(Artist):
-    """An invisible artist that arranges labels before each draw, so that they follow the limits and size of an Axes."""
-
-    zorder = -1
-
-    def __init__(self, arrange: Callable[[], None], gid: str) -> None:
-        super().__init__()
-        self.set(in_layout=False, gid=gid)
-        self._arrange = arrange
-        arrange()
-
-    def draw(self, renderer: RendererBase) -> None:
-        """Arrange the labels, which are drawn later."""
-        self._arrange()
 
 
 def create_figure(size: tuple[float, float], **options: Any) -> Figure:
@@ -187,11 +169,6 @@ def get_font_size(name: str | float = "medium") -> float:
     return FontProperties(size=name).get_size_in_points()
 
 
-def get_small_font_size() -> float:
-    """Return the size of secondary text in points."""
-    return SMALL_FONT_SCALE * get_font_size()
-
-
 def get_min_font_size() -> float:
     """Return the size in points to which a crowded plot may shrink its main text before it omits items."""
     return min(get_font_size(), _MIN_FONT_POINTS)
@@ -231,19 +208,24 @@ def shorten_names(names: Iterable[str], width: float, size: float, *, bold: bool
     for label, count in Counter(short.values()).items():
         if count > 1:  # Start these labels where the names differ.
             alike = [name for name in short if short[name] == label]
-            shared = len(commonprefix(alike))
+            shared = len(_find_shared_prefix(alike))
             short |= {name: shorten_text(f"…{name[shared - 1 :]}", width, size, bold=bold) for name in alike}
     return short
 
 
+def _find_shared_prefix(names: list[str]) -> str:
+    columns = takewhile(lambda column: len(set(column)) == 1, zip(*names, strict=False))
+    return "".join(column[0] for column in columns)
+
+
 def _remove_shared_suffix(names: list[str]) -> list[str]:
-    shared = commonprefix([name[:0:-1] for name in names])[::-1]
+    shared = _find_shared_prefix([name[:0:-1] for name in names])[::-1]
     suffix = re.sub(r"^[^._-]*", "", shared)
     return [name.removesuffix(suffix) + ("" if suffix[:1] in ("", ".") else "…") for name in names]
 
 
 def _remove_shared_prefix(names: list[str]) -> list[str]:
-    prefix = re.sub(r"[._-][^._-]*$|^[^._-]*$", "", commonprefix(names))
+    prefix = re.sub(r"[._-][^._-]*$|^[^._-]*$", "", _find_shared_prefix(names))
     return [f"…{name.removeprefix(prefix)}" for name in names] if len(prefix) > 1 else names
 
 

@@ -102,15 +102,19 @@ class Edge(NamedTuple):
         return self.start[0] + fraction * dx - bulge * dy, self.start[1] + fraction * dy + bulge * dx
 
 
-class Curve(NamedTuple):
-    """A line in data coordinates. `style` is the index of its Line2D properties in the list given to `draw_marks`."""
+class Rule(NamedTuple):
+    """A straight line that is not an edge."""
 
-    points: tuple[Point, ...]
-    style: int
-    gid: str
+    start: Point
+    end: Point
+    color: str
+    width: float = 0.08
+    is_dashed: bool = False
+    zorder: float = 2
+    gid: str = "rule"
 
 
-Mark: TypeAlias = Label | Box | Edge | Curve
+Mark: TypeAlias = Label | Box | Edge | Rule
 
 
 class Scene:
@@ -131,12 +135,12 @@ class Scene:
         """Keep later labels out of an area."""
         self._taken.append(rect)
 
-    def add_line(self, mark: Edge | Curve, points: Iterable[Point]) -> None:
+    def add_line(self, mark: Edge, points: Iterable[Point]) -> None:
         """Add a line through `points`, which later labels avoid if they can."""
         self.marks.append(mark)
         self._segments += pairwise(points)
 
-    def place(self, candidates: Iterable[Label], *, may_cover: bool = True) -> bool:
+    def place(self, candidates: Iterable[Label], *, may_cover: bool = True, margin: float = 0) -> bool:
         """Add the first label that is in free space, or else the first that only covers lines. Return the success."""
         fallback = None
         for label in candidates:
@@ -145,7 +149,7 @@ class Scene:
             if (
                 not is_inside
                 or abs(2 * y - self._height) + height > self._height
-                or any(map(rect.overlaps, self._taken))
+                or any(map(rect._replace(width=width + 2 * margin).overlaps, self._taken))
             ):
                 continue
             if not any(rect.is_crossed_by(*segment) for segment in self._segments):
@@ -164,9 +168,7 @@ def format_gid(name: str, visible: Sequence[bool]) -> str:
     return name if all(visible) else f"{name}|{''.join('01'[flag] for flag in visible)}"
 
 
-def draw_marks(
-    ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform, styles: Sequence[dict[str, Any]] = ()
-) -> list[Artist]:
+def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform) -> list[Artist]:
     """Draw each distinct mark once, and return the artists."""
     em, sets, artists = get_font_size(), [set(marks) for marks in moments], []
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
@@ -177,8 +179,8 @@ def draw_marks(
             if artist.axes is None:
                 ax.add_artist(artist)
         else:
-            artist = _create_artist(mark, em, styles)
-            artist.set_transform(ax.transData if isinstance(mark, Curve) else transform)
+            artist = _create_artist(mark, em)
+            artist.set_transform(transform)
             artist.set_clip_path(clip_path)
             ax.add_artist(artist)
         artist.set_clip_on(False)
@@ -187,14 +189,17 @@ def draw_marks(
     return artists
 
 
-def _create_artist(mark: Label | Box | Curve, em: float, styles: Sequence[dict[str, Any]]) -> Artist:
+def _create_artist(mark: Label | Box | Rule, em: float) -> Artist:
     if isinstance(mark, Label):
         text = Text(mark.x, mark.y + 0.33 * mark.scale, mark.text, color=mark.color, ha=mark.align)
         text.set_fontsize(mark.scale * em)
         text.set_fontweight("bold" if mark.bold else "normal")
         return text
-    if isinstance(mark, Curve):
-        return Line2D([x for x, _ in mark.points], [y for _, y in mark.points], **styles[mark.style])
+    if isinstance(mark, Rule):
+        xs, ys = zip(mark.start, mark.end, strict=True)
+        line = Line2D(xs, ys, linewidth=mark.width * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
+        line.set_dashes((4, 3) if mark.is_dashed else (None, None))
+        return line
     x, y, width, height = mark.rect
     shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
     style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}

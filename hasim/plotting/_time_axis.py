@@ -1,55 +1,89 @@
-"""The time axis, service strip and action markers of the time plots."""
+"""What the time plots share: the axis, the strip for the client, the actions, and the key.
+
+Lengths are multiples of the font size, and y points down. The names of the rows stand left of the Axes.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from itertools import product
-from typing import Any, NamedTuple
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import groupby, pairwise
+from math import inf
+from typing import Final, NamedTuple
 
 import matplotlib as mpl
+from matplotlib.artist import Artist
 from matplotlib.axes import Axes
-from matplotlib.collections import LineCollection
+from matplotlib.backend_bases import RendererBase
 from matplotlib.text import Text
 from matplotlib.ticker import MaxNLocator
+from matplotlib.transforms import Affine2D
 
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
+from hasim.i18n.display import format_seconds
+from hasim.linux.time_formats import to_local_time
 from hasim.plotting._axes import (
-    LabelUpdater,
+    SMALL_FONT_SCALE,
     blend,
+    get_background,
     get_font_size,
     get_palette,
     get_size,
-    get_small_font_size,
     measure_text,
     select_fonts,
+    shorten_names,
+    shorten_text,
 )
-from hasim.plotting._marks import Label, Rect
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks
+from hasim.plotting._time_scale import Span, TimeScale
+from hasim.replay.action_markers import ActionMarker
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import ActionMarker, Timeline
-from hasim.views.timeline_series import add_lead_in, format_action
+from hasim.replay.timeline import Timeline
+from hasim.views.timeline_series import (
+    CONFLICTS,
+    ClientSeries,
+    format_action,
+    format_duration,
+    format_reason,
+    format_service,
+)
 
-_MIN_SECONDS = 20
-_ACTION_ROWS = 3
-_ROW_PITCH = 1.25  # a multiple of the font size
+PADDING_EM: Final = 0.3
+STRIP_HEIGHT_EM: Final = 1.5
+MIN_BAR_EM: Final = 0.25
+NAME_GAP_EM: Final = 0.5
+_ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 5, 13, 1.1
+_MAX_NAME_EM: Final = 6.5
+_MIN_SECONDS: Final = 20
+_LEAD_IN_FRACTION: Final = 0.06
 
 
-class Period(NamedTuple):
-    """A part of a strip, in seconds. `labels` are ordered from long to short."""
+class KeyEntry(NamedTuple):
+    """An entry of the key. `swatch` is a fill color, "dashed", or "" for a note."""
 
-    start: float
-    end: float
-    labels: tuple[str, ...]
-    fill: str
-    gid: str
+    text: str
+    swatch: str = ""
+    color: str | None = None
+    gid: str = "key"
+
+    @property
+    def width(self) -> float:
+        """The width of the swatch and the text."""
+        return measure_label(self.text) + (_SWATCH_EM + PADDING_EM if self.swatch else 0)
 
 
-def resolve_source(source: Replay | Timeline, lang: str | None, lead_in: float = 0.04) -> tuple[Timeline, str]:
+class _ActionLabel(NamedTuple):
+    """The label of an action and its immediate repetitions. `targets` are ordered from long to short."""
+
+    time: float
+    verb: str
+    targets: tuple[str, ...]
+
+
+def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
     check_name("language", lang or "en", LANGUAGES, "en")  # Fail before a figure is created.
-    if isinstance(source, Timeline):
-        return add_lead_in(source, lead_in), lang or "en"
-    return add_lead_in(source.timeline(), lead_in), lang or source.lang
+    return (source, lang or "en") if isinstance(source, Timeline) else (source.timeline(), lang or source.lang)
 
 
 def get_series_colors(ax: Axes) -> Sequence[str]:
@@ -60,145 +94,340 @@ def get_series_colors(ax: Axes) -> Sequence[str]:
     return [blue, purple, brown, teal, pink, indigo, *others] if is_default else list(cycle.by_key()["color"])
 
 
-def get_node_colors(ax: Axes, timeline: Timeline) -> dict[str, str]:
-    """Assign a color to each node."""
-    colors = get_series_colors(ax)
-    return {node: colors[index % len(colors)] for index, node in enumerate(timeline.nodes)}
+def measure_label(text: str, *, bold: bool = False) -> float:
+    """Return the width of a label."""
+    return measure_text(text, SMALL_FONT_SCALE, bold=bold)
 
 
-def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float = 6) -> None:
-    """Label the x axis in seconds, leaving `margin` points after the current time."""
-    width = get_size(ax)[0]
-    span = max((timeline.end - timeline.start) / max(0.5, 1 - margin / width), _MIN_SECONDS)
-    right = timeline.start + span
-    limits = timeline.start, right, *(() if ax.get_autoscalex_on() else ax.get_xlim())  # The axis may be shared.
-    ax.set_xlim(min(limits), max(limits))
-    label_width = measure_text(f"{right:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]))
-    ax.xaxis.set_major_locator(MaxNLocator(max(2, min(7, int(width / label_width))), steps=[1, 2, 5, 10]))
-    ax.xaxis.set_major_formatter("{x:.10g}")
-    ax.set_gid("time")
-    ax.set_xlabel(translate("plot.time", lang))
-    ax.spines[["top", "right"]].set_visible(False)
+def shorten_node_names(nodes: Iterable[str]) -> dict[str, str]:
+    """Return the label of each node."""
+    return shorten_names(nodes, _MAX_NAME_EM, SMALL_FONT_SCALE)
 
 
-def get_points_per_second(ax: Axes) -> float:
-    """Return the scale of the x axis."""
-    left, right = ax.get_xlim()
-    return get_size(ax)[0] / (right - left)
+class TimeChart:
+    """The base class of the time plots, which lays out marks for the current size of an Axes.
 
-
-def add_label(ax: Axes, y: float, text: str = "", **style: Any) -> Text:
-    """Add small text whose x position a `LabelUpdater` sets."""
-    return ax.text(0, y, text, size=get_small_font_size(), in_layout=False, **style)
-
-
-def place_label(ax: Axes, label: Text, left: float | None, text: str = "") -> None:
-    """Move a label to `left` points from the left edge of the Axes, or hide it if `left` is None."""
-    label.set_visible(left is not None)
-    if text:
-        label.set_text(text)
-        select_fonts([label])
-    if left is not None:
-        label.set_x(ax.get_xlim()[0] + left / get_points_per_second(ax))
-
-
-def convert_to_points(ax: Axes, time: float) -> float:
-    """Return the distance of a time from the left edge of the Axes."""
-    return (time - ax.get_xlim()[0]) * get_points_per_second(ax)
-
-
-def fit_label(labels: Sequence[str], width: float, size: float) -> str:
-    """Return the first label that fits in `width` at a font size, or "" if none does."""
-    return next((label for label in labels if measure_text(label, size) <= width), "")
-
-
-def format_service(timeline: Timeline, lang: str) -> str:
-    """Return the name of the service strip."""
-    return timeline.main_resource or translate("plot.service.website", lang)
-
-
-def list_service_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[Period]:
-    """Yield the parts of the service strip: the nodes that provided the service, or an outage."""
-    palette, colors = get_palette(ax), get_node_colors(ax, timeline)
-    for span in timeline.service_spans:
-        labels: tuple[str, ...] = (translate("plot.service.down", lang),)
-        fill = palette.error
-        if span.nodes:
-            count = [translate("plot.history.nodes", lang, count=len(span.nodes))] if span.nodes[1:] else []
-            labels = (" + ".join(span.nodes), *count)
-            fill = blend(ax, palette.muted if count else colors.get(span.nodes[0], palette.muted), 0.22)
-        yield Period(span.start / 1000, span.end / 1000, labels, fill, f"service:{','.join(span.nodes)}")
-
-
-def count_action_rows(timeline: Timeline, height: float) -> int:
-    """Return the number of rows of action labels in an Axes that is `height` points high."""
-    return min(len(timeline.actions), _ACTION_ROWS, max(1, int(0.25 * height / get_row_height())))
-
-
-def get_row_height() -> float:
-    """Return the height of a row of labels in points."""
-    return _ROW_PITCH * get_small_font_size()
-
-
-def draw_actions(ax: Axes, timeline: Timeline, lang: str, top: float, rows: int) -> None:
-    """Mark each action with a tick at `top` (a fraction of the height), which extends to its label if there is room."""
-    if not timeline.actions:
-        return
-    color, transform = get_palette(ax).muted, ax.get_xaxis_transform()
-    lines = LineCollection([], transform=transform, color=color, lw=0.7, gid="actions")
-    ax.add_collection(lines, autolim=False)
-    names = [format_action(action, lang) for action in timeline.actions]
-    texts = [add_label(ax, top, transform=transform, color=color, va="center", gid="action-label") for _ in names]
-
-    def arrange() -> None:
-        pitch = float(texts[0].get_fontsize()) * _ROW_PITCH / get_size(ax)[1]
-        labels = _place_actions(ax, timeline.actions, names, float(texts[0].get_fontsize()), rows)
-        ends = [top + 0.3 * pitch] * len(names)
-        for index, text in enumerate(texts):
-            text.set_visible(False)
-            if label := labels.get(index):
-                place_label(ax, text, label.x, label.text)
-                text.set_y(top + label.y / get_size(ax)[1])
-                ends[index] = text.get_position()[1] + 0.35 * pitch
-        lines.set_segments([[(at, top), (at, end)] for (at, _, _), end in zip(timeline.actions, ends, strict=True)])
-
-    ax.add_artist(LabelUpdater(arrange, "action-updater"))
-
-
-def _place_actions(
-    ax: Axes, actions: Sequence[ActionMarker], names: Sequence[str], size: float, rows: int
-) -> dict[int, Label]:
-    """Return the labels that fit, by the index of their action. Lengths are in points, and y points up.
-
-    Faults and fencing take precedence over commands, and later actions over earlier ones.
+    `indent` is the space left of the Axes that names and the key may use, or None if the figure will make room.
     """
-    width, pitch = get_size(ax)[0], _ROW_PITCH * size
-    positions = [convert_to_points(ax, action.time) for action in actions]
-    runs: list[list[int]] = []  # An action that is repeated in quick succession has one label.
-    for index in (index for index, x in enumerate(positions) if 0 <= x <= width):
-        if runs and names[first := runs[-1][0]] == names[index] and positions[index] - positions[first] < 2 * size:
-            runs[-1].append(index)
+
+    def __init__(self, ax: Axes, timeline: Timeline, lang: str, indent: float | None = None) -> None:
+        self.ax, self.timeline, self.lang, self.indent = ax, timeline, lang, indent
+        self.palette, self.background = get_palette(ax), get_background(ax)
+        self.width, self.height = (length / get_font_size() for length in get_size(ax))
+        self.node_names = shorten_node_names(timeline.nodes)
+        self.served_fill = blend(ax, self.palette.ok, 0.2)
+
+    def draw(self, moments: Sequence[Sequence[Mark]]) -> list[Artist]:
+        """Draw the marks of each moment."""
+        transform = Affine2D().scale(1 / self.width, -1 / self.height).translate(0, 1) + self.ax.transAxes
+        artists = draw_marks(self.ax, moments, transform)
+        for artist in artists:
+            artist.set_in_layout(artist.get_gid() == "name")
+        return artists
+
+    def get_linear_scale(self) -> TimeScale:
+        """Return the scale that the limits of the Axes define."""
+        return TimeScale(self.ax.get_xlim(), (0, self.width), self.width, self.timeline.end, is_linear=True)
+
+    def add_bar(
+        self,
+        scene: Scene,
+        scale: TimeScale,
+        times: tuple[float, float],
+        heights: tuple[float, float],
+        fill: str,
+        gid: str,
+        zorder: float = 2,
+    ) -> Rect | None:
+        """Add the visible part of a bar, at least as a thin line, and return the space for its label."""
+        if times[1] < scale.start or times[0] > scale.times[-1]:
+            return None
+        left, (top, bottom) = min(scale.locate(times[0]), self.width - MIN_BAR_EM), heights
+        width = max(scale.locate(times[1]) - left, MIN_BAR_EM)
+        rect = Rect(left + width / 2, (top + bottom) / 2, width, bottom - top)
+        scene.marks.append(Box(rect, fill, zorder=zorder, gid=gid))
+        now = scale.locate(scale.end)
+        if scale.is_linear and times[1] == inf and left < now < self.width:  # See add_present.
+            left, width = (left, now - left) if now - left > self.width - now else (now, self.width - now)
+        return rect._replace(x=left + width / 2, width=width)
+
+    def label_bar(
+        self,
+        scene: Scene,
+        rect: Rect | None,
+        texts: Iterable[str],
+        color: str | None = None,
+        align: str = "center",
+        *,
+        bold: bool = False,
+        gid: str = "label",
+    ) -> bool:
+        """Add the first text that fits into a bar, and return whether there was one."""
+        if rect is None or rect.width < 0.5:
+            return False
+        x = rect.x + {"left": -1, "center": 0, "right": 1}[align] * (rect.width / 2 - PADDING_EM)
+        fitting = (text for text in texts if measure_label(text, bold=bold) + 1.4 * PADDING_EM <= rect.width)
+        return scene.place(Label(x, rect.y, text, color, align, bold=bold, gid=gid) for text in fitting)
+
+    # The client
+
+    def list_client_spans(self, client: ClientSeries, *, is_named: bool) -> Iterator[Span]:
+        """Yield the room that the strip needs."""
+        periods = client.status.list_periods()
+        outages = [period for period in periods if period.value == "down"]
+        reason = measure_label(format_reason(client.reason.current, self.lang))
+        for outage, following in zip(outages, [*outages[1:], None], strict=False):
+            if outage.end < inf:
+                width = measure_label(format_duration(outage, self.timeline.start, self.lang)) + 0.9
+                yield Span(outage.start, outage.end, 0.6)
+                if following and following.end < inf:
+                    yield Span(outage.start, following.start, width)
+                else:  # The reason for the current outage shares the row of the durations.
+                    yield Span(outage.start, inf, width + reason)
+        yield from (Span(start, end, 0.3) for start, end, _ in periods)
+        status = measure_label(self._label_status(client, periods[-1].value, is_named=is_named)[-1])
+        yield Span(periods[-1].start, inf, status + 2 * PADDING_EM)
+
+    def _label_status(self, client: ClientSeries, status: str, *, is_named: bool) -> list[str]:
+        """Return the labels of the current status, from long to short."""
+        if not status:
+            return [translate("plot.client.none", self.lang)]
+        key = "conflict" if status == "down" and client.reason.current in CONFLICTS else status
+        text = translate(f"plot.client.{key}", self.lang)
+        service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
+        return [f"{service}: {text}"] + [text] * (not is_named)
+
+    def add_client(
+        self, scene: Scene, scale: TimeScale, client: ClientSeries, top: float, rows: int, *, is_named: bool
+    ) -> None:
+        """Add the strip below `rows` rows of durations. With `is_named`, its label names the service."""
+        heights = top + rows * LINE_HEIGHT, top + rows * LINE_HEIGHT + STRIP_HEIGHT_EM
+        above = [heights[0] - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
+        name, error = translate("plot.client", self.lang), self.palette.error
+        if self.indent is None or measure_label(name) <= self.indent - NAME_GAP_EM:
+            scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
         else:
-            runs.append([index])
-    labels: dict[int, Label] = {}
-    taken: list[Rect] = []
-    waiting = [positions[run[0]] for run in runs]
-    for first, *repeats in sorted(runs, key=lambda run: (actions[run[0]].is_command, -run[0])):
-        text = f"{names[first]} ×{len(repeats) + 1}" if repeats else names[first]
-        x, length = positions[first], measure_text(text, size)
-        waiting.remove(x)
-        # A label blocks the lines of the actions that it spans, unless their labels fit below it.
-        options = sorted(
-            (max(0, sum(left - 4 < other < left + length + 4 for other in waiting) - row), row, left < x, left)
-            for row, left in product(range(rows), (x + 2.5, x - 2.5 - length))
+            scene.add(Label(-self.indent, heights[0] - 0.6, name, align="left"))
+        fills = {"served": self.served_fill, "down": error, "": self.palette.surface}
+        for period in reversed(client.status.list_periods()):
+            is_down, is_current = period.value == "down", period.end == inf
+            gid = f"{'current-' * is_current}client:{period.value}"
+            rect = self.add_bar(scene, scale, period[:2], heights, fills[period.value], gid, 2 + is_down / 10)
+            if rect is None:
+                continue
+            if is_current:
+                texts = self._label_status(client, period.value, is_named=is_named)
+                texts += self._label_status(client, period.value, is_named=False)
+                self.label_bar(scene, rect, texts, self.background if is_down else None, gid="status")
+            elif period.value == "served":
+                self.label_bar(scene, rect, [translate("plot.client.served", self.lang)], self.palette.muted)
+            if is_down and is_current:
+                reason = format_reason(client.reason.current, self.lang)
+                scene.place(Label(self.width, y, reason, error, "right", gid="reason") for y in above if reason)
+            elif is_down:
+                text, left = format_duration(period, self.timeline.start, self.lang), rect.x - rect.width / 2
+                places = [(rect.x, "center"), (left, "left"), (left + rect.width, "right")]
+                labels = [Label(x, y, text, error, align, gid="duration") for y in above for x, align in places]
+                scene.place(labels, margin=0.25)
+
+    def format_downtime(self, client: ClientSeries) -> list[KeyEntry]:
+        """Return the total downtime of the session as an entry of the key, if there was any."""
+        start, end = self.timeline.start, self.timeline.end
+        outages = [period for period in client.status.list_periods() if period.value == "down"]
+        seconds = format_seconds(sum(min(period.end, end) - max(period.start, start) for period in outages))
+        key = "plot.downtime.open" if client.status.current == "down" else "plot.downtime"
+        return [KeyEntry(translate(key, self.lang, seconds=seconds), self.palette.error, gid="downtime")] * bool(
+            outages
         )
-        for _, row, _, left in options:
-            y = (row + 0.8) * pitch
-            # The wider margin at the far end shows which line a label belongs to.
-            box = Rect(left + length / 2 + (2.5 if left > x else -2.5), y, length + 8, 0.9 * pitch)
-            line = Rect(x, y / 2, 0, y)
-            if 0 <= left <= width - length and not any(box.overlaps(rect) or line.overlaps(rect) for rect in taken):
-                labels[first] = Label(left, y, text)
-                taken += [box, line]
-                break
-    return labels
+
+    # The actions
+
+    def _merge_actions(
+        self, actions: Sequence[ActionMarker], changes: Sequence[float], scale: TimeScale | None = None
+    ) -> list[_ActionLabel]:
+        """Give one label to simultaneous actions, and to a repeated action if none of the `changes` is in between.
+
+        On a linear `scale`, repetitions share a label if they are too close to have their own.
+        """
+        runs: list[list[ActionMarker]] = []
+        for previous, action in pairwise([ActionMarker(-inf, ""), *actions]):
+            if previous.name != action.name or (previous.targets != action.targets and action is actions[-1]):
+                is_shared = False
+            elif scale and scale.is_linear:
+                distance = scale.locate(action.time) - scale.locate(previous.time)
+                is_shared = distance < measure_label(format_action(action, self.lang)) + 2 * PADDING_EM
+            else:
+                is_shared = not any(previous.time <= time < action.time for time in changes)
+            if is_shared or previous.time == action.time:
+                runs[-1].append(action)
+            else:
+                runs.append([action])
+        return [self._label_actions(run) for run in runs]
+
+    def _label_actions(self, run: Sequence[ActionMarker]) -> _ActionLabel:
+        verbs = [format_action(action, self.lang) for action in run]
+        counts = [(verb, len(list(same))) for verb, same in groupby(verbs)][-2:]
+        text = translate("list.separator", self.lang).join(verb if n == 1 else f"{verb} ×{n}" for verb, n in counts)
+        shared = [name for name in run[-1].targets if len(counts) > 1 or all(name in each.targets for each in run)]
+        shared = [self.node_names.get(name, name) for name in shared]
+        targets = (" ".join(shared[:count]) for count in range(len(shared), 0, -1))
+        return _ActionLabel(run[-1].time, text, tuple(targets))
+
+    def list_action_spans(
+        self, actions: Sequence[ActionMarker], changes: Sequence[float], *, has_clock: bool
+    ) -> Iterator[Span]:
+        """Yield the room that the labels of the actions need. Only the last one needs all its targets."""
+        labels = self._merge_actions(actions, changes)
+        for label, end in zip(labels, [*(label.time for label in labels[1:]), inf], strict=False):
+            widths = [measure_label(label.verb), has_clock * measure_label(self._format_clock(label.time))]
+            if label.targets and end == inf:
+                widths.append(min(measure_label(label.targets[0]), _MAX_LAST_TARGET_EM))
+            elif label.targets:
+                widths.append(min(measure_label(label.targets[-1]), _MAX_TARGET_EM))
+            yield Span(label.time, end, max(widths) + (_ACTION_GAP_EM if end < inf else 0.5), is_period=False)
+        yield from (Span(early.time, late.time, 0.3, is_period=False) for early, late in pairwise(actions))
+
+    def _format_clock(self, time: float) -> str:
+        return f"{to_local_time(self.timeline.origin + time, self.timeline.timezone):%H:%M:%S}"
+
+    def add_actions(
+        self,
+        scene: Scene,
+        scale: TimeScale,
+        actions: Sequence[ActionMarker],
+        changes: Sequence[float],
+        heights: tuple[float, float],
+        rows: int,
+    ) -> None:
+        """Add a line for each action across `heights`, and `rows` rows of labels, in which later actions come first.
+
+        On a compressed axis, the rows have the verb, the targets and the clock. On a linear axis, each label takes the
+        first row that has room.
+        """
+        (top, bottom), limits = heights, [self.width] * rows
+        visible = [action for action in actions if scale.start <= action.time <= scale.times[-1]]
+        ys = [bottom + 0.3 + (row + 0.5) * LINE_HEIGHT for row in range(rows)]
+        ends = {round(scale.locate(action.time), 2): bottom + 0.3 for action in visible}
+        labels = self._merge_actions(visible if visible or scale.is_linear else actions[-1:], changes, scale)
+        for label in reversed(labels):
+            x, is_last = scale.locate(label.time), label is labels[-1]
+            verb = shorten_text(label.verb if visible else f"… {label.verb}", self.width - 1, SMALL_FONT_SCALE)
+            left = min(x + PADDING_EM, self.width - measure_label(verb) - 0.01 if is_last else inf)
+            row = next((row for row, limit in enumerate(limits) if left + measure_label(verb) <= limit), None)
+            if row is None:
+                continue
+            room = limits[row] - left
+            if scale.is_linear:
+                lines = {row: [*(f"{verb} {text}" for text in label.targets), verb]}
+            else:
+                elided = [shorten_text(text, room, SMALL_FONT_SCALE) for text in label.targets[-1:] if room > 4]
+                lines = dict(enumerate(([verb], [*label.targets, *elided], [self._format_clock(label.time)])[:rows]))
+            for row, texts in lines.items():
+                if text := next((text for text in texts if measure_label(text) <= room), ""):
+                    color = self.palette.muted if row == 2 and not scale.is_linear else None
+                    scene.add(
+                        Label(left, ys[row], text, color, "left", gid="last-action" if is_last else "action-label")
+                    )
+            if visible and left > x:
+                ends[round(x, 2)] = ys[row] + 0.4
+            limits[: row + 1] = [min(x, left) - 0.25] * (row + 1)
+        scene.marks += [
+            Rule((x, top), (x, end), self.palette.border, zorder=1.8, gid="action") for x, end in ends.items()
+        ]
+
+    def add_present(self, scene: Scene, scale: TimeScale, heights: tuple[float, float]) -> None:
+        """End a linear axis at the current time, and label the margin that shows the current state."""
+        if not scale.is_linear:
+            return
+        self.ax.spines["bottom"].set_bounds(scale.start, max(scale.start, min(scale.end, scale.times[-1])))
+        if scale.start < scale.end < scale.times[-1]:
+            x, (top, bottom), text = scale.locate(scale.end), heights, translate("diagram.step.now", self.lang)
+            scene.marks.append(Rule((x, top), (x, bottom), self.background, 0.15, zorder=2.4, gid="now"))
+            if self.width - x > 4:
+                scene.marks.append(Label(0.4 * x + 0.6 * self.width, self.height + 0.4, text, gid="now"))
+
+    # The key
+
+    def wrap_key(self, entries: Sequence[KeyEntry]) -> list[list[KeyEntry]]:
+        """Divide the entries of the key into rows."""
+        rows: list[list[KeyEntry]] = []
+        width = self.width + (self.indent or 0)
+        for entry in entries:
+            entry = entry._replace(text=shorten_text(entry.text, width - 2 * bool(entry.swatch), SMALL_FONT_SCALE))
+            if not rows or sum(other.width + 0.8 for other in rows[-1]) + entry.width > width:
+                rows.append([])
+            rows[-1].append(entry)
+        return rows
+
+    def add_key(self, scene: Scene, rows: Sequence[Sequence[KeyEntry]], top: float) -> None:
+        """Add rows of the key."""
+        for index, row in enumerate(rows):
+            x, y = -(self.indent or 0), top + (index + 0.5) * LINE_HEIGHT
+            for entry in row:
+                if entry.swatch == "dashed":
+                    scene.marks.append(Rule((x, y), (x + _SWATCH_EM, y), self.palette.error, is_dashed=True, gid="key"))
+                elif entry.swatch:
+                    scene.marks.append(Box(Rect(x + _SWATCH_EM / 2, y, _SWATCH_EM, 0.75), entry.swatch, gid="key"))
+                x += entry.width
+                color = entry.color or self.palette.muted
+                scene.add(Label(x - measure_label(entry.text), y, entry.text, color, "left", gid=entry.gid))
+                x += 0.8
+
+
+def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> None:
+    """Label the x axis in seconds. The `margin` after the current time has no ticks, because it shows that time."""
+    width = get_size(ax)[0] / get_font_size()
+    used = max(0.5, 1 - margin / width)
+    left = timeline.start - _LEAD_IN_FRACTION * max(timeline.end - timeline.start, _MIN_SECONDS)
+    limits = left, left + (timeline.end - left) / used, *(() if ax.get_autoscalex_on() else ax.get_xlim())
+    ax.set_xlim(min(limits), max(limits))  # The axis may be shared.
+    label_width = measure_text(
+        f"{timeline.end:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]) / get_font_size()
+    )
+    ax.xaxis.set_major_locator(_SessionLocator(timeline.end, max(2, min(8, int(width / label_width)))))
+    ax.xaxis.set_major_formatter("{x:.10g}")
+    ax.set_xlabel(translate("plot.time", lang))
+    ax.set_yticks([])
+    ax.spines[["top", "right", "left"]].set_visible(False)
+    ax.spines["bottom"].set_in_layout(False)  # Its bounds follow new limits only when it is drawn.
+
+
+class _SessionLocator(MaxNLocator):
+    """A locator that has ticks only between the start and the end of a session."""
+
+    def __init__(self, end: float, bins: int) -> None:
+        super().__init__(bins, steps=[1, 2, 5, 10])
+        self._end = end
+
+    def tick_values(self, vmin: float, vmax: float) -> list[float]:
+        return [time for time in super().tick_values(vmin, vmax) if 0 <= time <= self._end]
+
+
+class ChartUpdater(Artist):
+    """An invisible artist that lays out a chart again when the size or the limits of its Axes have changed."""
+
+    zorder = -1
+
+    def __init__(self, ax: Axes, draw_chart: Callable[[], list[Artist]]) -> None:
+        super().__init__()
+        self.set(in_layout=False, gid="chart-updater")
+        self._ax, self._draw_chart = ax, draw_chart
+        self._style = {name: value for name, value in dict.items(mpl.rcParams) if name.startswith(("font.", "text."))}
+        self._geometry, self._artists = self._get_geometry(), draw_chart()
+
+    def _get_geometry(self) -> tuple[float, ...]:
+        return *(round(length, 1) for length in get_size(self._ax)), *self._ax.get_xlim()
+
+    def draw(self, renderer: RendererBase) -> None:
+        """Replace the chart's artists if necessary. The Axes has already listed the old ones, so draw the new ones."""
+        if self._geometry == self._get_geometry():
+            return
+        for artist in self._artists:
+            artist.set_visible(False)
+            if artist.axes is not None:
+                artist.remove()
+        with mpl.rc_context(self._style):
+            self._geometry, self._artists = self._get_geometry(), self._draw_chart()
+        select_fonts(artist for artist in self._artists if isinstance(artist, Text))
+        for artist in sorted(self._artists, key=lambda artist: artist.zorder):
+            artist.draw(renderer)

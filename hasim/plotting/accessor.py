@@ -76,10 +76,10 @@ class PlotAccessor:
         title: str | None = None,
         legend: bool = True,
         lang: str | None = None,
-        votes: bool = False,
+        resource: _Names = None,
         **kwargs: Any,
     ) -> Figure | Axes:
-        """Plot the placement graph beside the timeline of the service and the fail counts.
+        """Plot the placement graph beside the fail count timeline of the whole session.
 
         Parameters
         ----------
@@ -90,11 +90,11 @@ class PlotAccessor:
         title : str, optional
             A title above both plots.
         legend : bool, default True
-            Whether to label the edges and the lines.
+            Whether to label the edges and to show the key of the timeline.
         lang : {"en", "ja"}, optional
             The language of the labels. Defaults to the session's language.
-        votes : bool, default False
-            Whether to add a strip with the votes to the timeline.
+        resource : str, optional
+            The resource that the timeline follows. By default, it is the one that the last action concerned.
         **kwargs
             Further arguments of the method that `kind` selects, such as `ax`.
 
@@ -106,7 +106,7 @@ class PlotAccessor:
         """
         if kind is not None:
             check_name("plot", kind, PLOT_KINDS, self._session.lang)
-            kwargs |= {"votes": True} if votes else {}
+            kwargs |= {} if resource is None else {"resource": resource}
             ax: Axes = getattr(self, kind)(figsize=figsize, title=title, legend=legend, lang=lang, **kwargs)
             return ax
         if kwargs:
@@ -116,7 +116,13 @@ class PlotAccessor:
 
         width, height = resolve_figsize(figsize) or (None, None)
         return plot_overview(
-            self._session, width=width, height=height, title=title, lang=lang, legend=legend, votes=votes
+            self._session,
+            width=width,
+            height=height,
+            title=title,
+            lang=lang,
+            legend=legend,
+            resource=self._check_resource(resource),
         )
 
     def placement(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
@@ -144,29 +150,34 @@ class PlotAccessor:
             view = replace(view, resources=tuple(item for item in view.resources if item.id in names))
         return self._draw("placement", view, ax, **kwargs)
 
-    def failcounts(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
-        """Plot the fail count of each resource on each node over time.
+    def failcounts(self, ax: Axes | None = None, *, resource: str | None = None, **kwargs: Any) -> Axes:
+        """Plot the timeline of one resource, with a lane for each node.
 
-        A strip above the counts shows which node provided the service, and when it was down. If the Axes already shows
-        a session, the new lines get other colors, and the strip is left out.
+        A lane shows when the resource ran on that node, its fail count there against the migration threshold, and the
+        state of the node. The strip above the lanes shows whether clients were served, and the labels below them are
+        the actions. The margin after the last tick shows the current state.
 
         Parameters
         ----------
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
-        resource : str or list of str, optional
-            The resources to show. A group or clone stands for its members.
+        resource : str, optional
+            The primitive to follow. For a group or clone, it is the member that has failures, or else the server. By
+            default, it is the primitive that the last action concerned.
         **kwargs
-            The common keywords of `PlotAccessor`, ``label`` (the name of the session), ``votes=True`` (adds a strip
-            with the votes), and properties of the lines, such as ``color``.
+            The common keywords of `PlotAccessor`. Use ``xlim`` to enlarge a period.
 
         Returns
         -------
         matplotlib.axes.Axes
-            x is in simulated seconds and y is the fail count. INFINITY, and a threshold far above all counts, have
-            labeled levels above the end of the axis. Each line has the gid ``failcount:RESOURCE@NODE``.
+            x is in simulated seconds. The y axis has no scale; `Session.failcounts` returns the numbers.
+
+        Raises
+        ------
+        ValueError
+            If the resource was never configured.
         """
-        return self._draw("failcounts", self._select_timeline(resource), ax, **kwargs)
+        return self._draw("failcounts", self._session, ax, resource=self._check_resource(resource), **kwargs)
 
     def history(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot where each primitive actually ran over time.
@@ -182,12 +193,12 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources to show. A group or clone stands for its members.
         **kwargs
-            The common keywords of `PlotAccessor`. ``votes=True`` adds a row for each node with its votes and quorum.
+            The common keywords of `PlotAccessor`.
 
         Returns
         -------
         matplotlib.axes.Axes
-            x is in simulated seconds, and y is the row number, from 0 at the top. The service strip is above row 0.
+            x is in simulated seconds. The y axis has no scale.
         """
         return self._draw("history", self._select_timeline(resource), ax, **kwargs)
 
@@ -243,6 +254,13 @@ class PlotAccessor:
         matplotlib.axes.Axes
         """
         return self._draw("scores", self._session, ax, primitives=self._find_primitives(resource), **kwargs)
+
+    def _check_resource(self, resource: _Names) -> str | None:
+        if resource is not None:
+            if not isinstance(resource, str):
+                raise TypeError("the timeline follows one resource; to compare several, plot each on its own Axes")
+            check_name("resource", resource, self._session.timeline().resources, self._session.lang)
+        return resource
 
     def _find_primitives(self, resource: _Names) -> set[str] | None:
         if resource is None:

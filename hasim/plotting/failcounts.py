@@ -1,80 +1,115 @@
-"""The timeline: a strip for the service, and optionally one for the votes, above the fail counts."""
+"""The fail count timeline: a strip for the client above one lane per node.
+
+A lane shows where one resource ran, its fail count against the migration threshold, and the state of the node.
+"""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterator, Sequence
-from functools import partial
-from itertools import groupby, pairwise
+from collections.abc import Collection, Iterator, Sequence
+from itertools import product
 from math import inf
 from typing import Any, Final, NamedTuple
-from weakref import WeakKeyDictionary
 
+import matplotlib as mpl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
-from matplotlib.cbook import normalize_kwargs
-from matplotlib.colors import to_hex
-from matplotlib.lines import Line2D
-from matplotlib.text import Text
-from matplotlib.ticker import MaxNLocator
-from matplotlib.transforms import Affine2D
 
 from hasim.cib import INFINITY
 from hasim.i18n import translate
 from hasim.plotting._axes import (
-    SMALL_FONT_SCALE,
     blend,
     check_axes,
     create_axes,
     finish_axes,
-    get_background,
     get_font_size,
-    get_palette,
     get_size,
-    get_title,
     measure_text,
     shorten_text,
 )
-from hasim.plotting._marks import DASHED, LINE_HEIGHT, Box, Curve, Label, Mark, Rect, Scene, draw_marks, format_gid
-from hasim.plotting._sugiyama import Point
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene
 from hasim.plotting._time_axis import (
-    Period,
-    fit_label,
-    format_service,
-    get_node_colors,
-    get_series_colors,
-    list_service_periods,
+    NAME_GAP_EM,
+    PADDING_EM,
+    STRIP_HEIGHT_EM,
+    ChartUpdater,
+    KeyEntry,
+    TimeChart,
+    measure_label,
     resolve_source,
+    set_time_axis,
+    shorten_node_names,
 )
+from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, compress_time
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import ThresholdInterval, Timeline
+from hasim.replay.timeline import WEBSITE, Timeline
 from hasim.views.cluster import ClusterView
-from hasim.views.labels import abbreviate_list
-from hasim.views.timeline_series import Moment, build_failcount_series, describe_downtime, describe_failcounts
+from hasim.views.labels import abbreviate_list, format_fail_count
+from hasim.views.timeline_series import (
+    RECENT_ACTIONS,
+    NodeSeries,
+    ResourceSelection,
+    ResourceSeries,
+    StepSeries,
+    build_resource_series,
+    choose_resource,
+    describe_failcounts,
+    format_threshold,
+    list_failed,
+)
 
-# These lengths are multiples of the font size.
-_STRIP_HEIGHT, _STRIP_PITCH, _MIN_OUTAGE_WIDTH, _BASELINE, _CURRENT_LABEL_WIDTH = 1.6, 3.1, 0.2, 0.5, 3.4
-_MIN_SECONDS: Final = 20
-_LEAD_IN_FRACTION: Final = 0.2
-_LINE_STYLES: Final = ("-", "--", ":", "-.")
-_CURSOR_STYLE, _THRESHOLD_STYLE, _ZERO_STYLE, _FIRST_SERIES_STYLE = range(4)
+_MIN_LANE_EM, _ROOMY_LANE_EM, _MAX_LANE_EM, _LANE_GAP_EM = 1.7, 3.0, 5.2, 0.4
+_BAR_HEIGHT_EM, _THIN_BAR_HEIGHT_EM, _PRESENT_EM = 1.2, 0.4, 6
+_MIN_CLOCK_WIDTH_EM: Final = 24
+"""A narrower timeline omits the clock, so that more actions fit."""
+_PALE_ROLES: Final = ("unpromoted", "workers")
+_BRIEF_SECONDS: Final = 1
+"""A shorter overlap of two instances gets no room for a label, which would make it look like a split brain."""
 
 
-class _Series(NamedTuple):
-    resource: str
-    node: str
-    points: list[tuple[float, int]]
-    thresholds: list[ThresholdInterval]
-    style: dict[str, Any]
+class _Moment(NamedTuple):
+    """The history up to a moment, and the primitives that have a fail count then."""
+
+    series: ResourceSeries
+    failed: tuple[str, ...]
 
 
-_SERIES: Final[WeakKeyDictionary[Artist, list[_Series]]] = WeakKeyDictionary()
-"""The data behind each drawn artist, so that the plot can be rescaled when another session is added to its Axes."""
+class _Lane(NamedTuple):
+    """The heights in a lane. The bar of the resource is below `floor`, and counts up to `highest` are above it."""
+
+    top: float
+    floor: float
+    bottom: float
+    highest: int
+
+    @property
+    def label_y(self) -> float:
+        """The height of the labels above the bar."""
+        return self.floor - min(0.6, (self.floor - self.top) / 2 - 0.05)
+
+    def locate(self, count: int) -> float:
+        """Return the height of a fail count."""
+        headroom = min(0.35, max(0.05, self.floor - self.top - 1.25))
+        return self.floor - max(0.15, (self.floor - self.top - headroom) * min(1, count / self.highest))
+
+
+class Page(NamedTuple):
+    """The scale of some moments on the Board, and the extent of its strip and lanes as fractions of the Axes."""
+
+    scale: TimeScale
+    moments: list[int]
+    top: float
+    bottom: float
 
 
 def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
     """Return a suitable figure size in inches."""
-    return 6.0, 3.2 if len(build_failcount_series(resolve_source(source, None)[0])) < 6 else 4.0
+    nodes = len(resolve_source(source, None)[0].nodes)
+    return 6.4, 2.4 + min(0.55 * nodes, 1.4 + 0.27 * min(nodes, 32))
+
+
+def measure_names(nodes: Sequence[str]) -> float:
+    """Return the width of the column of names, as a multiple of the font size."""
+    return max([3, *map(measure_label, shorten_node_names(nodes).values())]) + NAME_GAP_EM + 0.05
 
 
 def plot_failcounts(
@@ -83,274 +118,338 @@ def plot_failcounts(
     ax: Axes | None = None,
     lang: str | None = None,
     legend: bool = True,
-    label: str | None = None,
-    votes: bool = False,
-    moments: Sequence[Moment] = (),
-    since: float = inf,
-    **style: Any,
+    resource: str | None = None,
+    indent: float | None = None,
 ) -> Axes:
-    """Plot a session or timeline up to its end, or up to each of the `moments`. See `PlotAccessor.failcounts`."""
-    timeline, lang = resolve_source(source, lang, 0)
-    style = normalize_kwargs(style, Line2D)
-    Line2D([], [], **style)  # Fail before a figure is created.
-    ax = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
-    earlier: list[_Series] = []
-    for artist in ax.get_children():
-        if artist in _SERIES:
-            earlier = _SERIES.pop(artist)
-            artist.remove()
-    series = [*earlier, *_list_series(ax, timeline, lang, label, style, len(earlier))]
-    alt_text = describe_failcounts(timeline, lang)
-    if earlier:
-        timeline = Timeline(timeline.start, max(item.points[-1][0] for item in series))
-    layout = _TimelineLayout(ax, timeline, series, lang, votes=votes)
-    times = [moment.locate(timeline) for moment in moments]
-    layout.label_axes(times or [timeline.end])
-    marks = [
-        layout.list_marks(time, moment.view, moment.since / 1000, legend=legend)
-        for time, moment in zip(times, moments, strict=True)
-    ] or [layout.list_marks(timeline.end, None, since, legend=legend)]
-    artists = draw_marks(ax, marks, layout.to_data + ax.transData, layout.styles)
-    if not moments:  # The user can edit this plot.
-        _SERIES.update(dict.fromkeys(artists, series))
-        for event in ("xlim_changed", "ylim_changed"):
-            ax.callbacks.connect(event, partial(_clip_artists, artists))
-    title = (earlier and get_title(ax)) or translate("plot.failcounts.title", lang)
-    return finish_axes(ax, title, f"{ax.get_label()} {alt_text}" if earlier else alt_text)
+    """Plot a whole session on a linear axis. See `PlotAccessor.failcounts`, and `TimeChart` for `indent`."""
+    timeline, lang = resolve_source(source, lang)
+    if resource is None or resource not in timeline.primitives:
+        resource = choose_resource(timeline, ResourceSelection(resource) if resource else None)
+    series = build_resource_series(timeline, resource)
+    axes = create_axes(suggest_size(timeline)) if ax is None else check_axes(ax)
+    set_time_axis(axes, timeline, lang, _PRESENT_EM)
+
+    def draw_chart() -> list[Artist]:
+        chart = _LaneChart(axes, timeline, lang, indent, series, legend=legend)
+        scale, moment = chart.get_linear_scale(), _Moment(series, tuple(list_failed(timeline)))
+        chart.arrange_rows(scale, [moment])
+        return chart.draw([chart.list_marks(scale, moment)])
+
+    axes.add_artist(ChartUpdater(axes, draw_chart))
+    return _add_title(axes, resource, describe_failcounts(timeline, lang, series), lang, indent or 0)
 
 
-def _clip_artists(artists: Sequence[Artist], ax: Axes) -> None:
-    """Hide what lies outside the limits that the user has set."""
-    for artist in artists:
-        if isinstance(artist, Text):
-            artist.set_visible(ax.bbox.padded(1).contains(*artist.get_transform().transform(artist.get_position())))
-        else:
-            artist.set_clip_on(True)
+def plot_recent_failcounts(
+    session: Replay,
+    ax: Axes,
+    lang: str,
+    indent: float,
+    *,
+    selection: ResourceSelection | None = None,
+    moments: Sequence[ClusterView] = (),
+    controls: float = 0,
+) -> list[Page]:
+    """Plot the last actions on a compressed axis, as they appear at each of the `moments` or else at the present.
 
-
-def _list_series(
-    ax: Axes, timeline: Timeline, lang: str, label: str | None, style: dict[str, Any], offset: int
-) -> Iterator[_Series]:
-    """Yield the lines of a session. `offset` is the number of lines that the Axes already has."""
-    colors, cycle = get_node_colors(ax, timeline), get_series_colors(ax)
-    series = build_failcount_series(timeline) or {("", ""): [(timeline.start, 0), (timeline.end, 0)]}
-    for index, ((resource, node), points) in enumerate(series.items()):
-        key = "plot.failcounts.series" if node else "plot.failcounts.empty"
-        name = translate(key, lang, resource=resource, node=node)
-        rank = offset + [other for other, at in series if at == node].index(resource)
-        is_compared = offset or label is not None
-        defaults = {
-            "color": cycle[(offset + index) % len(cycle)] if is_compared else colors.get(node, get_palette(ax).muted),
-            "linestyle": _LINE_STYLES[rank % len(_LINE_STYLES)],
-            "linewidth": 1.8,
-            "drawstyle": "steps-post",
-            "label": name if label is None else label if len(series) == 1 else f"{label}: {name}",
+    The history is divided into pages from the present backward, and each moment is shown on its own page. `controls` is
+    the width that the title leaves free, as a multiple of the font size.
+    """
+    timeline = session.timeline(actions=RECENT_ACTIONS + 1)
+    resource = choose_resource(timeline, selection)
+    views: Sequence[ClusterView | None] = moments or [None]
+    times = [min(view.time / 1000, timeline.end) if view else timeline.end for view in views]
+    ax.set_axis_off()
+    chart = _LaneChart(ax, timeline, lang, indent, build_resource_series(timeline, resource))
+    scales = [chart.compress(timeline.end)]
+    alt_text = describe_failcounts(timeline, lang, chart.series.crop(scales[0].start, timeline.end))
+    if min(times) < scales[0].start and timeline.is_partial:
+        chart = _LaneChart(ax, session.timeline(), lang, indent, build_resource_series(session.timeline(), resource))
+    while min(times) < scales[-1].start and chart.has_earlier(scales[-1]):
+        scales.append(chart.compress(scales[-1].start - MILLISECOND / 2))
+    numbers = [sum(time < scale.start for scale in scales[:-1]) for time in times]
+    marks: list[list[Mark]] = [[] for _ in views]
+    pages = []
+    for number in sorted(set(numbers)):
+        scale = scales[number]
+        shown = {
+            index: _Moment(chart.series.crop(scale.start, time, view), tuple(list_failed(timeline, view)))
+            for index, (time, view) in enumerate(zip(times, views, strict=True))
+            if numbers[index] == number
         }
-        owners = [resource] if node else timeline.primitives
-        yield _Series(
-            resource, node, points, [row for row in timeline.thresholds if row.resource in owners], defaults | style
-        )
+        chart.arrange_rows(scale, set(shown.values()))
+        links = chart.list_links(scale, scales[number - 1] if number else None) if moments else []
+        distinct = {moment: chart.list_marks(scale, moment) + links for moment in set(shown.values())}
+        for index, moment in shown.items():
+            marks[index] = distinct[moment] + chart.list_cursor(scale, times[index])
+        pages.append(Page(scale, list(shown), *chart.get_extent()))
+    chart.draw(marks)
+    _add_title(ax, resource, alt_text, lang, indent, controls)
+    return pages
 
 
-def _list_vote_periods(ax: Axes, timeline: Timeline, lang: str) -> Iterator[Period]:
-    """Yield the votes of the partitions, in the color of the quorate or else the largest one."""
-
-    def count_votes(time: float) -> list[tuple[bool, int, int]]:
-        rows = (
-            row.membership for row in timeline.membership if row.start <= time and (row.end is None or time < row.end)
-        )
-        return sorted({(state == "quorate", votes, total) for state, votes, total in rows if total}, reverse=True)
-
-    times, palette = sorted({row.start for row in timeline.membership}), get_palette(ax)
-    words = {True: "plot.history.votes.quorate", False: "plot.history.votes.inquorate"}
-    join = translate("list.separator", lang).join
-    changes = [(next(run), counts) for counts, run in groupby(times, count_votes)]
-    ends = [*(time for time, _ in changes[1:]), timeline.end]
-    for (start, counts), end in zip(changes, ends, strict=False):
-        if not counts:
-            continue
-        labels = (
-            join(f"{votes}/{total} {translate(words[quorate], lang)}" for quorate, votes, total in counts),
-            join(f"{votes}/{total}" for _, votes, total in counts),
-            join(str(votes) for _, votes, _ in counts),
-        )
-        is_quorate, votes, total = counts[0]
-        is_whole = votes == total and len(counts) == 1
-        fill = blend(ax, palette.ok, 0.3 if is_whole else 0.14) if is_quorate else blend(ax, palette.warning, 0.4)
-        yield Period(start, end, labels, fill, f"votes:{votes}")
+def _add_title(ax: Axes, resource: str, alt_text: str, lang: str, indent: float, controls: float = 0) -> Axes:
+    title, em = translate("plot.failcounts.title", lang), get_font_size()
+    width, size = get_size(ax)[0] / em, get_font_size(mpl.rcParams["axes.titlesize"]) / em
+    if resource:
+        room = width + indent - controls - measure_text(f"{title}: ", size)
+        title += f": {shorten_text(resource, max(room, 4), size)}"
+    if mpl.rcParams["axes.titlelocation"] == "left":
+        ax.set_title(title, x=-indent / width, y=1)
+    return finish_axes(ax, title, alt_text)
 
 
-class _TimelineLayout:
-    """The scales of the timeline, which all moments share."""
+class _LaneChart(TimeChart):
+    """The layout of the timeline. `arrange_rows` sets the heights that the moments of one page share."""
 
-    def __init__(self, ax: Axes, timeline: Timeline, series: list[_Series], lang: str, *, votes: bool) -> None:
-        self.ax, self.timeline, self.series, self.lang, self.palette = ax, timeline, series, lang, get_palette(ax)
-        self.width, self.height = (length / get_font_size() for length in get_size(ax))
-        self.strips: list[tuple[str, list[Period]]] = []
-        if timeline.service_spans:
-            self.strips.append((format_service(timeline, lang), list(list_service_periods(ax, timeline, lang))))
-        if votes:
-            self.strips.append((translate("plot.votes", lang), list(_list_vote_periods(ax, timeline, lang))))
-        del self.strips[max(0, int((self.height - 4) / _STRIP_PITCH)) :]
-        self.top = len(self.strips) * _STRIP_PITCH + 1.4
-        self.left, self.right = self._choose_time_range()
+    def __init__(
+        self,
+        ax: Axes,
+        timeline: Timeline,
+        lang: str,
+        indent: float | None,
+        series: ResourceSeries,
+        *,
+        legend: bool = True,
+    ) -> None:
+        super().__init__(ax, timeline, lang, indent)
+        self.series, self.legend = series, legend
+        palette, configuration = self.palette, timeline.configuration
+        service = configuration.website if series.client.service == WEBSITE else series.client.service
+        self.is_named = series.resource not in configuration.members.get(service, [series.resource])
+        _, purple, teal, pink, *_ = palette.series
+        self.state_fills = {
+            "off": blend(ax, palette.muted, 0.45),
+            "offline": blend(ax, palette.muted, 0.25),
+            "fenced": blend(ax, purple, 0.3),
+            "inquorate": palette.warning_surface,
+            "split": blend(ax, pink, 0.14),
+            "standby": blend(ax, palette.accent, 0.2),
+            "maintenance": blend(ax, teal, 0.2),
+        }
+        self.role_fills = dict.fromkeys(("running", "promoted"), palette.ok)
+        self.role_fills |= dict.fromkeys(_PALE_ROLES, blend(ax, palette.ok, 0.35)) | {"duplicate": palette.error}
+        self.count_fills = blend(ax, palette.warning, 0.38), blend(ax, palette.error, 0.27)
+        self.lane_fill = blend(ax, palette.muted, 0.09)
+        self.nodes = self._select_nodes(int((self.height - 7.5) / _MIN_LANE_EM))
+        self.has_clock = self.width >= _MIN_CLOCK_WIDTH_EM and self.height - 8.2 >= _ROOMY_LANE_EM * len(self.nodes)
 
-        counts = {count for item in series for _, count in item.points}
-        thresholds = {row.threshold for item in series for row in item.thresholds}
-        largest = max([1, *(count for count in counts if count < INFINITY)])
-        self.linear_max = max([largest, *(value for value in thresholds if value <= max(10, 3 * largest))])
-        beyond = sorted(value for value in counts | thresholds if value > self.linear_max)
-        self.levels = {value: self.linear_max * (1 + 0.5 * rank) for rank, value in enumerate(beyond, 1)}
-        self.highest = max([self.linear_max, *self.levels.values()])
-        self.unit = max(1, self.height - _BASELINE - self.top - 1.3) / self.highest
-        self.y_max = (self.height - _BASELINE) / self.unit
-        self.to_data = (
-            Affine2D().scale((self.right - self.left) / self.width, -1 / self.unit).translate(self.left, self.y_max)
-        )
-        self.styles: list[dict[str, Any]] = [
-            {"color": self.palette.text, "linewidth": 1, "marker": "o", "markevery": [0], "zorder": 1.9},
-            {"color": self.palette.muted, "linewidth": 0.8, "linestyle": DASHED, "zorder": 1.5},
-            {"color": self.palette.muted, "linewidth": 1.8},
-            *(item.style for item in series),
+    def _select_nodes(self, capacity: int) -> list[str]:
+        """Return the nodes that fit, preferring those on which something happened most recently."""
+
+        def rank(node: NodeSeries) -> tuple[bool, float]:
+            is_notable = (self.series.is_exclusive and node.role.current) or node.fail_count.current
+            return not (is_notable or node.state.current != "online"), -max(
+                each.changes[-1][0] for each in (node.role, node.fail_count, node.state)
+            )
+
+        nodes = self.series.nodes
+        kept = nodes if len(nodes) <= max(capacity, 2) else sorted(nodes, key=rank)[: max(capacity - 1, 1)]
+        return [node.name for node in nodes if node in kept]
+
+    # The time scale
+
+    def compress(self, end: float) -> TimeScale:
+        """Return the scale of the page that ends at `end` seconds."""
+        actions = [action.time for action in self.series.actions if action.time <= end]
+        is_first = len(actions) <= RECENT_ACTIONS and not self.timeline.is_partial
+        starts = [-inf] * is_first + actions[-RECENT_ACTIONS:]
+        series = self.series.crop(starts[0] if starts else -inf, end)
+        changes = self._list_changes(series)
+        spans = [
+            *self.list_client_spans(series.client, is_named=self.is_named),
+            *self.list_action_spans(series.actions, changes, has_clock=self.has_clock),
+            *(span for node in series.nodes if node.name in self.nodes for span in self._list_lane_spans(series, node)),
         ]
+        return compress_time([*changes, *(action.time for action in series.actions)], spans, starts, end, self.width)
 
-    def _choose_time_range(self) -> tuple[float, float]:
-        used = max(0.7, 1 - (_CURRENT_LABEL_WIDTH if self.strips else 0.5) / self.width)
-        left, span = self.timeline.start, max(_MIN_SECONDS, (self.timeline.end - self.timeline.start) / used)
-        limits = [left, left + span, *(() if self.ax.get_autoscalex_on() else self.ax.get_xlim())]  # It may be shared.
-        for first in self.timeline.service_spans[:1]:
-            if first.nodes and left == first.start == 0 and first.end < 1000:  # Keep the initial state visible.
-                limits.append(-_LEAD_IN_FRACTION * span)
-        return min(limits), max(limits)
+    def has_earlier(self, scale: TimeScale) -> bool:
+        """Return whether anything happened before the left edge."""
+        firsts = [each.changes[1][0] for each in self._list_series(self.series) if len(each.changes) > 1]
+        firsts += [action.time for action in self.series.actions[:1]]
+        return self.timeline.is_partial or min(firsts, default=inf) < scale.start
 
-    def _locate(self, time: float, level: float = 0) -> Point:
-        return (time - self.left) / (self.right - self.left) * self.width, (self.y_max - level) * self.unit
+    def _list_series(self, series: ResourceSeries) -> list[StepSeries[Any]]:
+        lanes = (each for node in series.nodes if node.name in self.nodes for each in node[1:])
+        return [series.client.status, series.threshold, *lanes]
 
-    def label_axes(self, times: Sequence[float]) -> None:
-        """Set the limits and the ticks. The tick of INFINITY appears when a count reaches it."""
-        ax, bins = self.ax, max(1, min(4, int(self.linear_max * self.unit / 1.3)))
-        ax.set_gid("time")
-        ax.set_xlim(self.left, self.right)
-        ax.set_ylim(-_BASELINE / self.unit, self.y_max)
-        ax.xaxis.set_major_locator(MaxNLocator(max(2, min(7, int(self.width / 5))), steps=[1, 2, 3, 5, 10]))
-        ax.xaxis.set_major_formatter(lambda time, _: f"{time:.10g}" if time >= 0 else "")
-        ax.set_xlabel(translate("plot.time", self.lang))
-        values = MaxNLocator(bins, integer=True).tick_values(0, self.linear_max) if bins > 1 else (0, self.linear_max)
-        limit = max(0, min([self.linear_max, *(level - 1 / self.unit for level in self.levels.values())]))
-        ticks = {float(value): f"{value:.0f}" for value in values if 0 <= value <= limit}
-        ticks |= {level: "∞" if value >= INFINITY else str(value) for value, level in self.levels.items()}
-        ax.set_yticks(list(ticks), list(ticks.values()))
-        for tick in ax.yaxis.majorTicks:
-            tick.set_gid("count")
-        if reached := [time for item in self.series for time, count in item.points if count >= INFINITY]:
-            ax.yaxis.get_major_ticks()[-1].set_gid(format_gid("infinity", [time >= min(reached) for time in times]))
-        ax.spines[["top", "right"]].set_visible(False)
-        ax.spines["left"].set_bounds(0, self.linear_max)
+    def _list_changes(self, series: ResourceSeries) -> list[float]:
+        return sorted({time for each in self._list_series(series) for time, _ in each.changes[1:]})
 
-    def list_marks(self, time: float, view: ClusterView | None, since: float, *, legend: bool) -> list[Mark]:
-        """Return what has happened up to `time`. With a `view`, a cursor marks that time."""
-        scene = Scene(self.ax, self.width, self.height)
-        for row, (name, periods) in enumerate(self.strips):
-            self._add_strip(scene, row * _STRIP_PITCH, name, periods, time)
-        if self.strips:
-            texts = describe_downtime(self.timeline, time, self.lang, since)
-            scene.place(Label(self.width, 0.6, text, self.palette.error, "right", gid="downtime") for text in texts)
-        scene.add(Label(0, self.top - 0.7, translate("plot.failcounts.axis", self.lang), align="left"))
-        if view is not None:
-            ends = ((self._snap(time), -_BASELINE / self.unit), (self._snap(time), self.highest))
-            scene.add_line(Curve(ends, _CURSOR_STYLE, "cursor"), [self._locate(*end) for end in ends])
-        lines = list(self._add_lines(scene, time, view))
-        self._add_thresholds(scene, time)
-        for text, color, corners in sorted(lines, key=lambda line: line[2][-1][1]) if legend else ():
-            scene.place(self._list_line_labels(shorten_text(text, self.width - 1, SMALL_FONT_SCALE), color, corners))
+    def _list_lane_spans(self, series: ResourceSeries, node: NodeSeries) -> Iterator[Span]:
+        padding = 2 * PADDING_EM
+        for start, end, role in node.role.list_periods():
+            is_labeled = role and (end == inf or (role == "duplicate" and end - start > _BRIEF_SECONDS))
+            yield Span(start, end, measure_label(self._label_role(role)) + padding if is_labeled else 0.4)
+        current = self._label_count(node.fail_count.current, series.threshold.current)[0]
+        current_width = measure_label(current, bold=True) + padding if series.resource else 0
+        for start, end, count in node.fail_count.list_periods():
+            width = measure_label(self._label_count(count, 0)[-1], bold=True) + padding if count else 0
+            yield Span(start, end, current_width if end == inf else width)
+        for start, end, state in node.state.list_periods():
+            width = measure_label(self._label_state(state)) + padding if state != "online" else 0.3
+            yield Span(start, end, width + (current_width if end == inf else 0))
+
+    def _label_role(self, role: str) -> str:
+        return translate(f"plot.role.{role}", self.lang)
+
+    def _label_state(self, state: str) -> str:
+        return translate(f"plot.state.{state}", self.lang)
+
+    def _label_count(self, count: int, threshold: int) -> tuple[str, str]:
+        """Return the label of a current fail count, and a short one."""
+        text = format_fail_count(count)
+        if threshold and count < INFINITY:
+            text = translate("plot.count_of_threshold", self.lang, number=count, threshold=threshold)
+        return text, "∞" if count >= INFINITY else str(count)
+
+    # The rows
+
+    def arrange_rows(self, scale: TimeScale, moments: Collection[_Moment]) -> None:
+        """Divide the height among the key, the strip, the lanes and the actions, dropping details if it is small."""
+        lanes = max(len(self.nodes), 1)
+        full = (True, 2, min(3, len(self.series.actions))) if scale.is_linear else (True, 1, 2 + self.has_clock)
+        for layout in (full, (True, 1, 2), (False, 1, 2)):
+            self.is_roomy, self.duration_rows, self.action_rows = layout
+            self.key_rows = max(len(self.wrap_key(self._list_key(scale, *moment))) for moment in moments)
+            if self._measure_lanes() / lanes >= _ROOMY_LANE_EM:
+                break
+        if self._measure_lanes() / lanes < _MIN_LANE_EM:
+            self.action_rows = 1
+        if self._measure_lanes() / lanes < _MIN_LANE_EM:
+            self.key_rows = max(0, self.key_rows + int((self._measure_lanes() - lanes * _MIN_LANE_EM) // LINE_HEIGHT))
+        self.lane_height = max(1.2, min(self._measure_lanes() / lanes, inf if scale.is_linear else _MAX_LANE_EM))
+        self.strip_top = self.key_rows * LINE_HEIGHT + 0.2
+        self.lanes_top = self.strip_top + self.duration_rows * LINE_HEIGHT + STRIP_HEIGHT_EM + _LANE_GAP_EM
+        self.lanes_bottom = self.lanes_top + len(self.nodes) * self.lane_height
+
+    def _measure_lanes(self) -> float:
+        rows = self.key_rows + self.duration_rows + self.action_rows
+        return self.height - rows * LINE_HEIGHT - STRIP_HEIGHT_EM - _LANE_GAP_EM - 0.6
+
+    def get_extent(self) -> tuple[float, float]:
+        """Return the top of the strip and the bottom of the actions, as fractions of the height from the top."""
+        top = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM
+        return top / self.height, min(1, (self.lanes_bottom + 0.3 + self.action_rows * LINE_HEIGHT) / self.height)
+
+    def _list_key(self, scale: TimeScale, series: ResourceSeries, failed: Sequence[str]) -> list[KeyEntry]:
+        """Return the notes, and an entry for each color that may appear without a label."""
+        entries, lang, may_lack_room = [], self.lang, scale.is_linear or scale.is_squeezed
+        nodes = [node for node in series.nodes if node.name in self.nodes]
+        if hidden := len(series.nodes) - len(nodes):
+            entries.append(KeyEntry(translate("placement.more_nodes", lang, count=hidden), gid="omitted"))
+        if series.resource and self.legend:
+            roles = {role for node in nodes for _, role in node.role.changes}
+            roles -= {node.role.current for node in nodes} if self.is_roomy and not may_lack_room else set()
+            entries += [KeyEntry(self._label_role(key), fill) for key, fill in self.role_fills.items() if key in roles]
+            entries.append(KeyEntry(translate("plot.fail_count", lang), self.count_fills[0]))
+            threshold = series.threshold.current
+            entries.append(KeyEntry(format_threshold(threshold, lang), "dashed" if threshold else "", gid="threshold"))
+        if may_lack_room and self.legend:
+            periods = (period for node in nodes for period in node.state.list_periods())
+            states = {state for start, end, state in periods if start <= scale.times[-1] and end >= scale.start}
+            entries += [
+                KeyEntry(self._label_state(key), fill) for key, fill in self.state_fills.items() if key in states
+            ]
+        if scale.is_linear and self.legend:
+            entries += self.format_downtime(series.client)
+        if not scale.is_linear and len(scale.times) > 2:
+            entries.append(KeyEntry(translate("plot.not_to_scale", lang)))
+        if others := [name for name in failed if name != series.resource]:
+            text = translate("plot.other_failures", lang, names=abbreviate_list(others, 2, lang))
+            entries.append(KeyEntry(text, color=self.palette.error, gid=f"select:{others[0]}"))
+        return entries
+
+    # The marks
+
+    def list_marks(self, scale: TimeScale, moment: _Moment) -> list[Mark]:
+        """Return the marks of one moment."""
+        scene, series = Scene(self.ax, self.width, self.height), moment.series
+        self.add_key(scene, self.wrap_key(self._list_key(scale, *moment))[: self.key_rows], 0)
+        self.add_client(scene, scale, series.client, self.strip_top, self.duration_rows, is_named=self.is_named)
+        tops = {name: self.lanes_top + index * self.lane_height for index, name in enumerate(self.nodes)}
+        height = self.lane_height - _LANE_GAP_EM * (1 if self.is_roomy else 0.5)
+        whole = self.series.crop(scale.start, scale.end)  # The heights of the counts must not change during a step.
+        counts = [count for node in whole.nodes for _, count in node.fail_count.changes if count < INFINITY]
+        highest = max([*counts, *(threshold or 3 for _, threshold in whole.threshold.changes)])
+        for node in (node for node in series.nodes if node.name in tops):
+            top = tops[node.name]
+            floor = top + height - (_BAR_HEIGHT_EM if self.is_roomy else _THIN_BAR_HEIGHT_EM)
+            lane = _Lane(top, floor, top + height, highest)
+            rect = Rect(self.width / 2, top + height / 2, self.width, height)
+            scene.marks.append(Box(rect, self.lane_fill, zorder=1, gid="lane"))
+            scene.marks.append(Label(-NAME_GAP_EM, rect.y, self.node_names[node.name], align="right", gid="name"))
+            self._add_roles(scene, scale, node, lane)
+            if series.resource:
+                self._add_counts(scene, scale, node, lane, series.threshold)
+            self._add_states(scene, scale, node, lane)
+        heights = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM, self.lanes_bottom - _LANE_GAP_EM
+        self.add_present(scene, scale, heights)
+        self.add_actions(scene, scale, series.actions, self._list_changes(series), heights, self.action_rows)
         return scene.marks
 
-    def _snap(self, time: float) -> float:
-        """Round a time to a pixel, so that events in quick succession share their artists."""
-        step = (self.right - self.left) / self.width / 12
-        return self.timeline.end - step * int((self.timeline.end - time) / step)
+    def _add_roles(self, scene: Scene, scale: TimeScale, node: NodeSeries, lane: _Lane) -> None:
+        for start, end, role in (period for period in node.role.list_periods() if period.value):
+            gid = f"{'current-' * (end == inf)}role:{node.name}={role}"
+            rect = self.add_bar(scene, scale, (start, end), (lane.floor, lane.bottom), self.role_fills[role], gid)
+            if self.is_roomy and (end == inf or role != "running"):
+                self.label_bar(scene, rect, [self._label_role(role)], None if role in _PALE_ROLES else self.background)
 
-    def _add_strip(self, scene: Scene, top: float, name: str, periods: Sequence[Period], time: float) -> None:
-        scene.add(Label(0, top + 0.6, shorten_text(name, 0.4 * self.width, SMALL_FONT_SCALE), align="left"))
-        y = top + 1.25 + _STRIP_HEIGHT / 2
-        scene.reserve(Rect(self.width / 2, y, self.width, _STRIP_HEIGHT))
-        visible = [period for period in periods if period.start <= time and period.end >= self.left]
-        for period in visible:
-            is_down = period.fill == self.palette.error
-            left = (
-                0 if period is periods[0] and not (period.start or is_down) else max(0, self._locate(period.start)[0])
+    def _add_counts(
+        self, scene: Scene, scale: TimeScale, node: NodeSeries, lane: _Lane, thresholds: StepSeries[int]
+    ) -> None:
+        error = self.palette.error
+        for start, end, count in reversed(node.fail_count.list_periods()):
+            threshold = thresholds.get(end - MILLISECOND / 2)
+            is_reached, left, right = count >= (threshold or INFINITY), scale.locate(start), scale.locate(end)
+            rect, texts = Rect((left + right) / 2, lane.label_y, right - left, 1), self._label_count(count, threshold)
+            color = error if is_reached else None if count else self.palette.muted
+            if count:
+                fill, heights = self.count_fills[is_reached], (lane.locate(count), lane.floor)
+                self.add_bar(scene, scale, (start, end), heights, fill, f"failcount:{node.name}", 1.6)
+            if end == inf:
+                self.label_bar(scene, rect, texts, color, "right", bold=bool(count), gid=f"current-count:{node.name}")
+            elif count:
+                self.label_bar(scene, rect, texts[1:], color, "right", bold=True, gid=f"count:{node.name}")
+        for start, end, threshold in thresholds.list_periods():
+            left, right, y = scale.locate(start), scale.locate(end), lane.locate(threshold)
+            if threshold and right > left:
+                scene.marks.append(Rule((left, y), (right, y), error, is_dashed=True, gid=f"threshold:{threshold}"))
+
+    def _add_states(self, scene: Scene, scale: TimeScale, node: NodeSeries, lane: _Lane) -> None:
+        runs = [period for period in node.role.list_periods() if period.value]
+        for start, end, state in reversed(node.state.list_periods()):
+            if state == "online":
+                continue
+            gid, zorder = f"{'current-' * (end == inf)}state:{node.name}={state}", 1.4 if state == "fenced" else 1.3
+            rect = self.add_bar(
+                scene, scale, (start, end), (lane.top, lane.bottom), self.state_fills[state], gid, zorder
             )
-            width = max(self._locate(min(period.end, self._snap(time)))[0] - left, _MIN_OUTAGE_WIDTH)
-            rect = Rect(left + width / 2, y, width, _STRIP_HEIGHT)
-            is_current = period is visible[-1] and period.end >= time
-            gid = f"current-{period.gid}" if is_current else period.gid
-            scene.marks.append(Box(rect, period.fill, zorder=2.1 if is_down else 2, gid=gid))
-            if text := fit_label(period.labels, width - 0.4, SMALL_FONT_SCALE):
-                scene.marks.append(Label(left + 0.3, y, text, get_background(self.ax) if is_down else None, "left"))
-            elif is_current:  # It has only just begun.
-                x = left + width + 0.25
-                if text := fit_label(period.labels, self.width + 1 - x, SMALL_FONT_SCALE):
-                    scene.marks.append(Label(x, y, text, period.fill if is_down else None, "left"))
-
-    def _add_lines(self, scene: Scene, time: float, view: ClusterView | None) -> Iterator[tuple[str, Any, list[Point]]]:
-        """Add the fail counts, and yield the label, the color and the corners of each line."""
-        counts = {item.id: item.fail_counts for item in view.resources} if view else {}
-        curves = []
-        for style, item in enumerate(self.series, _FIRST_SERIES_STYLE):
-            points = item.points
-            if view is not None:  # Several events can share a millisecond, so only the view has the current count.
-                current = counts.get(item.resource, {}).get(item.node, 0)
-                points = [(at, count) for at, count in points[:-1] if at < time or (at == time and count == current)]
-                points.append((self._snap(time), current))
-            if not item.node or any(count for _, count in points):
-                levels = tuple((at, self.levels.get(count, count)) for at, count in points)
-                curves.append(Curve(levels, style, f"failcount:{item.resource}@{item.node}" if item.node else "zero"))
-        for curve in curves or [Curve(((self.timeline.start, 0), (self._snap(time), 0)), _ZERO_STYLE, "zero")]:
-            corners = [self._locate(*curve.points[0])]
-            for x, y in (self._locate(*point) for point in curve.points):
-                corners += [(x, corners[-1][1]), (x, y)]
-            scene.add_line(curve, corners)
-            properties = self.styles[curve.style]
-            color = to_hex(properties["color"])
-            yield properties.get("label", translate("plot.failcounts.empty", self.lang)), color, corners
-
-    def _list_line_labels(self, text: str, color: str, corners: list[Point]) -> Iterator[Label]:
-        """Yield positions along the horizontal parts of a line, from the highest to the lowest."""
-        width = measure_text(text, SMALL_FONT_SCALE)
-        plateaus = sorted(
-            {(a[1], a[0], b[0]) for a, b in pairwise(corners) if a[1] == b[1]}
-            | {(corners[-1][1], corners[-1][0], corners[-1][0])}
-        )
-        raised = [plateau for plateau in plateaus if plateau[0] < self._locate(0)[1]]
-        for offsets in ((-0.75, 0.8), (0.8 + LINE_HEIGHT, -0.75 - LINE_HEIGHT, 0.8 + 2 * LINE_HEIGHT)):
-            for y, left, right in (raised or plateaus)[:6]:
-                for x in (left + 0.3, right - width - 0.4, left - width - 0.4, right + 0.4):
-                    if x > 0 and x + width <= self.width:
-                        yield from (Label(x, y + offset, text, color, "left") for offset in offsets)
-        yield Label(self.width - 0.6, plateaus[0][0] + 0.8, text, color, "right")
-
-    def _add_thresholds(self, scene: Scene, time: float) -> None:
-        """Add the thresholds. A label names its resources, unless it applies to all that are plotted."""
-        periods, owners = defaultdict(set), defaultdict(set)
-        for row in (row for item in self.series for row in item.thresholds if row.start <= time):
-            end = self.right if row.end is None or row.end > time else row.end
-            periods[row.threshold].add((max(row.start, self.timeline.start), end))
-            owners[row.threshold].add(row.resource)
-        plotted = {item.resource for item in self.series if item.node}.union(*owners.values())
-        for value, spans in sorted(periods.items(), reverse=True):
-            level, covered = self.levels.get(value, value), self.left
-            for start, end in sorted(spans):
-                if end > covered:  # Overlapping dashed lines would look solid.
-                    ends, covered = ((max(start, covered), level), (end, level)), end
-                    scene.add_line(
-                        Curve(ends, _THRESHOLD_STYLE, f"threshold:{value}"), [self._locate(*at) for at in ends]
-                    )
-            x, y = self._locate(min(spans)[0], level)
-            names = "" if owners[value] == plotted else abbreviate_list(sorted(owners[value]), 2, self.lang)
-            texts = [f"migration-threshold ({names})", names] if names else ["migration-threshold"]
-            for text in texts:
-                right = self.width - measure_text(text, 1)
-                if scene.place(
-                    Label(at, y - 0.65, text, self.palette.muted, "left") for at in (min(x + 0.3, right), right)
-                ):
+            if rect is None:
+                continue
+            # Where the resource does not run, the label takes the place of its bar.
+            busy = max([start, *(run.end for run in runs if run.start < end)])
+            idle = scale.locate(busy), rect.x + rect.width / 2
+            places = [Rect(sum(idle) / 2, (lane.floor + lane.bottom) / 2, idle[1] - idle[0], 1)] * self.is_roomy
+            for place, align in product([*places, rect._replace(y=lane.label_y)], ("left", "center", "right")):
+                if self.label_bar(scene, place, [self._label_state(state)], align=align, gid="state"):
                     break
+
+    def list_links(self, scale: TimeScale, later: TimeScale | None) -> list[Mark]:
+        """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds."""
+        times = {"earlier": scale.start - MILLISECOND / 2} if self.has_earlier(scale) else {}
+        times |= {"later": later.end} if later else {}
+        links: list[Mark] = []
+        for row, (key, time) in zip(range(self.action_rows), times.items(), strict=False):
+            y, text = self.lanes_bottom + (row + 0.4) * LINE_HEIGHT, translate(f"plot.page.{key}", self.lang)
+            links.append(
+                Label(-(self.indent or 0), y, text, self.palette.accent, "left", gid=f"seek:{1000 * time:.0f}")
+            )
+        return links
+
+    def list_cursor(self, scale: TimeScale, time: float) -> list[Mark]:
+        """Return a dot at a moment before the present. It lies below the lanes, where it covers no data."""
+        if time >= self.timeline.end:
+            return []
+        x = round(4 * scale.locate(time)) / 4  # Events in quick succession share their artist.
+        rect = Rect(min(x, self.width - 0.3), self.lanes_bottom - _LANE_GAP_EM, 0.6, 0.6)
+        return [Box(rect, self.palette.text, rounding=0.3, zorder=2.6, gid="cursor")]

@@ -1,4 +1,4 @@
-"""The figure that is shown after each step: the placement graph and the timeline.
+"""The figure that is shown after each step: the placement graph and the fail count timeline.
 
 It sets its margins directly, because a layout engine would draw everything twice.
 """
@@ -6,24 +6,26 @@ It sets its margins directly, because a layout engine would draw everything twic
 from __future__ import annotations
 
 from collections.abc import Sequence
-from math import inf
+from typing import Final
 
 import matplotlib as mpl
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
-from hasim.cib import INFINITY
-from hasim.plotting._axes import DescribedFigure, create_figure, get_font_size, get_size, measure_text, select_fonts
-from hasim.plotting._time_axis import resolve_source
-from hasim.plotting.failcounts import plot_failcounts
+from hasim.core.errors import check_name
+from hasim.i18n import LANGUAGES
+from hasim.plotting._axes import DescribedFigure, create_figure, get_font_size, get_size, select_fonts
+from hasim.plotting.failcounts import Page, measure_names, plot_failcounts, plot_recent_failcounts
 from hasim.plotting.placement import measure_graph, plot_placement
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import Timeline
+from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.timeline_series import Moment, crop_to_recent
+from hasim.views.timeline_series import ResourceSelection
 
-# These lengths are multiples of the font size.
-_PADDING, _TIMELINE_WIDTH, _TIMELINE_HEIGHT, _MAX_TIMELINE_HEIGHT = 0.4, 29, 16, 30
+_PADDING_EM, _TIMELINE_WIDTH_EM, _MIN_GRAPH_WIDTH_EM, _MAX_TIMELINE_HEIGHT_EM = 0.4, 38, 19.5, 60
+_CONTROLS_WIDTH_EM: Final = 12.5
+"""The space for the Board's buttons in the row of the timeline's title."""
+_GRAPH_SHARE: Final = 0.42
 
 
 def plot_overview(
@@ -35,47 +37,83 @@ def plot_overview(
     title: str | None = None,
     lang: str | None = None,
     legend: bool = True,
-    recent: bool = False,
-    votes: bool = False,
-    moments: Sequence[Moment] = (),
-    only: str = "",
-    since: float = inf,
+    resource: str | None = None,
 ) -> Figure:
-    """Plot the placement graph and the timeline. See `PlotAccessor.__call__`.
+    """Plot the placement graph and the timeline of the whole session. See `PlotAccessor.__call__`.
 
-    `width` and `height` are in inches, and a missing length fits the cluster. `recent` limits the timeline to the last
-    actions. With `moments`, the figure has the artists of all of them; see `hasim.plotting._marks`. `only` selects
-    either "placement" or "failcounts". `since` is the time in seconds at which the latest step began.
+    `width` and `height` are in inches, and a missing length fits the cluster.
     """
-    timeline, lang = resolve_source(session, lang, 0)
-    since = min([since, *(moment.time / 1000 for moment in moments)])
-    if recent:
-        timeline = crop_to_recent(timeline, since)
-    view, em = build_cluster_view(session), get_font_size()
+    lang = lang or session.lang
+    check_name("language", lang, LANGUAGES, "en")  # Fail before a figure is created.
+    ticks = get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
+    axis = ticks + get_font_size(mpl.rcParams["axes.labelsize"]) + 3
+    figure, (left, right), indent = _arrange(session, figure, (width, height), title, "", axis)
+    plot_placement(build_cluster_view(session), ax=left, lang=lang, legend=legend)
+    plot_failcounts(session, ax=right, lang=lang, legend=legend, resource=resource, indent=indent)
+    right.xaxis.set_label_coords(0.5, -ticks / get_size(right)[1])
+    return figure
+
+
+def plot_recent(
+    session: Replay,
+    figure: Figure,
+    size: tuple[float, float],
+    lang: str,
+    *,
+    selection: ResourceSelection | None = None,
+    moments: Sequence[ClusterView] = (),
+    only: str = "",
+) -> list[Page]:
+    """Plot the placement graph and the last actions, and return the pages of the timeline.
+
+    `size` is in inches, and a height of 0 fits the cluster. With `moments`, the figure has the artists of all of them;
+    see `hasim.plotting._marks`. `only` selects either "placement" or "failcounts".
+    """
+    _, axes, indent = _arrange(session, figure, size, None, only, 0)
+    if only != "failcounts":
+        plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=moments)
+    if only == "placement":
+        return []
+    controls = _CONTROLS_WIDTH_EM if moments and not only else 0
+    return plot_recent_failcounts(
+        session, axes[-1], lang, indent, selection=selection, moments=moments, controls=controls
+    )
+
+
+def _arrange(
+    session: Replay,
+    figure: Figure | None,
+    size: tuple[float | None, float | None],
+    title: str | None,
+    only: str,
+    axis: float,
+) -> tuple[Figure, list[Axes], float]:
+    """Return the figure, its Axes, and the indent of the timeline. `axis` is the height of its labels in points."""
+    em, nodes, (width, height) = get_font_size(), tuple(session.world.machines), size
     header = get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
-    (graph_width, graph_height), banner, padding = measure_graph(view), 1.3 * header if title else 0, _PADDING * em
-    width = 72 * width if width else (graph_width + _TIMELINE_WIDTH) * em
+    graph_width, graph_height = measure_graph(build_cluster_view(session))
+    banner, padding, indent = 1.3 * header if title else 0, _PADDING_EM * em, measure_names(nodes)
+    timeline_height = min(11 + min(3.6 * len(nodes), 8 + 1.7 * len(nodes)), _MAX_TIMELINE_HEIGHT_EM) * em + 2 * axis
+    share = graph_width / (graph_width + _TIMELINE_WIDTH_EM) if not width else _GRAPH_SHARE
+    width = 72 * width if width else (graph_width + _TIMELINE_WIDTH_EM) * em
     is_stacked = bool(height and 72 * height > width)
-    height = 72 * height - banner if height else max(graph_height + 1, _TIMELINE_HEIGHT + 3 * votes) * em + header
+    height = 72 * height - banner if height else max((graph_height + 1) * em, timeline_height) + header
     figure = figure or create_figure((width / 72, (height + banner) / 72), layout="none")
     if isinstance(figure, DescribedFigure):
         figure.overview_of = session.world
     figure.set_size_inches(width / 72, (height + banner) / 72)
     if title:
         select_fonts([figure.suptitle(title, y=1 - padding / (height + banner))])
-    x, y = (0, 0) if only else (0, height / 2) if is_stacked else (min(max(0.47 * width, 22 * em), 0.52 * width), 0)
+    split = min(max(share * width, _MIN_GRAPH_WIDTH_EM * em), 0.5 * width)
+    x, y = (0, 0) if only else (0, height / 2) if is_stacked else (split, 0)
+    axes = []
     if only != "failcounts":
-        ax = _prepare_axes(figure, 0, padding, y + padding, (x or width) - padding, height - header)
-        plot_placement(view, ax=ax, lang=lang, legend=legend, moments=[moment.view for moment in moments])
+        axes.append(_prepare_axes(figure, 0, padding, y + padding, (x or width) - padding, height - header))
     if only != "placement":
-        top, ticks = (y or height) - header, get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
-        bottom = max(ticks + get_font_size(mpl.rcParams["axes.labelsize"]) + 2, top - _MAX_TIMELINE_HEIGHT * em)
-        ax = _prepare_axes(figure, 0 if only else 1, x + _measure_count_labels(timeline), bottom, width - 1.2 * em, top)
-        plot_failcounts(timeline, ax=ax, lang=lang, legend=legend, votes=votes, moments=moments, since=since)
-        # Fixed positions save matplotlib from measuring the ticks.
-        ax.xaxis.set_label_coords(0.5, -ticks / get_size(ax)[1])
-        ax.yaxis.set_label_coords(-0.1, 0.5)
-    return figure
+        top = (y or height) - header
+        bottom = max(axis + 1, top - 1.3 * timeline_height) if axis else 1
+        axes.append(_prepare_axes(figure, len(axes), x + padding + indent * em, bottom, width - padding, top))
+    return figure, axes, indent
 
 
 def _prepare_axes(figure: Figure, index: int, left: float, bottom: float, right: float, top: float) -> Axes:
@@ -88,11 +126,4 @@ def _prepare_axes(figure: Figure, index: int, left: float, bottom: float, right:
     for artist in (*ax.texts, *ax.patches, *ax.lines, *ax.collections):
         artist.remove()
     ax.set_position(bounds)
-    ax.set_autoscalex_on(True)
     return ax
-
-
-def _measure_count_labels(timeline: Timeline) -> float:
-    values = {10, *(row.fail_count for row in timeline.fail_counts), *(row.threshold for row in timeline.thresholds)}
-    largest = max(value for value in values if value < INFINITY)
-    return measure_text(str(largest), get_font_size(mpl.rcParams["ytick.labelsize"])) + 11

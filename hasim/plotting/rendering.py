@@ -20,8 +20,10 @@ from hasim.views.palette import LIGHT, Palette
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
+    from hasim.plotting.failcounts import Page
     from hasim.replay.replay import Replay
-    from hasim.views.timeline_series import Moment
+    from hasim.views.cluster import ClusterView
+    from hasim.views.timeline_series import ResourceSelection
 
 CSS_DPI: Final = 96
 RENDER_LOCK: Final = RLock()
@@ -34,10 +36,15 @@ _LAST_FIGURE: Final[dict[object, Figure]] = {}
 
 
 class TimeAxis(TypedDict):
-    """The range of a time axis in simulated seconds, and its edges as fractions of the image from the top left."""
+    """The time axis of some moments, which are given by their indexes.
 
-    start: float
-    end: float
+    The axis is linear between consecutive `times`, which are simulated seconds at `positions` from 0 to 1. Its edges
+    are fractions of the image from the top left.
+    """
+
+    moments: list[int]
+    times: list[float]
+    positions: list[float]
     left: float
     right: float
     top: float
@@ -109,43 +116,54 @@ def encode_figure(
     return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
 
 
-def _locate_time_axis(figure: Figure) -> TimeAxis | None:
-    for ax in figure.axes:
-        if ax.get_gid() == "time":
-            start, end, left, bottom, right, top = map(float, (*ax.get_xlim(), *ax.get_position().extents))
-            return {"start": start, "end": end, "left": left, "right": right, "top": 1 - top, "bottom": 1 - bottom}
-    return None
+def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
+    left, bottom, right, top = map(float, figure.axes[-1].get_position().extents)
+    return {
+        "moments": page.moments,
+        "times": list(page.scale.times),
+        "positions": [position / page.scale.width for position in page.scale.positions],
+        "left": left,
+        "right": right,
+        "top": 1 - top + page.top * (top - bottom),
+        "bottom": 1 - top + page.bottom * (top - bottom),
+    }
 
 
 def render_moments(
-    session: Replay, moments: Sequence[Moment], size: tuple[float, float], palette: Palette, **options: Any
-) -> tuple[str, str, TimeAxis | None]:
-    """Return an inline SVG element of `size` CSS pixels, the alternative text of its result, and its time axis.
+    session: Replay,
+    moments: Sequence[ClusterView],
+    size: tuple[float, float],
+    palette: Palette,
+    *,
+    lang: str,
+    only: str = "",
+    selection: ResourceSelection | None = None,
+) -> tuple[str, str, list[TimeAxis]]:
+    """Return an inline SVG element of `size` CSS pixels, the alternative text of its result, and its time axes.
 
     An element that belongs to only some `moments` has a ``data-moments`` attribute with a 0 or 1 for each of them.
-    `options` are passed to `plot_overview`.
+    The keywords are passed to `plot_recent`.
     """
     with open_figure(palette=palette) as blank:
         from matplotlib import rcParams
 
         from hasim.plotting._axes import get_alt_text
         from hasim.plotting._svg import render_svg
-        from hasim.plotting.overview import plot_overview
+        from hasim.plotting.overview import plot_recent
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
-        width, height = (pixels / CSS_DPI for pixels in size)
-        key = (palette, *options.items())
+        inches, key = (size[0] / CSS_DPI, size[1] / CSS_DPI), (palette, lang, only)
         figure = _LAST_FIGURE.pop(key, blank)
-        plot_overview(session, figure=figure, width=width, height=height, recent=True, moments=moments, **options)
+        pages = plot_recent(session, figure, inches, lang, selection=selection, moments=moments, only=only)
         figure.set_frameon(False)
         svg = render_svg(figure)
         _LAST_FIGURE.clear()
         _LAST_FIGURE[key] = figure
-        alt_text, axis = get_alt_text(figure), _locate_time_axis(figure)
+        alt_text, axes = get_alt_text(figure), [_locate_time_axis(figure, page) for page in pages]
     # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
     svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", svg, flags=re.DOTALL)
     svg = re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
-    return svg, alt_text, axis
+    return svg, alt_text, axes
 
 
 def render_overview(
@@ -156,14 +174,14 @@ def render_overview(
     palette: Palette = LIGHT,
     pixel_ratio: float = 2,
     file_format: str = "png",
-    **options: Any,
+    selection: ResourceSelection | None = None,
 ) -> RenderedPlot:
     """Render the placement and the recent fail counts at `size` CSS pixels, or compactly for a cell's output."""
     with open_figure(palette=palette) as figure:
-        from hasim.plotting.overview import plot_overview
+        from hasim.plotting.overview import plot_recent
 
         width, height = (pixels / CSS_DPI for pixels in size or (CELL_WIDTH_PIXELS, 0))
-        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True, **options)
+        plot_recent(session, figure, (width, height), lang, selection=selection)
         return encode_figure(figure, file_format, pixel_ratio, compact=size is None)
 
 

@@ -786,8 +786,14 @@ class Replay:
         """
         return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
 
-    def timeline(self) -> Timeline:
+    def timeline(self, *, actions: int | None = None) -> Timeline:
         """Return the data behind `placement`, `failcounts`, `downtime`, and the time plots, without using pandas.
+
+        Parameters
+        ----------
+        actions : int, optional
+            Return only a recent part that has at least this many of the user's actions, which is faster in a long
+            session. By default, the timeline covers the whole session.
 
         Returns
         -------
@@ -802,7 +808,7 @@ class Replay:
         from hasim.replay.timeline import TimelineBuilder
 
         self._timeline = self._timeline or TimelineBuilder()
-        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps)
+        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps, actions)
 
     def _check_node(self, node: str) -> None:
         check_name("node", node, self.world.machines, self.lang)

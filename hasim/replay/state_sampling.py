@@ -10,7 +10,6 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
-from typing import NamedTuple
 
 from hasim.cib import Cib, Element
 from hasim.cluster import Simulation, World
@@ -25,6 +24,7 @@ from hasim.cluster.status.cluster_status import (
 )
 from hasim.cluster.status.http_client import DOUBLE, OK, ClientResponse, probe_website
 from hasim.cluster.status.service_availability import (
+    IGNORED_DIRECTORIES,
     Service,
     ServicePart,
     ServiceState,
@@ -39,6 +39,7 @@ from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import RunAction
+from hasim.replay.node_states import NodeStateReader
 from hasim.replay.steps import Step, apply_input
 from hasim.util.execution_budget import BudgetExceeded, BudgetPause, limit_input
 
@@ -51,7 +52,7 @@ class SampledConfiguration:
 
     `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
     have clients, and `disabled` lists the services whose target role is Stopped. `website` is the service that
-    contains the web server, if there is exactly one.
+    contains the web server, if there is exactly one. `members` lists the primitives of each resource.
     """
 
     primitives: tuple[str, ...] = ()
@@ -62,14 +63,7 @@ class SampledConfiguration:
     promotable: frozenset[str] = frozenset()
     thresholds: Mapping[str, int] = field(default_factory=dict)
     website: str = ""
-
-
-class Membership(NamedTuple):
-    """The votes that a node counts. `state` is "quorate", "inquorate", "stopped" (no Corosync) or "off"."""
-
-    state: str
-    votes: int = 0
-    expected: int = 0
+    members: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +71,8 @@ class StateSample:
     """The state from `time` (seconds) until the next sample.
 
     `roles` and `fail_counts` are keyed by (primitive, node). `down` maps each unavailable resource to the reason, and
-    `providers` maps each available one to its nodes. `response` is None if there is no website.
+    `providers` maps each available one to its nodes. `response` is None if there is no website. For `node_states`,
+    see `NodeStateReader.read`.
     """
 
     time: float = field(compare=False)
@@ -85,7 +80,7 @@ class StateSample:
     roles: Mapping[tuple[str, str], str]
     fail_counts: Mapping[tuple[str, str], int]
     down: Mapping[str, str]
-    membership: Mapping[str, Membership]
+    node_states: Mapping[str, str]
     providers: Mapping[str, tuple[str, ...]]
     response: ClientResponse | None
 
@@ -98,6 +93,7 @@ class StateSampler:
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
         self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
+        self._node_states = NodeStateReader()
         self._assessed: object = None
         self._down: dict[str, str] = {}
         self._providers: dict[str, tuple[str, ...]] = {}
@@ -128,12 +124,11 @@ class StateSampler:
                     self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
                 else:
                     self._down[name] = _explain_outage(service, served, activity)
-        membership = {node: _read_membership(world, node) for node in world.nodes}
-        counts = read_fail_counts(world)
-        return StateSample(world.time / 1000, catalog, roles, counts, self._down, membership, self._providers, response)
+        counts, states = read_fail_counts(world), self._node_states.read(world)
+        return StateSample(world.time / 1000, catalog, roles, counts, self._down, states, self._providers, response)
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
-        """Return the distinct states during a step, and whether the step is a command that changed the cluster.
+        """Return the distinct states during a step, and whether the step is a command that changed anything.
 
         The result is cached in the step, so that its caption and the timeline share one replay.
         """
@@ -177,13 +172,6 @@ class StateSampler:
         return activity, running
 
 
-def _read_membership(world: World | Simulation, node: str) -> Membership:
-    corosync = world.stacks[node].corosync
-    if corosync is None or not corosync.expected:
-        return Membership("off" if world.machines[node].power == "off" else "stopped")
-    return Membership("quorate" if corosync.quorate else "inquorate", corosync.total, corosync.expected)
-
-
 def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
     if served.by:
         return "multiple active"
@@ -214,13 +202,14 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         for top in cluster.resources
         if isinstance(top, Bundle) or (isinstance(top, Clone) and top.promotable)
     }
-    resources, services, disabled = {}, [], set()
+    resources, primitives, services, disabled = {}, {}, [], set()
     promotable: set[str] = set()
     for top in cib.resources.children:
         is_clone, promoted = top.tag not in ("primitive", "group"), promoted_max.get(top.id, 0)
         clone_max = read_clone_max(top, cib, int(world.now), world.timezone)
         for element in (element for element in top.walk() if element.tag in _RESOURCE_TAGS):
             members = _list_members(element)
+            primitives[element.id] = tuple(members)
             # A disabled group member also stops the members after it; the rest of the group still serves.
             wanted = list(takewhile(enabled.__contains__, members)) or members
             selected = _select_parts(map(parts.get, wanted))
@@ -241,6 +230,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         promotable=frozenset(promotable),
         thresholds=read_thresholds(cib, int(world.now), world.timezone),
         website=websites[0] if len(websites) == 1 else "",
+        members=primitives,
     )
 
 
@@ -269,6 +259,7 @@ class _SampledWorld(Simulation):
         self.has_intervened = False
         self._sampler = sampler
         self._baseline = self._capture() if is_command else None
+        self._machines_before = dict(self.machines)
 
     @property
     def time(self) -> int:
@@ -287,13 +278,17 @@ class _SampledWorld(Simulation):
         self.detect_intervention()
         stepped = super().step()
         if self._baseline is not None:
-            self._baseline = self._capture()
+            self._baseline, self._machines_before = self._capture(), dict(self.machines)
         return stepped
 
     def detect_intervention(self) -> None:
         """Detect changes between two events, which are caused by the command rather than by the cluster."""
-        if self._baseline is not None and self._baseline != self._capture():
+        if self._baseline is not None and (self._has_changed_files() or self._baseline != self._capture()):
             self.has_intervened, self._baseline = True, None
+
+    def _has_changed_files(self) -> bool:
+        pairs = ((old, self.machines.get(name, old)) for name, old in self._machines_before.items())
+        return not all(old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES) for old, new in pairs)
 
     def _capture(self) -> object:
         with BudgetPause():

@@ -5,27 +5,25 @@ Except in `ServiceSpan`, times are simulated seconds since the start of the sess
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from typing import NamedTuple, TypeVar
+from dataclasses import dataclass, field, replace
+from itertools import groupby
+from typing import Final, NamedTuple, TypeVar
 
 from hasim.cluster import World
 from hasim.cluster.status.http_client import OK
 from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServicePartKind
-from hasim.replay.inputs import FaultAction, RunAction
-from hasim.replay.state_sampling import Membership, SampledConfiguration, StateSample, StateSampler
+from hasim.replay.action_markers import ActionMarker, mark_action
+from hasim.replay.inputs import RunAction
+from hasim.replay.state_sampling import SampledConfiguration, StateSample, StateSampler
 from hasim.replay.steps import Step
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")
 
-_COMMAND_VERBS = {
-    "kill", "cleanup", "refresh", "move", "migrate", "ban", "unmove", "unmigrate", "clear", "standby", "unstandby",
-    "online", "reboot", "fence", "confirm", "start", "stop", "restart", "enable", "disable", "manage", "unmanage",
-    "maintenance", "configure", "create", "delete",
-}  # fmt: skip
+WEBSITE: Final = ""
+"""The name of the website among the services, which no resource can have."""
 
 
 class PlacementInterval(NamedTuple):
@@ -67,7 +65,7 @@ class OutageInterval(NamedTuple):
 
 
 class ServiceSpan(NamedTuple):
-    """A period, in milliseconds, in which the same nodes provided the main service. It was down if there are none.
+    """A period, in milliseconds, in which the same nodes provided a service. It was down if there are none.
 
     The current period ends at the current time. `address` is where a website was served.
     """
@@ -76,23 +74,23 @@ class ServiceSpan(NamedTuple):
     end: int
     nodes: tuple[str, ...]
     address: str = ""
+    is_current: bool = False
 
 
-class MembershipInterval(NamedTuple):
-    """A period in which a cluster node had the same votes and quorum state."""
+class NodeStateInterval(NamedTuple):
+    """A period in which a node was in one of the states of `NodeStateReader.read`."""
 
     node: str
-    membership: Membership
+    state: str
     start: float
     end: float | None
 
 
-class ActionMarker(NamedTuple):
-    """A marker for a user action or a fencing event. `name` is a word from the command, a fault kind, or "fenced"."""
+class FenceEvent(NamedTuple):
+    """The confirmation that a node was fenced."""
 
     time: float
-    name: str
-    is_command: bool = False
+    node: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,9 +108,21 @@ class Timeline:
     cloned : frozenset of str
         The resources that may run on several nodes at once.
     main_resource : str
-        The resource that `service_spans` describes, or "" if they describe the website.
-    placement, fail_counts, thresholds, outages, actions, membership, service_spans : tuple
+        The resource that `service_spans` describes, or `WEBSITE`.
+    placement, fail_counts, thresholds, outages, actions, node_states, fencings : tuple
         The rows, ordered by time.
+    outage_reasons : tuple of OutageInterval
+        The outages of the resources and of `WEBSITE`, split wherever the reason changed.
+    spans : mapping of str to tuple of ServiceSpan
+        The periods of `WEBSITE` and of each service, starting with those that clients are most likely to use.
+    configuration : SampledConfiguration
+        The current configuration.
+    is_partial : bool
+        Whether the session began before `start`.
+    origin : float
+        The start of the session in epoch seconds.
+    timezone : str
+        The time zone of the nodes' clocks.
     """
 
     start: float
@@ -127,9 +137,20 @@ class Timeline:
     thresholds: tuple[ThresholdInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[ActionMarker, ...] = ()
-    membership: tuple[MembershipInterval, ...] = ()
-    main_resource: str = ""
-    service_spans: tuple[ServiceSpan, ...] = ()
+    node_states: tuple[NodeStateInterval, ...] = ()
+    fencings: tuple[FenceEvent, ...] = ()
+    outage_reasons: tuple[OutageInterval, ...] = ()
+    main_resource: str = WEBSITE
+    spans: Mapping[str, tuple[ServiceSpan, ...]] = field(default_factory=dict)
+    configuration: SampledConfiguration = field(default_factory=SampledConfiguration)
+    is_partial: bool = False
+    origin: float = 0
+    timezone: str = "UTC"
+
+    @property
+    def service_spans(self) -> tuple[ServiceSpan, ...]:
+        """The periods of the main service."""
+        return self.spans.get(self.main_resource, ())
 
     def resolve_end(self, end: float | None) -> float:
         """Return the end of an interval, which is the current time if it is still open."""
@@ -141,10 +162,14 @@ class Timeline:
 
 
 class _StepTrace(NamedTuple):
+    """What happened during a step. `started` has the resources that were expected to run before it."""
+
     step: Step | None
     samples: Sequence[StateSample]
-    fail_counts: Sequence[FailCountChange]
-    actions: Sequence[ActionMarker]
+    started: frozenset[str]
+    fail_counts: Sequence[FailCountChange] = ()
+    action: ActionMarker | None = None
+    fencings: Sequence[FenceEvent] = ()
 
 
 class TimelineBuilder:
@@ -153,7 +178,7 @@ class TimelineBuilder:
     def __init__(self) -> None:
         self._sampler = StateSampler()
         self._traces: list[_StepTrace] = []
-        self._cached: tuple[World, Timeline] | None = None
+        self._cached: dict[int | None, tuple[World, Timeline]] = {}
 
     def copy(self) -> TimelineBuilder:
         """Return an independent builder that starts with the samples taken so far."""
@@ -161,43 +186,89 @@ class TimelineBuilder:
         other._traces = list(self._traces)
         return other
 
-    def build(self, world: World, setup: Sequence[Step], history: Sequence[Step]) -> Timeline:
-        """Build the timeline starting at `world`. The `setup` steps of an exercise get no action markers."""
+    def build(self, world: World, setup: Sequence[Step], history: Sequence[Step], actions: int | None) -> Timeline:
+        """Build the timeline starting at `world`, or a part of it that has at least the last `actions` actions.
+
+        The `setup` steps of an exercise get no action markers.
+        """
         steps, traces = (*setup, *history), self._traces
-        if self._cached and self._cached[0] is (steps[-1].world if steps else world):
-            return self._cached[1]
+        cached = self._cached.get(actions)
+        if cached and cached[0] is (steps[-1].world if steps else world):
+            return cached[1]
         if not traces:
             first = self._sampler.sample(world)
-            counts = first.fail_counts.items()
-            initial = [FailCountChange(first.time, node, name, count, "initial") for (name, node), count in counts]
-            traces.append(_StepTrace(None, [first], initial, ()))
+            traces.append(_StepTrace(None, [first], frozenset(first.catalog.resources) - first.catalog.disabled))
         for index, step in enumerate(steps, 1):
             if index == len(traces) or traces[index].step is not step:
-                samples, has_intervened = self._sampler.sample_step(world, step)
-                previous = traces[index - 1].samples[-1]
-                has_stopped = bool(previous.roles.keys() - samples[0].roles.keys())
-                actions = _find_actions(world, step, has_intervened, has_stopped) if index > len(setup) else ()
-                traces[index:] = [_StepTrace(step, samples, [*_diff_fail_counts(previous, samples, step)], [*actions])]
+                traces[index:] = [self._trace(world, step, traces[index - 1], is_marked=index > len(setup))]
             world = step.world
-        self._cached = world, _assemble(traces[: len(steps) + 1], world)
-        return self._cached[1]
+        traces = traces[: len(steps) + 1]
+        start = 0 if actions is None else _find_recent_start(traces, actions)
+        self._cached[actions] = world, _assemble(traces[start:], world)
+        return self._cached[actions][1]
+
+    def _trace(self, before: World, step: Step, earlier: _StepTrace, *, is_marked: bool) -> _StepTrace:
+        samples, has_intervened = self._sampler.sample_step(before, step)
+        previous = earlier.samples[-1]
+        is_marked = is_marked and (has_intervened or not isinstance(step.input.action, RunAction))
+        new = set[str]().union(*map(_list_started, earlier.samples)) - earlier.started
+        return _StepTrace(
+            step,
+            samples,
+            earlier.started | new if new else earlier.started,
+            list(_diff_fail_counts(previous, samples, step)),
+            mark_action(before, step, previous, samples) if is_marked else None,
+            [
+                FenceEvent(item.time / 1000, item.target)
+                for item in step.records
+                if isinstance(item, FenceSuccessRecord)
+            ],
+        )
+
+
+def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
+    """Return the index of the trace before the last `actions` actions, and before any outage that ends among them."""
+    start = len(traces) - 1
+    while start and actions:
+        actions -= traces[start].action is not None
+        start -= 1
+    outages = [_list_outages(sample).keys() for trace in traces[start:] for sample in trace.samples]
+    ending = set(outages[0]) - set(outages[0]).intersection(*outages)
+    while start and (ending := ending & _list_outages(traces[start].samples[0]).keys()):
+        start -= 1
+    return start
+
+
+def _list_outages(sample: StateSample) -> Mapping[str, str]:
+    """Return the reason for each resource that is down, and for the website."""
+    response = sample.response
+    return {**sample.down, WEBSITE: response.seen} if response and response.seen != OK else sample.down
 
 
 def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
-    samples = [sample for trace in traces for sample in trace.samples]
+    samples = [next(same) for _, same in groupby(sample for trace in traces for sample in trace.samples)]
     catalogs = list({id(sample.catalog): sample.catalog for sample in reversed(samples)}.values())
-    samples = list(_exclude_first_starts(_backdate_website(samples, catalogs[0])))
+    samples = list(_exclude_first_starts(_backdate_website(samples, catalogs[0]), traces[0].started))
     placement = find_intervals((sample.time, sample.roles) for sample in samples)
     thresholds = find_intervals((sample.time, sample.catalog.thresholds) for sample in samples)
-    membership = find_intervals((sample.time, sample.membership) for sample in samples)
+    states = find_intervals((sample.time, sample.node_states) for sample in samples)
+    reasons = find_intervals((sample.time, _list_outages(sample)) for sample in samples)
     # A primitive that was later added to a group is reported as part of that group only.
     nested = catalogs[0].resources.keys() - set(catalogs[0].services)
     services = [name for catalog in catalogs for name in catalog.services if name not in catalog.disabled | nested]
     known = {name: service for catalog in reversed(catalogs) for name, service in catalog.resources.items()}
-    candidates = [] if any(sample.response for sample in samples) else services
-    main = max(candidates, key=lambda name: (name in catalogs[0].services, _rank_service(known[name])), default="")
+    ranked = sorted(
+        dict.fromkeys(services),
+        key=lambda name: (name in catalogs[0].services, _rank_service(known[name])),
+        reverse=True,
+    )
+    first, has_website = samples[0], any(sample.response for sample in samples)
+    counts = [FailCountChange(first.time, node, name, n, "initial") for (name, node), n in first.fail_counts.items()]
+    counts += [
+        change for trace in traces for change in trace.fail_counts if trace is not traces[0] or change.time > first.time
+    ]
     return Timeline(
-        start=samples[0].time,
+        start=first.time,
         end=world.time / 1000,
         nodes=tuple(world.machines),
         primitives=tuple(dict.fromkeys(name for catalog in catalogs for name in catalog.primitives)),
@@ -205,13 +276,19 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         services=tuple(dict.fromkeys(services)),
         cloned=frozenset(name for catalog in catalogs for name, service in catalog.resources.items() if service.clone),
         placement=tuple(PlacementInterval(*key, role, start, end) for key, role, start, end in placement),
-        fail_counts=tuple(change for trace in traces for change in trace.fail_counts),
+        fail_counts=tuple(counts),
         thresholds=tuple(ThresholdInterval(*row) for row in thresholds),
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
-        actions=tuple(action for trace in traces for action in trace.actions),
-        membership=tuple(MembershipInterval(*row) for row in membership),
-        main_resource=main,
-        service_spans=find_service_spans(samples, main, world.time),
+        outage_reasons=tuple(OutageInterval(*row) for row in reasons),
+        actions=tuple(trace.action for trace in traces[1:] if trace.action),
+        node_states=tuple(NodeStateInterval(*row) for row in states),
+        fencings=tuple(event for trace in traces for event in trace.fencings),
+        main_resource=WEBSITE if has_website or not ranked else ranked[0],
+        spans={name: find_service_spans(samples, name, world.time) for name in (WEBSITE, *ranked)},
+        configuration=catalogs[0],
+        is_partial=traces[0].step is not None,
+        origin=world.start,
+        timezone=world.timezone,
     )
 
 
@@ -226,14 +303,16 @@ def _backdate_website(samples: Iterable[StateSample], latest: SampledConfigurati
             yield sample
 
 
-def _exclude_first_starts(samples: Iterable[StateSample]) -> Iterator[StateSample]:
+def _list_started(sample: StateSample) -> set[str]:
+    failed = (name for name, reason in sample.down.items() if reason not in ("not running", "not promoted"))
+    return {*sample.providers, *failed}
+
+
+def _exclude_first_starts(samples: Iterable[StateSample], earlier: Iterable[str]) -> Iterator[StateSample]:
     """Remove from `down` the resources that were created or enabled during the session and have not yet started."""
-    started: set[str] = set()
-    for index, sample in enumerate(samples):
-        if index == 0:
-            started.update(sample.catalog.resources.keys() - sample.catalog.disabled)
-        started.update(sample.providers)
-        started.update(name for name, reason in sample.down.items() if reason not in ("not running", "not promoted"))
+    started = set(earlier)
+    for sample in samples:
+        started |= _list_started(sample)
         if started.issuperset(sample.down):
             yield sample
         else:
@@ -254,7 +333,7 @@ def _rank_service(service: Service) -> tuple[bool, ...]:
 
 
 def find_service_spans(samples: Iterable[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
-    """Return the periods of a resource or, if `resource` is empty, of the website."""
+    """Return the periods of a resource, or of `WEBSITE`."""
 
     def read_states() -> Iterator[tuple[float, dict[str, tuple[tuple[str, ...], str]]]]:
         down = ((), "")
@@ -271,7 +350,7 @@ def find_service_spans(samples: Iterable[StateSample], resource: str, end_ms: in
             yield sample.time, {resource: state} if state else {}
 
     return tuple(
-        ServiceSpan(round(start * 1000), end_ms if end is None else round(end * 1000), *state)
+        ServiceSpan(round(start * 1000), end_ms if end is None else round(end * 1000), *state, end is None)
         for _, state, start, end in find_intervals(read_states())
     )
 
@@ -321,24 +400,3 @@ def _diff_fail_counts(previous: StateSample, samples: Iterable[StateSample], ste
                 cause = causes.get((sample.time, name, node), "synchronized" if count else "lost")
                 yield FailCountChange(sample.time, node, name, count, cause)
         previous = sample
-
-
-def _find_actions(before: World, step: Step, has_intervened: bool, has_stopped: bool) -> Iterator[ActionMarker]:
-    action, time = step.input.action, before.time / 1000
-    if isinstance(action, FaultAction):
-        yield ActionMarker(time, action.kind)
-    elif isinstance(action, RunAction) and has_intervened:
-        text = " ".join([action.line, *(reply for reply in action.typed or () if isinstance(reply, str))])
-        words = ["kill" if word in ("pkill", "killall") else word for word in re.findall(r"\w[\w./=-]*", text)]
-        # Never label with an argument or an assignment, which could be a password.
-        program = re.match(r"\s*(?:\S*/)?([\w-]+)", action.line)
-        if has_stopped:
-            default = "kill"
-        elif program:
-            default = program[1]
-        else:
-            default = "sh"
-        yield ActionMarker(time, next((word for word in words if word in _COMMAND_VERBS), default), is_command=True)
-    yield from (
-        ActionMarker(record.time / 1000, "fenced") for record in step.records if isinstance(record, FenceSuccessRecord)
-    )

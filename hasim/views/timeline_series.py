@@ -1,173 +1,417 @@
-"""Series and alternative text for the fail-count and placement-history plots."""
+"""The series of the time plots, the choice of the resource that the timeline follows, and their alternative text."""
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Collection
-from dataclasses import replace
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass, replace
+from functools import partial
 from itertools import pairwise
 from math import inf
-from typing import NamedTuple
+from operator import itemgetter
+from typing import Final, Generic, NamedTuple, Self, TypeVar
 
-from hasim.cib import INFINITY
-from hasim.i18n import format_list, translate
-from hasim.replay.timeline import ActionMarker, PlacementInterval, Timeline
+from hasim.cluster.status.service_availability import ServicePartKind
+from hasim.i18n import format_list, has_message, translate
+from hasim.i18n.display import format_seconds
+from hasim.replay.action_markers import ActionMarker
+from hasim.replay.timeline import WEBSITE, PlacementInterval, ServiceSpan, Timeline
 from hasim.views.cluster import ClusterView
-from hasim.views.service import format_seconds, measure_downtime
+from hasim.views.labels import abbreviate_list, format_fail_count
 
-RECENT_ACTIONS = 12
-"""The number of recent actions shown in the figure that is displayed after each step."""
-_MAX_DESCRIBED = 8
+RECENT_ACTIONS: Final = 12
+"""The largest number of actions that the Board's timeline shows at once."""
+CONFLICTS: Final = ("double address", "multiple active")
+"""The reasons for an outage in which the service runs on too many nodes."""
+_TRANSIENT_SECONDS: Final = 1.5
+"""A node passes through shorter states whenever it joins the cluster or is reset."""
+_EPSILON_SECONDS: Final = 1e-6
+_MAX_DESCRIBED: Final = 8
+_V = TypeVar("_V")
 
 
-class PlacementSegment(NamedTuple):
-    """A period, in seconds, in which a primitive ran on the same nodes in the same roles."""
+class Period(NamedTuple, Generic[_V]):
+    """A value from `start` to `end` seconds. The initial period starts at -inf, and the current one ends at inf."""
 
     start: float
     end: float
-    nodes: tuple[str, ...]
-    promoted: tuple[str, ...]
+    value: _V
 
 
-class Moment(NamedTuple):
-    """A frame or event of the diagram: its time, its state, and the start of its step. Times are in milliseconds."""
+@dataclass(frozen=True, slots=True)
+class StepSeries(Generic[_V]):
+    """A value that changes at certain times. `changes` are (seconds, value) pairs, the first of which is at -inf."""
 
-    time: int
-    view: ClusterView
-    since: float = inf
+    changes: tuple[tuple[float, _V], ...]
 
-    def locate(self, timeline: Timeline) -> float:
-        """Return the position on the timeline in seconds. The view of an event may already include its effects."""
-        changes = [*(span.start / 1000 for span in timeline.service_spans), *(row.time for row in timeline.fail_counts)]
-        time, client = max([self.time / 1000, *(at for at in changes if at <= self.view.time / 1000)]), self.view.client
-        for span in timeline.service_spans:
-            if client and span.start == self.view.time > 0 and bool(span.nodes) != client.served:
-                return min(time, (span.start - 1) / 1000)  # The change comes later within the same millisecond.
-        return time
+    @classmethod
+    def from_changes(cls, initial: _V, changes: Iterable[tuple[float, _V]]) -> Self:
+        """Create a series from chronological changes. Of those at the same time, the last one counts."""
+        kept = [(-inf, initial)]
+        for time, value in dict(changes).items():
+            if value != kept[-1][1]:
+                kept.append((time, value))
+        return cls(tuple(kept))
+
+    @classmethod
+    def from_intervals(cls, rows: Iterable[tuple[_V, float, float | None]], start: float, default: _V) -> Self:
+        """Create a series that begins at `start` from chronological (value, start, end) rows."""
+        rows = list(rows)
+        changes = (pair for value, at, end in rows for pair in ((at, value), (end, default)))
+        initial = rows[0][0] if rows and rows[0][1] <= start else default
+        return cls.from_changes(initial, ((time, value) for time, value in changes if time is not None))
+
+    @property
+    def current(self) -> _V:
+        """The last value."""
+        return self.changes[-1][1]
+
+    def get(self, time: float) -> _V:
+        """Return the value at a time."""
+        return self.changes[max(bisect_right(self.changes, time, key=itemgetter(0)) - 1, 0)][1]
+
+    def crop(self, start: float, end: float) -> Self:
+        """Keep the changes up to `end`, beginning with the one that is in effect just before `start`."""
+        first, last = (bisect_right(self.changes, time, key=itemgetter(0)) for time in (start - _EPSILON_SECONDS, end))
+        return type(self)(self.changes[max(first - 1, 0) : last])
+
+    def with_current(self, time: float, value: _V) -> Self:
+        """Return a series that has `value` from `time` on, instead of any change at that time."""
+        earlier = self.changes[:-1] if self.changes[-1][0] == time and len(self.changes) > 1 else self.changes
+        return type(self)(earlier if earlier[-1][1] == value else (*earlier, (time, value)))
+
+    def list_periods(self) -> list[Period[_V]]:
+        """Return the period of each value."""
+        ends = [*(time for time, _ in self.changes[1:]), inf]
+        return [Period(start, end, value) for (start, value), end in zip(self.changes, ends, strict=True)]
 
 
-def crop_to_recent(timeline: Timeline, keep_from: float) -> Timeline:
-    """Limit a timeline to the last `RECENT_ACTIONS` actions, so that the latest step stays legible.
+class NodeSeries(NamedTuple):
+    """The history of a node, and of one resource on it.
 
-    The time after `keep_from` is kept. So are all outages, because their total covers the whole session.
+    A role is "running", "promoted", "unpromoted", "duplicate", "workers" (only the child processes of a web server are
+    left), or "". A state is "fenced" or one of those of `NodeStateReader.read`.
     """
-    if len(timeline.actions) <= RECENT_ACTIONS:
-        return timeline
-    first = min(keep_from, timeline.actions[-RECENT_ACTIONS].time)
-    start = max(timeline.start, first - max(1, 0.03 * (timeline.end - first)))
-    earlier = {(row.resource, row.node): row for row in timeline.fail_counts if row.time < start}
-    carried = [row._replace(time=start, cause="initial") for row in earlier.values() if row.fail_count]
-    return replace(
-        timeline,
-        start=start,
-        placement=tuple(row for row in timeline.placement if row.end is None or row.end > start),
-        fail_counts=(*carried, *(row for row in timeline.fail_counts if row.time >= start)),
-        thresholds=tuple(row for row in timeline.thresholds if row.end is None or row.end > start),
-        membership=tuple(row for row in timeline.membership if row.end is None or row.end > start),
-        actions=tuple(row for row in timeline.actions if row.time >= start),
+
+    name: str
+    role: StepSeries[str]
+    fail_count: StepSeries[int]
+    state: StepSeries[str]
+
+
+class ClientSeries(NamedTuple):
+    """The history of a service: whether it is "served", "down" or not offered (""), and why it is down."""
+
+    service: str
+    status: StepSeries[str]
+    reason: StepSeries[str]
+
+
+class ResourceSeries(NamedTuple):
+    """Everything that the timeline shows about one primitive. A threshold of 0 means that there is none."""
+
+    resource: str
+    is_exclusive: bool
+    client: ClientSeries
+    threshold: StepSeries[int]
+    nodes: tuple[NodeSeries, ...]
+    actions: tuple[ActionMarker, ...]
+
+    def crop(self, start: float, end: float, view: ClusterView | None = None) -> ResourceSeries:
+        """Return the history from `start` as it was known at `end`, with at least the last action.
+
+        Several events can share a millisecond, so only the diagram's `view` has the exact state of such a moment.
+        """
+        service, status, reason = self.client
+        status, reason = status.crop(start, end), reason.crop(start, end)
+        nodes = [
+            NodeSeries(name, role.crop(start, end), count.crop(start, end), state.crop(start, end))
+            for name, role, count, state in self.nodes
+        ]
+        if view is not None and view.client is not None and service == WEBSITE:
+            status = status.with_current(end, "served" if view.client.served else "down")
+            reason = reason.with_current(end, "" if view.client.served else view.client.result)
+        for shown in (item for item in view.resources if item.id == self.resource) if view else ():
+            for index, (name, role, count, state) in enumerate(nodes):
+                current = "running" if role.current in ("", "duplicate", "workers") else role.current
+                current = "duplicate" if self.is_exclusive and len(shown.running) > 1 else current
+                rest = "workers" if role.current == "workers" and status.current == "served" else ""
+                role = role.with_current(end, current if name in shown.running else rest)
+                nodes[index] = NodeSeries(name, role, count.with_current(end, shown.fail_counts.get(name, 0)), state)
+        stop = bisect_right(self.actions, end, key=itemgetter(0))
+        return self._replace(
+            client=ClientSeries(service, status, reason),
+            threshold=self.threshold.crop(start, end),
+            nodes=tuple(nodes),
+            actions=self.actions[bisect_left(self.actions, start, key=itemgetter(0), hi=max(stop - 1, 0)) : stop],
+        )
+
+
+class PlacementSegment(NamedTuple):
+    """The nodes on which a primitive runs, and those on which it is promoted."""
+
+    nodes: tuple[str, ...] = ()
+    promoted: tuple[str, ...] = ()
+
+
+class ResourceSelection(NamedTuple):
+    """A resource that the user selected at `time` seconds."""
+
+    resource: str
+    time: float = inf
+
+
+def choose_resource(timeline: Timeline, selection: ResourceSelection | None = None) -> str:
+    """Return the primitive that the latest action concerned, or "" if there are no resources.
+
+    An action that concerned none, such as a change of a property, keeps the previous choice. A `selection` applies
+    until a later action concerns another primitive.
+    """
+    configuration = timeline.configuration
+    members, selected = configuration.members, configuration.members.get(selection.resource if selection else "", ())
+    with_clients = {name for service in configuration.services for name in members[service]}
+    failed = list_failed(timeline)
+    order = {name: rank for rank, name in enumerate(_list_by_importance(timeline))}
+
+    def choose(names: Collection[str]) -> str:
+        return min(names, key=lambda name: (name not in selected, name not in failed, order[name]), default="")
+
+    is_complete = len(timeline.actions) < RECENT_ACTIONS
+    actions = [ActionMarker(-inf, "")] * is_complete + list(timeline.actions[-RECENT_ACTIONS:])
+    for action, following in reversed(list(pairwise([*actions, ActionMarker(inf, "")]))):
+        if selection and selected and action.time < selection.time:
+            break
+        start, end = max(action.time, timeline.start + _EPSILON_SECONDS), following.time
+        counts = [row for row in timeline.fail_counts if start <= row.time < end]
+        moved = {
+            row.resource
+            for row in timeline.placement
+            if start <= row.start < end or (row.end is not None and action.time <= row.end < end)
+        }
+        failing = {row.resource for row in counts if row.cause == "failure"}
+        cleared = {row.resource for row in counts if row.cause in ("cleanup", "expired")}
+        named = {name for target in action.targets for name in members.get(target, ())}
+        for names in (
+            failing & with_clients,
+            with_clients.intersection(action.targets),
+            cleared & with_clients,
+            moved & with_clients & named,
+            moved & with_clients,
+            named & with_clients,
+            failing | cleared,  # These are fence devices and the like, which matter less than a service.
+        ):
+            if candidates := names & order.keys():
+                return choose(candidates)
+    return choose([name for name in selected if name in order]) or next(iter(order), "")
+
+
+def _list_by_importance(timeline: Timeline) -> list[str]:
+    """Return the current primitives, starting with the server of the main service and ending with fence devices."""
+    configuration = timeline.configuration
+    names: list[str] = []
+    for service in (configuration.website, *timeline.spans):
+        if service in configuration.resources:
+            parts = configuration.resources[service].parts[::-1]
+            ranked = sorted(parts, key=lambda part: (not part.is_web_server, part.kind is ServicePartKind.ADDRESS))
+            names += [part.id for part in ranked if part.id in configuration.primitives]
+    return list(dict.fromkeys([*names, *configuration.primitives]))
+
+
+def list_failed(timeline: Timeline, view: ClusterView | None = None) -> list[str]:
+    """Return the primitives that have a fail count in `view`, or else at the end of the timeline."""
+    if view is not None:
+        return [resource.id for resource in view.resources if resource.fail_counts]
+    counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts}
+    failed = {name for (name, _), count in counts.items() if count}
+    return [name for name in timeline.configuration.primitives if name in failed]
+
+
+def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
+    """Return the history of the website or, if there is none, of the service that contains `resource`."""
+    configuration, website = timeline.configuration, timeline.spans.get(WEBSITE, ())
+    own = (
+        name for name in configuration.services if resource in configuration.members[name] and name in timeline.spans
     )
+    service = WEBSITE if website and website[-1].is_current else next(own, timeline.main_resource)
+    spans = (("served" if span.nodes else "down", *_convert_span(span)) for span in timeline.spans.get(service, ()))
+    reasons = (row[1:] for row in timeline.outage_reasons if row.resource == service)
+    return ClientSeries(service, *(StepSeries.from_intervals(rows, timeline.start, "") for rows in (spans, reasons)))
+
+
+def _convert_span(span: ServiceSpan) -> tuple[float, float | None]:
+    return span.start / 1000, None if span.is_current else span.end / 1000
+
+
+def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
+    """Return the history of a primitive, or only that of the nodes if `resource` is ""."""
+    start, configuration, is_exclusive = timeline.start, timeline.configuration, resource not in timeline.cloned
+    placement = _build_placement([row for row in timeline.placement if row.resource == resource], timeline)
+    thresholds = (row[1:] for row in timeline.thresholds if row.resource == resource)
+    has_roles = resource in configuration.promotable
+
+    is_web_server = any(part.id == resource and part.is_web_server for part in configuration.parts)
+    website = timeline.spans.get(WEBSITE, ()) if is_web_server else ()
+    servers: StepSeries[tuple[str, ...]] = StepSeries.from_intervals(
+        ((span.nodes, *_convert_span(span)) for span in website), start, ()
+    )
+    times = sorted({time for time, _ in (*placement.changes, *servers.changes)})
+
+    def find_role(node: str, time: float) -> str:
+        segment = placement.get(time)
+        if node not in segment.nodes:
+            return "workers" if node in servers.get(time) and not segment.nodes else ""
+        if has_roles:
+            return "promoted" if node in segment.promoted else "unpromoted"
+        return "duplicate" if is_exclusive and len(segment.nodes) > 1 else "running"
+
+    nodes = []
+    for node in timeline.nodes:
+        roles = [(time, find_role(node, time)) for time in times]
+        counts = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
+        initial = next((row.fail_count for row in counts if row.cause == "initial"), 0)
+        count = StepSeries.from_changes(initial, ((row.time, row.fail_count) for row in counts))
+        nodes.append(
+            NodeSeries(node, StepSeries.from_changes(roles[0][1], roles[1:]), count, _build_states(timeline, node))
+        )
+    client, threshold = build_client_series(timeline, resource), StepSeries.from_intervals(thresholds, start, 0)
+    return ResourceSeries(resource, is_exclusive, client, threshold, tuple(nodes), timeline.actions)
+
+
+def _build_states(timeline: Timeline, node: str) -> StepSeries[str]:
+    """Return the states of a node. It is "fenced" until it rejoins the cluster or the user switches it on."""
+    rows = (row[1:] for row in timeline.node_states if row.node == node)
+    fencings = [event.time for event in timeline.fencings if event.node == node]
+    actions = {action.time for action in timeline.actions}
+    changes: list[tuple[float, str]] = []
+    for start, end, state in StepSeries.from_intervals(rows, timeline.start, "off").list_periods():
+        previous, is_absent = changes[-1][1] if changes else "", state in ("off", "offline")
+        is_transient = end - start < _TRANSIENT_SECONDS and not any(start <= time <= end for time in actions)
+        if state == "off" and is_transient and any(start <= time <= end for time in fencings):
+            changes.append((start, "fenced"))
+        elif previous == "fenced" and is_absent and start not in actions:
+            continue
+        elif not (is_transient and previous in ("offline", "fenced")):
+            changes.append((start, state))
+        for time in (time for time in fencings if start <= time < end):
+            changes += [(time, "fenced")] if is_absent else [(time, "fenced"), (min(time + 0.001, end), state)]
+    return StepSeries.from_changes(changes[0][1], changes[1:])
+
+
+def build_placement_series(timeline: Timeline) -> dict[str, StepSeries[PlacementSegment]]:
+    """Return the placement of each primitive over time."""
+    intervals: dict[str, list[PlacementInterval]] = {name: [] for name in timeline.primitives}
+    for interval in timeline.placement:
+        intervals.get(interval.resource, []).append(interval)
+    return {name: _build_placement(rows, timeline) for name, rows in intervals.items()}
+
+
+def _build_placement(intervals: list[PlacementInterval], timeline: Timeline) -> StepSeries[PlacementSegment]:
+    changes: dict[float, dict[str, str]] = defaultdict(dict, {-inf: {}})
+    for interval in intervals:
+        changes[-inf if interval.start <= timeline.start else interval.start][interval.node] = interval.role
+        if interval.end is not None:
+            changes[interval.end][interval.node] = ""
+    roles, segments = dict.fromkeys(timeline.nodes, ""), []
+    for time in sorted(changes):
+        roles |= changes[time]
+        nodes = tuple(node for node, role in roles.items() if role)
+        segments.append((time, PlacementSegment(nodes, tuple(node for node in nodes if roles[node] == "Promoted"))))
+    return StepSeries.from_changes(segments[0][1], segments[1:])
 
 
 def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
-    """Limit a timeline to some primitives."""
-    primitives = tuple(name for name in timeline.primitives if name in names)
-    return replace(
-        timeline,
-        primitives=primitives,
-        placement=tuple(row for row in timeline.placement if row.resource in names),
-        fail_counts=tuple(row for row in timeline.fail_counts if row.resource in names),
-    )
-
-
-def add_lead_in(timeline: Timeline, fraction: float) -> Timeline:
-    """Extend the initial placement to before time 0 so that the first action does not hide it."""
-    if timeline.start != 0:
-        return timeline
-    start = -fraction * max(timeline.end, 20)
-    return replace(
-        timeline,
-        start=start,
-        placement=tuple(row if row.start else row._replace(start=start) for row in timeline.placement),
-        thresholds=tuple(row if row.start else row._replace(start=start) for row in timeline.thresholds),
-        membership=tuple(row if row.start else row._replace(start=start) for row in timeline.membership),
-    )
-
-
-def build_failcount_series(timeline: Timeline) -> dict[tuple[str, str], list[tuple[float, int]]]:
-    """Return (seconds, fail count) points from start to end, for each (primitive, node) that has had a failure."""
-    series: dict[tuple[str, str], list[tuple[float, int]]] = {}
-    for change in timeline.fail_counts:
-        first = [] if change.cause == "initial" else [(max(0, timeline.start), 0)]
-        series.setdefault((change.resource, change.node), first).append((change.time, change.fail_count))
-    return {key: [*points, (timeline.end, points[-1][1])] for key, points in series.items()}
-
-
-def build_placement_segments(timeline: Timeline) -> dict[str, tuple[PlacementSegment, ...]]:
-    """Divide the history of each primitive into segments. The last one is the current placement."""
-    intervals: dict[str, list[PlacementInterval]] = {name: [] for name in timeline.primitives}
-    for interval in timeline.placement:
-        intervals[interval.resource].append(interval)
-    return {name: _split(rows, timeline) for name, rows in intervals.items()}
-
-
-def _split(intervals: list[PlacementInterval], timeline: Timeline) -> tuple[PlacementSegment, ...]:
-    changes: dict[float, dict[str, str]] = defaultdict(dict, {timeline.start: {}})
-    for interval in intervals:
-        changes[max(interval.start, timeline.start)][interval.node] = interval.role
-        if interval.end is not None:
-            changes[interval.end][interval.node] = ""
-    roles = dict.fromkeys(timeline.nodes, "")
-    segments = []
-    for start, end in pairwise([*sorted(changes), timeline.end]):
-        roles |= changes[start]
-        nodes = tuple(node for node, role in roles.items() if role)
-        segments.append(PlacementSegment(start, end, nodes, tuple(n for n in nodes if roles[n] == "Promoted")))
-    return tuple(segments)
-
-
-def describe_downtime(timeline: Timeline, time: float, lang: str, since: float = inf) -> list[str]:
-    """Return labels, from long to short, for the service's latest outage and total downtime up to `time` seconds.
-
-    The outages after `since` count as one, as they do in the caption of the step that began then.
-    """
-    end = round(1000 * time)
-    outages = [span for span in timeline.service_spans if not span.nodes and span.start <= end]
-    if not outages:
-        return []
-    latest = [span for span in outages if span.end / 1000 > since] or outages[-1:]
-    seconds, total = (format_seconds(measure_downtime(spans, 0, end)) for spans in (latest, outages))
-    keys: tuple[str, ...] = ("latest", "latest.short", "total") if seconds != total else ("downtime",)
-    if outages[-1].end / 1000 < since < inf:  # The latest outage would be mistaken for a result of this step.
-        keys = ("earlier", "total")
-    return [translate(f"plot.service.{key}", lang, seconds=seconds, total=total) for key in keys]
+    """Limit the placement history to some primitives."""
+    return replace(timeline, primitives=tuple(name for name in timeline.primitives if name in names))
 
 
 def format_action(action: ActionMarker, lang: str) -> str:
-    """Return the label of a marker. Words of a command are not translated."""
-    return action.name if action.is_command else translate(f"plot.action.{action.name}", lang)
+    """Return the verb of an action. Words of a command are not translated."""
+    return translate(key, lang) if has_message(key := f"plot.action.{action.name}") else action.name
 
 
-def describe_failcounts(timeline: Timeline, lang: str) -> str:
-    """Return the alternative text of the fail-count plot."""
-    clauses = []
-    for (resource, node), points in build_failcount_series(timeline).items():
-        values = _join_steps(["INFINITY" if count >= INFINITY else str(count) for _, count in points[:-1]])
-        clauses.append(f"{translate('plot.failcounts.series', lang, resource=resource, node=node)}: {values}")
-    clauses = [
-        *(_truncate(clauses, lang) or [translate("plot.failcounts.empty", lang)]),
-        *describe_downtime(timeline, timeline.end, lang)[:1],
-    ]
+def format_duration(period: Period[str], start: float, lang: str) -> str:
+    """Return the length of a finished outage in a timeline that begins at `start` seconds."""
+    return translate("plot.seconds", lang, seconds=format_seconds(period.end - max(period.start, start)))
+
+
+def format_reason(reason: str, lang: str) -> str:
+    """Return why a service is down: the response that the client gets, or the state of the resource."""
+    return translate(key if has_message(key := f"plot.reason.{reason}") else f"client.{reason}", lang) if reason else ""
+
+
+def format_service(service: str, lang: str) -> str:
+    """Return the name of a service."""
+    return translate("plot.service.website", lang) if service == WEBSITE else service
+
+
+def format_threshold(threshold: int, lang: str) -> str:
+    """Return the migration threshold, or say that there is none."""
+    return translate("plot.threshold" if threshold else "plot.threshold.none", lang, threshold=threshold)
+
+
+def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | None = None) -> str:
+    """Return the alternative text of the timeline, which shows `series` or else the default resource."""
+    series = series or build_resource_series(timeline, choose_resource(timeline))
+    resource, clauses = series.resource, []
+    if actions := [" ".join([format_action(action, lang), *action.targets]) for action in series.actions]:
+        clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
+    if resource:
+        clauses.append(translate("plot.alt.placement", lang, resource=resource, steps=_describe_roles(series, lang)))
+        clauses += _truncate([_describe_counts(resource, node, lang) for node in series.nodes], lang)
+        clauses.append(format_threshold(series.threshold.current, lang))
+    states = {node.name: [state for _, state in node.state.changes] for node in series.nodes}
+    clauses += _truncate(
+        [
+            f"{name}: {_join_steps([translate(f'plot.state.{state}', lang) for state in steps])}"
+            for name, steps in states.items()
+            if steps != ["online"]
+        ],
+        lang,
+    )
+    clauses += _describe_client(series.client, timeline.start, lang)
+    if names := [name for name in list_failed(timeline) if name != resource]:
+        clauses.append(translate("plot.other_failures", lang, names=abbreviate_list(names, _MAX_DESCRIBED, lang)))
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
+
+
+def _describe_counts(resource: str, node: NodeSeries, lang: str) -> str:
+    steps = _join_steps([format_fail_count(count) for _, count in node.fail_count.changes])
+    return translate("plot.alt.fail_count", lang, resource=resource, node=node.name, steps=steps)
+
+
+def _describe_roles(series: ResourceSeries, lang: str) -> str:
+    def describe(time: float) -> str:
+        roles = ((node.name, node.role.get(time)) for node in series.nodes)
+        promoted = partial(translate, "plot.history.promoted", lang)
+        names = [
+            promoted(nodes=name) if role == "promoted" else name for name, role in roles if role not in ("", "workers")
+        ]
+        return format_list(names, lang) or translate("plot.history.stopped", lang)
+
+    times = sorted({time for node in series.nodes for time, _ in node.role.changes[1:]})
+    return _join_steps([describe(time) for time in [-inf, *times][-_MAX_DESCRIBED - 1 :]])
+
+
+def _describe_client(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
+    *finished, current = client.status.list_periods()
+    if durations := [format_duration(period, start, lang) for period in finished if period.value == "down"]:
+        shown = ["…"] * (len(durations) > _MAX_DESCRIBED) + durations[-_MAX_DESCRIBED:]
+        yield translate("plot.alt.outages", lang, durations=translate("list.separator", lang).join(shown))
+    if current.value:
+        service, reason = format_service(client.service, lang), format_reason(client.reason.current, lang)
+        yield translate(f"plot.alt.{current.value}", lang, service=service, reason=reason)
 
 
 def describe_history(timeline: Timeline, lang: str) -> str:
     """Return the alternative text of the placement-history plot."""
     stopped = translate("plot.history.stopped", lang)
     clauses = [
-        f"{name}: {_join_steps([format_list(list(segment.nodes), lang) or stopped for segment in segments])}"
-        for name, segments in build_placement_segments(timeline).items()
+        f"{name}: {_join_steps([format_list(segment.nodes, lang) or stopped for _, segment in series.changes])}"
+        for name, series in build_placement_series(timeline).items()
     ]
     clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
+    clauses += _describe_client(build_client_series(timeline), timeline.start, lang)
     return _join_clauses(translate("plot.history.title", lang), clauses, lang)
 
 
@@ -181,6 +425,5 @@ def _truncate(clauses: list[str], lang: str) -> list[str]:
 
 
 def _join_clauses(title: str, clauses: list[str], lang: str) -> str:
-    return translate(
-        "plot.alt_text", lang, title=title, details=translate("sentence.join", lang).join(filter(None, clauses))
-    )
+    details = translate("sentence.join", lang).join(filter(None, clauses)) or translate("plot.history.empty", lang)
+    return translate("plot.alt_text", lang, title=title, details=details)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from typing import Any
+from xml.etree.ElementTree import Element
 
 import ipywidgets as widgets
 
@@ -49,6 +50,14 @@ def get_widget_states(board: Board) -> set[str]:
 def request_plot(board: Board) -> dict[str, Any]:
     """Request the plots at the size that they have on a laptop, and return the reply."""
     return dict(board.view.plots.create_reply({"width": 640, "height": 245, "dark": False, "only": "", "version": 0}))
+
+
+def iter_visible(element: Element, index: int) -> Iterator[Element]:
+    """Yield the elements of the plots that are visible at a moment."""
+    if (mask := element.get("data-moments")) is None or mask[index] == "1":
+        yield element
+        for child in element:
+            yield from iter_visible(child, index)
 
 
 def _walk_widgets(widget: Any) -> Iterator[widgets.Widget]:

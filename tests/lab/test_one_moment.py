@@ -1,6 +1,7 @@
 """Tests that the diagram, the caption and the plots agree at every frame and event, as the page receives them."""
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 from itertools import combinations
 from typing import Any
@@ -14,19 +15,22 @@ from hasim.course.lessons import LESSONS, Lesson
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board
 from hasim.plotting._axes import measure_text
-from hasim.views.service import format_seconds, list_service_spans, measure_downtime
-from tests.lab.board_inspection import request_plot
+from hasim.views.cluster import ClusterView
+from hasim.views.labels import format_fail_count
+from hasim.views.service import format_seconds, list_service_spans
+from tests.lab.board_inspection import iter_visible, request_plot
 
 MIN_TEXT_POINTS = 8.25  # 11 px
 INSTANCE = re.compile(r"(?:running|reported|promoted|duplicate|untracked|pending|dead|failed|blocked):(.*)")
+ABSENT = ["offline", "stopped", "booting", "pending", "unclean"]
+LANE_STATES = {
+    "online": ["online", "unclean"],
+    "split": ["online", "standby"],
+    "offline": ABSENT,
+    "fenced": ["off", *ABSENT],
+}
+"""The states of the diagram that a lane may show under another name."""
 NUMBER = r"\d+(?:\.\d+)?"
-
-
-def iter_visible(element: Element, index: int) -> Iterator[Element]:
-    if (mask := element.get("data-moments")) is None or mask[index] == "1":
-        yield element
-        for child in element:
-            yield from iter_visible(child, index)
 
 
 def find_label_defects(svg: Element, index: int) -> Iterator[str]:
@@ -45,10 +49,31 @@ def find_label_defects(svg: Element, index: int) -> Iterator[str]:
             yield f"{a[0]!r} overlaps {b[0]!r}"
 
 
-def read_numbers(svg: Element, index: int) -> list[str]:
-    """Return the latest and the total downtime on the timeline."""
-    labels = (each for each in iter_visible(svg, index) if each.get("data-gid", "").startswith("downtime"))
-    return re.findall(NUMBER, "".join(text for label in labels for text in label.itertext()))
+def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
+    """Return the texts of the visible elements whose gid starts with `prefix`, by the rest of the gid."""
+    labels = defaultdict(list)
+    for each in iter_visible(svg, index):
+        if (gid := each.get("data-gid", "")).startswith(prefix):
+            labels[gid.removeprefix(prefix)].append("".join(each.itertext()).strip())
+    return labels
+
+
+def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
+    title = next(text for text in svg.itertext() if re.match(r"(Fail count timeline|フェイルカウントの推移)", text))
+    states = dict(name.split("=") for name in read_labels(svg, index, "current-state:"))
+    for node in view.nodes if is_resting else ():
+        expected = "inquorate" if node.quorate is False else node.state
+        if expected not in LANE_STATES.get(states.get(node.name, "online"), [states.get(node.name)]):
+            yield f"the lane of {node.name} is {states.get(node.name)}, not {expected}"
+    for resource in (each for each in view.resources if title.endswith(f": {each.id}")):
+        roles = dict(name.split("=") for name in read_labels(svg, index, "current-role:"))
+        if {node for node, role in roles.items() if role != "workers"} != set(resource.running):
+            yield f"the lanes show {roles}, the diagram {resource.running}"
+        counts = {
+            node: re.split("[ /]", text)[0] for node, (text,) in read_labels(svg, index, "current-count:").items()
+        }
+        if counts != {node.name: format_fail_count(resource.fail_counts.get(node.name, 0)) for node in view.nodes}:
+            yield f"the lanes show the fail counts {counts}, the diagram {resource.fail_counts}"
 
 
 def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[str]:
@@ -70,8 +95,8 @@ def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[s
         ),
     ]
     if client := scene["client"]:
-        servers = ",".join(client["servers"]) if client["served"] else ""
-        pairs.append(({gid for gid in gids if gid.startswith("current-service:")}, {f"current-service:{servers}"}))
+        status = "served" if client["served"] else "down"
+        pairs.append(({gid for gid in gids if gid.startswith("current-client:")}, {f"current-client:{status}"}))
     yield from (f"the plots show {plotted}, the diagram {drawn}" for plotted, drawn in pairs if plotted != drawn)
 
 
@@ -80,30 +105,32 @@ def find_disagreements(board: Board) -> Iterator[str]:
     assert (reply["status"], reply["revision"]) == ("", data["revision"])
     svg, frames, spans = fromstring(reply["svg"]), data["frames"], list_service_spans(board.session)
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
+        view = board.view.animator.moments[index]
         problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]
-        # The diagram may draw an event with its immediate effects, such as the result of an election.
-        times = sorted([scene["time"], board.view.animator.moments[index].view.time])
-        low, high = (float(format_seconds(measure_downtime(spans, 0, time))) for time in times)
-        if not low <= (total := float(["0", *read_numbers(svg, index)][-1])) <= high:
-            problems.append(f"the plot shows a downtime of {total}, not {low}")
+        problems += compare_lanes(svg, index, view, is_resting=index == len(frames) - 1)
+        finished = [span for span in spans if not span.nodes and not span.is_current and span.end <= view.time]
+        known = {format_seconds((span.end - span.start) / 1000) for span in finished}
+        plotted = {re.findall(NUMBER, text)[0] for text in read_labels(svg, index, "duration")[""]}
+        if scene["client"] and not plotted <= known:
+            problems.append(f"the plot shows outages of {plotted}, not {known}")
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
     remark = re.escape(translate("caption.impact.downtime", data["lang"], seconds="@")).replace("@", f"({NUMBER})")
-    if (stated := re.search(remark, data["summary"])) and stated[1] not in (
-        plotted := read_numbers(svg, len(frames) - 1)
-    ):
-        yield f"{data['summary']}: the plot shows {plotted}"
+    outages = [span for span in spans if not span.nodes and span.end > frames[0]["time"]]
+    if (stated := re.search(remark, data["summary"])) and len(outages) == 1 and outages[0].start >= frames[0]["time"]:
+        labels = read_labels(svg, len(frames) - 1, "duration")[""]
+        if translate("plot.seconds", data["lang"], seconds=stated[1]) not in labels:
+            yield f"{data['summary']}: the plot shows {labels}"
 
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lang", LANGUAGES)
-@pytest.mark.parametrize("lesson", [lesson for lesson in LESSONS if lesson.is_core], ids=lambda lesson: lesson.name)
-def test_every_event_of_core_path_is_one_moment(lesson: Lesson, lang: str) -> None:
+@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
+def test_every_event_of_lesson_is_one_moment(lesson: Lesson, lang: str) -> None:
     problems = []
     for cell in parse_cells(get_builtin_path(lesson.name, "crm").read_text(encoding="utf-8")):
         if cell.header:
             board = Board(Session.from_header(cell.header), lang=lang, autosave=False)
-            board.controller.plots_votes = lesson.plots_votes
         for data in cell.inputs:
             board.session.apply(data)
         if cell.header or cell.inputs:

@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import warnings
+from collections.abc import Iterator
 from itertools import combinations
 from unittest.mock import patch
 
+from matplotlib.axes import Axes
 from matplotlib.backend_bases import RendererBase
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.text import Text
+
+from hasim import Session
+from hasim.i18n import translate
 
 TOLERANCE_PX = 3
 """The allowed overlap between text boxes, in pixels. The boxes include some space around the glyphs."""
@@ -51,3 +56,25 @@ def find_defects(figure: Figure, min_text_pixels: float = 0) -> list[str]:
         if min(a[3], b[3]) - max(a[1], b[1]) > TOLERANCE_PX and min(a[4], b[4]) - max(a[2], b[2]) > TOLERANCE_PX:
             defects.append(f"{a[0]!r} overlaps {b[0]!r}")
     return defects
+
+
+def find_omissions(ax: Axes, session: Session, lang: str) -> Iterator[str]:
+    """Yield what the Board's timeline draws without a label or a key, or does not draw although it must."""
+    texts = [(text.get_gid(), text.get_text()) for text in ax.texts]
+    gids, words = [gid for gid, _ in texts], [word for _, word in texts]
+    shapes = [str(patch.get_gid()) for patch in ax.patches]
+    for kind in ("state", "role"):
+        values = [gid.partition("=")[2] for gid in shapes if gid.removeprefix("current-").startswith(f"{kind}:")]
+        for value in set(values):
+            label = translate(f"plot.{kind}.{value}", lang)
+            if ("key", label) not in texts and words.count(label) < (values.count(value) if kind == "state" else 1):
+                yield f"the {kind} {value} has no label"
+    if gids.count("duration") != shapes.count("client:down"):
+        yield "an outage has no duration"
+    if "status" not in gids:
+        yield "the client has no label"
+    if session.timeline().actions and "last-action" not in gids:
+        yield "the last action has no label"
+    counts = {gid for gid in gids if gid.startswith("current-count:")}
+    if session.running() and ("threshold" not in gids or len(counts) != len(session.machines)):
+        yield "the threshold or a current fail count is missing"

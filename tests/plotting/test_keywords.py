@@ -5,7 +5,7 @@ from matplotlib import pyplot as plt
 
 from hasim.plotting.accessor import PLOT_KINDS
 from tests.plotting.inspection import find_defects, read_texts
-from tests.support.plot_oracle import read_failcounts
+from tests.support.plot_oracle import read_current
 from tests.support.sample_sessions import get_sample_session
 
 
@@ -28,7 +28,7 @@ def test_size_and_title_position_follow_rcparams() -> None:
     with plt.rc_context({"figure.figsize": (9, 3), "axes.titlelocation": "right"}):
         ax = get_sample_session("failover").plot.failcounts()
     assert tuple(ax.figure.get_size_inches()) == (9, 3)
-    assert ax.get_title("right") == "Timeline"
+    assert ax.get_title("right") == "Fail count timeline: httpd"
 
 
 @pytest.mark.parametrize("kind", ["placement", "history", "scores"])
@@ -38,8 +38,14 @@ def test_resource_filter_expands_group(kind: str) -> None:
     assert "ping" not in description
 
 
-def test_resource_filter_hides_other_fail_counts() -> None:
-    assert read_failcounts(get_sample_session("failover").plot.failcounts(resource=["vip", "ping"])) == {}
+def test_timeline_follows_given_resource_and_names_other_failures() -> None:
+    plot = get_sample_session("failover").plot
+    ax = plot.failcounts(resource="vip")
+    assert read_current(ax, "count") == {}
+    assert "other failures: httpd" in read_texts(ax.figure)
+    assert read_current(plot(resource="web").axes[-1], "count") == {"node1": "3"}
+    with pytest.raises(TypeError, match="one resource"):
+        plot.failcounts(resource=["vip", "ping"])
 
 
 def test_invalid_keyword_leaves_no_figure() -> None:
@@ -58,17 +64,6 @@ def test_labels_follow_new_limits(kind: str) -> None:
     second = session.timeline().actions[1].time
     ax.set_xlim(second - 1, second + 1)
     assert find_defects(ax.figure) == []
-    visible = [text for text in ax.texts if text.get_visible()]
-    assert [text.get_text() for text in visible].count("kill") == (kind == "history")
-    assert all(ax.bbox.x0 <= text.get_window_extent().x0 < ax.bbox.x1 for text in visible)
-
-
-def test_two_sessions_share_axes_with_different_colors() -> None:
-    ax = get_sample_session("failover").plot.failcounts(label="first")
-    get_sample_session("outage").plot.failcounts(ax=ax, label="second", lw=3)
-    first, second = (line for line in ax.lines if line.get_gid().startswith("failcount:"))
-    assert first.get_color() != second.get_color()
-    assert second.get_linewidth() == 3
-    texts = read_texts(ax.figure)
-    assert {"first", "second"} <= set(texts)
-    assert find_defects(ax.figure) == []
+    actions = [text for text in ax.texts if "action" in text.get_gid()]
+    assert [text.get_text() for text in actions] == ["kill httpd"]
+    assert actions[0].get_window_extent().x0 == pytest.approx((ax.bbox.x0 + ax.bbox.x1) / 2, abs=8)

@@ -15,13 +15,12 @@ from hasim.course.lessons import LESSONS
 from hasim.i18n import LANGUAGES
 from hasim.plotting import rendering
 from hasim.plotting.accessor import PLOT_KINDS
-from hasim.plotting.overview import plot_overview
+from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CELL_WIDTH_PIXELS, CSS_DPI, open_figure
-from tests.plotting.inspection import find_defects
+from tests.plotting.inspection import find_defects, find_omissions
 
 BOARD_SIZE_PIXELS = (640, 245)
 MIN_TEXT_PIXELS = 11
-MIN_COUNT_AXES_PIXELS = 110
 RECORDED_LESSONS = [lesson.name for lesson in LESSONS if get_builtin_path(lesson.name, "crm").exists()]
 
 
@@ -40,13 +39,8 @@ def iter_steps(lesson: str) -> Iterator[tuple[str, Session, str]]:
 def find_overview_defects(session: Session, lang: str, size: tuple[int, int]) -> list[str]:
     with open_figure() as figure:
         figure.set_dpi(CSS_DPI)
-        width, height = (pixels / CSS_DPI for pixels in size)
-        plot_overview(session, figure=figure, width=width, height=height, lang=lang, recent=True)
-        defects = find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS)
-    ax = figure.axes[-1]
-    if any(line.get_ydata()[-1] for line in ax.lines if str(line.get_gid()).startswith("failcount:")):
-        defects += ["the fail-count Axes is too low"] * bool(ax.bbox.height < MIN_COUNT_AXES_PIXELS)
-    return defects
+        plot_recent(session, figure, (size[0] / CSS_DPI, size[1] / CSS_DPI), lang)
+        return [*find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS), *find_omissions(figure.axes[-1], session, lang)]
 
 
 @pytest.mark.slow

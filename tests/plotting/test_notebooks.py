@@ -21,7 +21,7 @@ def test_each_plot_displays_exactly_one_image(tmp_path: Path) -> None:
     notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(call) for call in calls])
     execute(notebook, cwd=str(tmp_path))
     assert [count_images(cell) for cell in notebook.cells] == [1] * len(calls)
-    assert "httpd on node1: 0 → 1" in notebook.cells[0].outputs[0].metadata["image/png"]["alt"]
+    assert "fail count of httpd on node1: 0 → 1" in notebook.cells[0].outputs[0].metadata["image/png"]["alt"]
 
 
 @pytest.mark.parametrize("name", ["tour", "tour-ja"])

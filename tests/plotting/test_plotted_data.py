@@ -2,9 +2,14 @@
 
 import random
 from itertools import product
+from unittest.mock import patch
 
 import pytest
 
+from hasim.plotting.rendering import render_moments
+from hasim.session import Session
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.palette import LIGHT
 from tests import support
 from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match
@@ -44,3 +49,9 @@ def test_plots_match_tools_after_every_step(cluster: str, seed: int) -> None:
     for position in range(len(session.history) + 1):
         session.seek(position)
         assert_plots_match(session)
+    for position in range(len(session.history) // 2, len(session.history) + 1):
+        session.seek(position)
+        arguments = session, [build_cluster_view(session)], (640, 245), LIGHT
+        recent = render_moments(*arguments, lang="en")
+        with patch.object(Session, "timeline", return_value=session.timeline()):
+            assert render_moments(*arguments, lang="en") == recent  # Reading only the recent past changes nothing.

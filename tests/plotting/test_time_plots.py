@@ -1,7 +1,9 @@
 """Tests for the fail count plot, the history plot, and combined figures."""
 
 import io
+from typing import Any
 
+import numpy
 import pytest
 from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
@@ -9,56 +11,150 @@ from matplotlib.axes import Axes
 from hasim import Session
 from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message, translate
+from hasim.i18n.display import format_seconds
 from hasim.plotting.accessor import PLOT_KINDS
-from hasim.plotting.failcounts import plot_failcounts
 from hasim.plotting.history import plot_history
-from hasim.plotting.overview import plot_overview
-from hasim.plotting.rendering import render_moments
-from hasim.replay.timeline import ActionMarker, FailCountChange, ThresholdInterval, Timeline
+from hasim.plotting.overview import plot_recent
+from hasim.plotting.rendering import CSS_DPI, open_figure, render_moments
+from hasim.replay.action_markers import ActionMarker
+from hasim.replay.timeline import Timeline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
-from hasim.views.timeline_series import Moment
-from tests.plotting.inspection import find_defects, read_texts
-from tests.support.plot_oracle import assert_plots_match, read_failcounts
-from tests.support.sample_sessions import get_sample_session
+from hasim.views.timeline_series import RECENT_ACTIONS
+from tests.plotting.inspection import find_defects, find_omissions, read_texts
+from tests.support.input_strategies import start_session
+from tests.support.plot_oracle import assert_plots_match, read_current
+from tests.support.sample_sessions import KILL, get_sample_session
 
 
-def read_extents(ax: Axes, gid: str) -> list[tuple[float, ...]]:
-    """Return (left, bottom, right, top) of each shape in the collections whose gid starts with `gid`."""
-    collections = [each for each in ax.collections if str(each.get_gid()).startswith(gid)]
-    return [tuple(path.get_extents().extents) for each in collections for path in each.get_paths()]
+def approx(seconds: Any) -> Any:
+    return pytest.approx(numpy.asarray(seconds), abs=0.01)
 
 
-def test_fail_count_lines_and_service_strip_match_tables() -> None:
-    session = get_sample_session("outage")
-    ax = session.plot.failcounts()
-    assert ax.lines[0].get_xydata()[1:-1].tolist() == session.failcounts()[["time", "fail_count"]].to_numpy().tolist()
-    assert ax.lines[0].get_drawstyle() == "steps-post"
-    outages = [patch for patch in ax.patches if patch.get_gid().endswith("service:")]
-    starts = [patch.get_window_extent().transformed(ax.transData.inverted()).x0 for patch in outages]
-    assert starts == pytest.approx(session.downtime()["start"].tolist(), abs=1e-6)
-    assert {"Simulated time (s)", "Fail count", "migration-threshold", "Website"} <= set(read_texts(ax.figure))
+def read_extents(ax: Axes, gid: str) -> list[list[float]]:
+    """Return the start and end in seconds of each bar whose gid ends with `gid`, in chronological order."""
+    bars = (patch.get_window_extent() for patch in ax.patches if patch.get_gid().endswith(gid))
+    return sorted(bar.transformed(ax.transData.inverted()).intervalx.tolist() for bar in bars)
 
 
-def test_bars_match_placement_table() -> None:
-    session = get_sample_session("failover")
-    bars = read_extents(session.plot.history(), "placement")
-    expected = session.placement().query("resource == 'httpd'")[["start", "end"]].fillna(session.time)
-    assert [[max(0, left), right] for left, low, right, high in bars if low < 1 < high] == expected.to_numpy().tolist()
+def read_labels(ax: Axes, gid: str) -> list[str]:
+    """Return the texts with a gid, from left to right and from top to bottom."""
+    texts = (text for text in ax.texts if text.get_gid() == gid)
+    return [text.get_text() for text in sorted(texts, key=lambda text: text.get_position())]
+
+
+def plot_board(session: Session, **options: Any) -> Axes:
+    """Return the timeline as the Board shows it on a laptop."""
+    with open_figure() as figure:
+        figure.set_dpi(CSS_DPI)
+        plot_recent(session, figure, (640 / CSS_DPI, 245 / CSS_DPI), "en", **options)
+        assert [*find_defects(figure, 11), *find_omissions(figure.axes[-1], session, "en")] == []
+    return figure.axes[-1]
+
+
+def test_bars_match_tables() -> None:
+    session = get_sample_session("failover").fork()
+    session.wait(10)
+    timeline, history = session.plot.failcounts(figsize=(30, 3)), session.plot.history(figsize=(30, 3))
+    assert read_extents(timeline, "client:down") == approx(session.downtime()[["start", "end"]].to_numpy())
+    assert [start for start, _ in read_extents(timeline, "failcount:node1")] == approx(session.failcounts()["time"])
+    rows = session.placement().query("resource == 'httpd'")
+    for bars in (read_extents(timeline, "=running"), read_extents(history, "placement:httpd")):
+        assert [max(0, start) for start, _ in bars] == approx(rows["start"])
+    assert {"Simulated time (s)", "Fail count timeline: httpd", "threshold 3"} <= set(read_texts(timeline.figure))
 
 
 def test_infinite_fail_count_is_plotted_without_threshold_line() -> None:
     session = Session("tutorial")
+    session.wait(20)
     session.run("node1", "crm resource meta httpd set migration-threshold INFINITY")
     removed = session.time
     session.run("node1", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
     session.kill("httpd")
     ax = session.plot.failcounts()
-    assert read_failcounts(ax) == {"httpd@node1": "INFINITY"}
-    [(right, level)] = [line.get_xydata()[-1] for line in ax.lines if line.get_gid().startswith("threshold")]
-    assert level == 3
-    assert right <= removed
-    assert [line.get_gid() for line in Session("two-servers").plot.failcounts().lines] == ["zero"]
+    assert read_current(ax, "count") == {"node1": "INFINITY"}
+    lines = [line.get_transform().transform(line.get_xydata()) for line in ax.lines if line.get_gid() == "threshold:3"]
+    assert [20 <= ax.transData.inverted().transform(line)[-1, 0] <= removed + 0.01 for line in lines] == [True, True]
+    assert "no threshold" in read_texts(ax.figure)
+
+
+def test_open_outage_has_reason_and_no_duration() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    session.run("node1", "crm resource stop httpd")
+    session.wait(8)
+    ax = plot_board(session)
+    assert read_labels(ax, "duration") == [f"{session.downtime()['seconds'][0]:.1f} s"]
+    assert read_labels(ax, "status")[0].endswith("still down")
+    assert read_labels(ax, "reason") == ["connection refused"]
+    assert "still down, connection refused" in ax.get_label()
+
+
+def test_site_without_page_shows_reason_and_moves() -> None:
+    session = Session("tutorial")
+    for node in session.nodes:
+        session.run(node, "rm /var/www/html/index.html")
+    session.standby("node1")
+    ax = plot_board(session)
+    assert read_labels(ax, "reason") == ["error page"]
+    assert read_current(ax, "role") == {"node2": "running"}
+    assert len(read_extents(ax, "role:node1=running")) == 1
+
+
+@pytest.mark.parametrize(
+    "fault", [{"fault": "cut", "between": ["node1", "node2"]}, {"fault": "unplug", "node": "node2"}]
+)
+def test_split_brain_is_bar_in_two_lanes(fault: dict[str, object]) -> None:
+    session = Session("tutorial")
+    session.apply(fault)
+    session.settle()
+    ax = plot_board(session)
+    assert read_current(ax, "role") == dict.fromkeys(session.nodes, "duplicate")
+    assert read_current(ax, "state") == dict.fromkeys(session.nodes, "split")
+    assert not read_labels(ax, "status")[0].endswith("down")
+
+
+def test_lanes_show_states_of_nodes() -> None:
+    session = Session("tutorial", nodes=[f"node{number}" for number in range(1, 6)])
+    session.standby("node2")
+    session.fault("unplug", node="node1")
+    session.power("node3", on=False)
+    ax = plot_board(session)
+    assert read_current(ax, "state") == {"node1": "inquorate", "node2": "standby", "node3": "off"}
+    assert "node3: online → off" in ax.get_label()
+
+
+def test_fenced_node_is_labeled_after_it_has_rejoined() -> None:
+    session = start_session("fenced 2.1")
+    session.run("node1", "stonith_admin --reboot node2")
+    session.wait(120)
+    ax = plot_board(session)
+    assert "node2: online → fenced" in ax.get_label()
+    assert "fenced" in read_labels(ax, "state")
+
+
+def test_workers_explain_why_killed_server_still_answers() -> None:
+    session = Session("tutorial")
+    session.run("node1", KILL)
+    assert read_current(plot_board(session), "role") == {"node1": "workers"}
+
+
+def test_long_names_differ_in_lanes_and_actions() -> None:
+    session = Session("tutorial", nodes=["server1.example.com", "server2.example.com"])
+    session.standby("server2.example.com")
+    ax = plot_board(session)
+    assert read_labels(ax, "name")[1:] == ["server1", "server2"]
+    assert read_labels(ax, "last-action")[:2] == ["standby", "server2"]
+
+
+def test_large_cluster_keeps_lanes_of_failover() -> None:
+    with open_figure() as figure:
+        plot_recent(get_sample_session("sixteen"), figure, (640 / CSS_DPI, 245 / CSS_DPI), "en")
+        assert find_defects(figure) == []
+    ax = figure.axes[-1]
+    assert [*read_current(ax, "role")] == get_sample_session("sixteen").running()["httpd"]
+    assert read_current(ax, "state") == {"node1": "off"}
+    assert read_labels(ax, "omitted") == [f"more nodes: {17 - len(read_labels(ax, 'name'))}"]
 
 
 def test_instance_started_outside_cluster_is_plotted() -> None:
@@ -68,14 +164,26 @@ def test_instance_started_outside_cluster_is_plotted() -> None:
     assert_plots_match(session)
 
 
-def test_recent_view_keeps_earlier_fail_counts() -> None:
+def test_recent_view_keeps_earlier_fail_counts_and_whole_length_of_outage() -> None:
     session = get_sample_session("failover").fork()
-    for _ in range(13):
+    session.run("node1", "crm resource stop httpd")
+    for _ in range(2 * RECENT_ACTIONS):
         session.wait(20)
         session.fault("plug", node="node1")
-    ax = plot_overview(session, recent=True).axes[-1]
-    assert ax.get_xlim()[0] > session.failcounts()["time"].max()
-    assert read_failcounts(ax) == {"httpd@node1": "3"}
+    session.run("node1", "crm resource start httpd")
+    session.settle()
+    ax = plot_board(session)
+    assert read_current(ax, "count") == {"node1": "3"}
+    assert read_labels(ax, "duration") == [f"{format_seconds(session.downtime()['seconds'].iloc[-1])} s"]
+
+
+def test_events_without_action_do_not_crowd_board() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm resource meta httpd set migration-threshold 100")
+    session.run("node1", "for i in $(seq 25); do pkill -9 httpd; sleep 15; done")
+    ax = plot_board(session)
+    assert read_current(ax, "count") == {"node1": "25"}
+    assert read_labels(ax, "last-action")[0] == "… kill"
 
 
 @pytest.mark.slow
@@ -129,12 +237,12 @@ def test_promotable_clone_uses_color_of_promoted_node() -> None:
         "colocation app-with-db inf: app db-clone:Promoted\n"
     )
     assert len(session.running()["db"]) == 2
-    (bars,) = [bars for bars in session.plot.history().collections if bars.get_gid() == "placement"]
-    first, second = map(tuple, bars.get_edgecolor())
-    assert first == second
+    colors = {bar.get_gid(): bar.get_facecolor() for bar in session.plot.history().patches}
+    assert colors["placement:db"] == colors["placement:app"]
+    assert sorted(read_current(session.plot.failcounts(resource="db"), "role").values()) == ["promoted", "unpromoted"]
 
 
-def test_small_figure_shows_changed_and_failed_resources_and_readable_ticks() -> None:
+def test_small_figure_shows_changed_and_failed_resources() -> None:
     lines = [f"primitive {name} ocf:pacemaker:Dummy op monitor interval=10s" for name in "abcd"]
     session = Session.from_config("\n".join([*lines, "property stonith-enabled=false"]))
     session.run("node1", "attrd_updater -n 'fail-count-a#start_0' -U INFINITY")
@@ -142,84 +250,38 @@ def test_small_figure_shows_changed_and_failed_resources_and_readable_ticks() ->
     for name in "bcd":
         session.run("node1", f"crm resource stop {name}")
         session.wait(5)
-    upper, lower = session.plot.history(figsize=(6, 1.35)), session.plot.failcounts(figsize=(6, 1))
-    assert [label.get_text() for label in upper.get_yticklabels()] == ["a", "d"]
-    assert [label.get_text() for label in lower.get_yticklabels()] == ["0", "∞"]
-
-
-def test_earlier_outage_is_not_attributed_to_latest_step() -> None:
-    session = get_sample_session("failover").fork()
-    session.wait(20)
-    texts = read_texts(plot_overview(session, since=session.time - 10))
-    assert any(text.startswith("earlier downtime") for text in texts)
-    assert not any(text.startswith("down for") for text in texts)
-
-
-def test_outage_total_includes_outages_before_recent_view() -> None:
-    session = get_sample_session("failover").fork()
-    for _ in range(13):
-        session.wait(20)
-        session.fault("plug", node="node1")
-    total = session.downtime()["seconds"].sum()
-    (label,) = [text for text in read_texts(plot_overview(session, recent=True)) if text.startswith("down for")]
-    assert float(label.partition("(")[2].split()[0]) == pytest.approx(total, abs=0.5)
+    assert sorted(read_labels(session.plot.history(figsize=(6, 1.5)), "name")) == ["a", "d"]
 
 
 def test_close_actions_have_their_own_labels() -> None:
-    commands = [ActionMarker(time, "cleanup", is_command=True) for time in (300, 301)]
-    actions = (*commands, ActionMarker(500, "cut"), ActionMarker(503, "fenced"))
+    commands = [ActionMarker(time, "cleanup") for time in (300, 301)]
+    actions = (*commands, ActionMarker(500, "cut"), ActionMarker(503, "standby", ("node1",)))
     figure = plot_history(Timeline(1, 505, primitives=("vip",), actions=actions)).figure
-    assert {"cleanup ×2", "link down", "fenced"} <= set(read_texts(figure))
+    assert {"cleanup ×2", "link down", "standby node1"} <= set(read_texts(figure))
     assert find_defects(figure) == []
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_crowded_history_labels_faults_first(lang: str) -> None:
-    actions = [ActionMarker(10 * index, ("move", "cleanup", "ban")[index % 3], True) for index in range(50)]
-    actions[20] = ActionMarker(200, "fenced")
-    figure = plot_history(Timeline(1, 505, primitives=("vip",), actions=tuple(actions)), lang=lang).figure
-    assert translate("plot.action.fenced", lang) in read_texts(figure)
-    assert not any("…" in text or "," in text for text in read_texts(figure))
-    assert find_defects(figure) == []
+def test_crowded_history_labels_last_action(lang: str) -> None:
+    actions = [ActionMarker(10 * index, ("move", "cleanup", "ban")[index % 3]) for index in range(50)]
+    ax = plot_history(Timeline(1, 505, primitives=("vip",), actions=(*actions, ActionMarker(500, "cut"))), lang=lang)
+    assert find_defects(ax.figure) == []
+    assert read_labels(ax, "last-action") == [translate("plot.action.cut", lang)]
 
 
 def test_history_and_timeline_describe_service_alike() -> None:
-    session = get_sample_session("outage")
-    history, timeline = (set(read_texts(ax.figure)) for ax in (session.plot.history(), session.plot.failcounts()))
-    assert {"Website", next(text for text in timeline if text.startswith("down for"))} <= history
-
-
-def test_different_thresholds_are_labeled_with_their_resources() -> None:
-    timeline = Timeline(
-        0,
-        60,
-        nodes=("node1",),
-        fail_counts=tuple(FailCountChange(50, "node1", name, 1, "failure") for name in ("httpd", "slow")),
-        thresholds=(ThresholdInterval("httpd", 2, 0, None), ThresholdInterval("slow", 3, 0, None)),
-    )
-    ax = plot_failcounts(timeline)
-    to_data = ax.transData.inverted()
-    levels = {
-        text.get_text(): int(to_data.transform(text.get_transform().transform(text.get_position()))[1])
-        for text in ax.texts
-        if "threshold" in text.get_text()
-    }
-    assert levels == {"migration-threshold (httpd)": 2, "migration-threshold (slow)": 3}
-
-
-def test_overview_shows_votes_after_partition() -> None:
-    session = Session("tutorial", nodes=["node1", "node2", "node3"])
-    session.fault("unplug", node="node1")
-    session.settle()
-    assert {"Votes", "2/3 quorum, 1/3 no quorum", "no quorum"} <= set(read_texts(session.plot(votes=True)))
+    session = get_sample_session("failover")
+    history, timeline = session.plot.history(), session.plot.failcounts()
+    assert len(read_labels(history, "duration")) == 3
+    for gid in ("duration", "downtime"):
+        assert read_labels(history, gid) == read_labels(timeline, gid)
+    assert read_labels(history, "downtime") == [f"down for {session.downtime()['seconds'].sum():.1f} s in total"]
 
 
 def test_reused_figure_keeps_nothing_of_earlier_session() -> None:
     def render(name: str, lang: str = "en") -> object:
         session = get_sample_session(name)
-        return render_moments(
-            session, [Moment(session.world.time, build_cluster_view(session))], (640, 250), LIGHT, lang=lang
-        )
+        return render_moments(session, [build_cluster_view(session)], (640, 250), LIGHT, lang=lang)
 
     render("settled", "ja")  # The next call starts with a new figure.
     expected = render("settled")

@@ -73,7 +73,8 @@ def test_fencing_resets_fail_count() -> None:
     session = start_session("fenced 2.1")
     session.kill("two")
     assert session.failcounts()[["fail_count", "cause"]].to_numpy().tolist() == [[1, "failure"], [0, "lost"]]
-    assert [action.name for action in session.timeline().actions] == ["kill", "fenced"]
+    assert [action.name for action in session.timeline().actions] == ["kill"]
+    assert [event.node for event in session.timeline().fencings] == [session.failcounts()["node"][0]]
 
 
 def test_timeline_is_independent_of_step_size() -> None:
@@ -107,6 +108,35 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
     session.run("node1", "sleep 30; crm_mon -1; grep kill /var/log/messages")
     session.cleanup("vip")
     assert [action.name for action in session.timeline().actions] == ["kill", "cleanup"]
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("kill -9 $(cat /etc/httpd/run/httpd.pid)", "kill httpd"),
+        ("ip address del 192.168.0.203/24 dev ens33", "kill vip"),
+        ("pkill -STOP corosync", "freeze corosync node1"),
+        ("crm node standby", "standby node1"),
+        ("ssh node2 systemctl stop pacemaker", "stop pacemaker node2"),
+        ("pcs cluster stop --all", "stop cluster"),
+        ("crm resource move web node2 force", "move web node2 force"),
+        ("crm resource param httpd set envfiles hunter2", "configure httpd"),
+        ("pcs resource update httpd op stop timeout=99s", "configure httpd"),
+        ("pcs constraint order start clone_ping then start web", "configure clone_ping"),
+        ("pcs property set maintenance-mode=true", "configure maintenance-mode"),
+        ("cibadmin -Q > /root/a.xml; CIB_file=/root/a.xml crm resource stop web", "edit"),
+        ("echo stop web > /root/notes", "edit"),
+        ("TOKEN=hunter2 cp /etc/hosts /root", "cp"),
+        ("crm resource stop wbe", ""),
+        ("curl -s http://192.168.0.203/; crm configure show; pcs status; journalctl -n 1", ""),
+    ],
+)
+def test_action_is_named_by_verb_and_targets(line: str, expected: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", line)
+    assert (
+        " ".join(word for action in session.timeline().actions for word in (action.name, *action.targets)) == expected
+    )
 
 
 @pytest.mark.parametrize("table", ["placement", "failcounts", "downtime"])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import re
 from dataclasses import replace
 from typing import Any
 
@@ -15,12 +16,14 @@ from hasim.lab import kernel
 from hasim.tools.runtime.shell_runner import run_line
 
 
-def read_failcounts(ax: Axes) -> dict[str, str]:
-    """Return the final value of each fail count line, keyed by ``resource@node``. Zero values are omitted."""
-    labels = {label.get_position()[1]: label.get_text().replace("∞", "INFINITY") for label in ax.get_yticklabels()}
-    lines = [line for line in ax.lines if str(line.get_gid()).startswith("failcount:")]
-    heights = {line.get_gid().removeprefix("failcount:"): line.get_ydata()[-1] for line in lines}
-    return {key: labels.get(y, f"{y:g}") for key, y in heights.items() if y}
+def read_current(ax: Axes, kind: str) -> dict[str, str]:
+    """Return the current "count", "role" or "state" of each lane of the timeline, omitting those that have none."""
+    marks = [(str(artist.get_gid()).partition(":"), artist) for artist in ax.get_children()]
+    found = {name: artist for (prefix, _, name), artist in marks if prefix == f"current-{kind}"}
+    if kind != "count":
+        return dict(name.split("=") for name in found)
+    counts = {node: re.split("[ /]", text.get_text())[0].replace("∞", "INFINITY") for node, text in found.items()}
+    return {node: count for node, count in counts.items() if count != "0"}
 
 
 def query_failcounts(session: Session) -> dict[str, str]:
@@ -43,9 +46,22 @@ def query_failcounts(session: Session) -> dict[str, str]:
 
 def assert_plots_match(session: Session) -> None:
     """Check the placement, history and fail-count plots of the current state."""
-    placement, history, failcounts = Figure(figsize=(24, 24)).subplots(3)
-    plotted, expected = read_failcounts(session.plot.failcounts(failcounts)), query_failcounts(session)
+    figure, expected = Figure(figsize=(24, 24)), query_failcounts(session)
+    placement, history, timeline = figure.subplots(3)
+    followed = session.plot.failcounts(timeline, lang="en").get_title().partition(": ")[2]
+    others = {key.partition("@")[0] for key in expected} - {followed}
+    assert any(str(text.get_gid()).startswith("select:") for text in timeline.texts) == bool(
+        others & {*session.running()}
+    )
+    axes = {name: session.plot.failcounts(figure.add_subplot(), resource=name) for name in others} | {
+        followed: timeline
+    }
+    plotted = {
+        f"{name}@{node}": count for name, ax in axes.items() for node, count in read_current(ax, "count").items()
+    }
     assert plotted == expected, (plotted, expected, session.dumps()[-1500:])
+    lanes = [node for node, role in read_current(timeline, "role").items() if role != "workers"]
+    assert sorted(lanes) == session.running().get(followed, []), session.dumps()[-1500:]
 
     running = {f"{resource}@{node}" for resource, nodes in session.running().items() for node in nodes}
     gids = [str(artist.get_gid()) for artist in session.plot.placement(placement).get_children()]

@@ -249,7 +249,7 @@ export interface PlotReply {
   status: string;
   svg: string;
   alt: string;
-  axis: TimeAxis | null;
+  axes: TimeAxis[];
 }
 
 export interface PlotRequest {
@@ -414,8 +414,9 @@ export interface TerminalTextRequest {
 }
 
 export interface TimeAxis {
-  start: number;
-  end: number;
+  moments: number[];
+  times: number[];
+  positions: number[];
   left: number;
   right: number;
   top: number;

@@ -2,8 +2,9 @@
 // the elements of the diagram's moment. The page requests the image for its own size and theme.
 
 import { createBox, createButton, createElement } from "../dom";
-import type { PlotReply, PlotRequest, PlotWidgetState } from "../generated/messages";
+import type { PlotReply, PlotRequest, PlotWidgetState, TimeAxis } from "../generated/messages";
 import { MOMENT_EVENT, SEEK_EVENT, type Seek, type Stage } from "./moment";
+import { findTime } from "./time_axis";
 import type { ViewContext } from "./view";
 
 const RETRY_DELAY_MS = 100; // after a resize, or while the kernel runs a cell
@@ -51,6 +52,8 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   let received: PlotReply | undefined;
   let shown: PlotReply | undefined;
   let layers: SVGElement[] = [];
+  let axis: TimeAxis | undefined;
+  let draggedAxis: TimeAxis | undefined; // kept during a drag, which may reach another page of the timeline
 
   function createRequest(): PlotRequest {
     const isLarge = box.zoom > 1;
@@ -65,16 +68,20 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   }
 
   function mount(reply: PlotReply) {
-    const { svg, status, axis, request } = reply;
+    const { svg, status, request } = reply;
     shown = reply;
     if (svg) image.innerHTML = svg;
     else image.textContent = status;
     image.role = svg ? "img" : "status";
     layers = [...image.querySelectorAll<SVGElement>("[data-moments]")];
     Object.assign(figure.style, { width: `${request.width * box.zoom}px`, height: `${request.height * box.zoom}px` });
+  }
+
+  function showAxis(wanted: TimeAxis | undefined) {
+    axis = wanted;
     scrubber.hidden = !axis;
     if (axis)
-      scrubber.style.inset = [axis.top, 1 - axis.right, 0.97 - axis.bottom, axis.left]
+      scrubber.style.inset = [axis.top, 1 - axis.right, 1 - axis.bottom, axis.left]
         .map((at) => `${100 * at}%`)
         .join(" ");
   }
@@ -99,6 +106,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
     const key = getKey(request);
     if (shown?.revision === moment.revision) {
       for (const layer of layers) layer.style.display = layer.dataset.moments?.[moment.index] === "1" ? "" : "none";
+      showAxis(shown.axes.find(({ moments }) => moments.includes(moment.index)));
       image.ariaLabel = position < count ? `${labels.placement}, ${labels.failcounts}: ${moment.clock}` : shown.alt;
     }
     plot.ariaBusy = String(shown?.revision !== moment.revision || getKey(shown.request) !== key);
@@ -131,11 +139,25 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   }
 
   function scrub(event: PointerEvent) {
-    if (event.type === "pointerdown" && event.button === 0) scrubber.setPointerCapture(event.pointerId);
-    if (!shown?.axis || !scrubber.hasPointerCapture(event.pointerId)) return;
-    const [{ start, end }, { left, width }] = [shown.axis, scrubber.getBoundingClientRect()];
-    const locate = (x: number) => 1000 * (start + (Math.max(0, x - left) / width) * (end - start));
-    seek(locate(event.clientX) >= shown.time ? { to: "result" } : { time: locate(event.clientX + SNAP_PX) });
+    if (event.type === "pointerdown" && event.button === 0) {
+      scrubber.setPointerCapture(event.pointerId);
+      draggedAxis = axis;
+    }
+    if (!shown || !draggedAxis || !scrubber.hasPointerCapture(event.pointerId)) return;
+    const { left, width } = scrubber.getBoundingClientRect();
+    seekTime(1000 * findTime(draggedAxis, (event.clientX + SNAP_PX - left) / width));
+  }
+
+  function seekTime(time: number) {
+    seek(shown && time >= shown.time ? { to: "result" } : { time });
+  }
+
+  /** Follow a link to another page of the timeline, or select the resource that was clicked. */
+  function followLink({ target }: MouseEvent) {
+    const gid = (target as Element).closest<SVGElement>("[data-gid]")?.dataset.gid ?? "";
+    const [, kind, value] = gid.match(/^(seek|select|resource):(.+)/) ?? [];
+    if (kind === "seek") seekTime(Number(value));
+    else if (kind) model.send({ select: value });
   }
 
   function handleKey(event: KeyboardEvent) {
@@ -159,6 +181,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   const themeObserver = new MutationObserver(update);
   sizeObserver.observe(plot, { box: "border-box" });
   themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-light"] });
+  image.onclick = followLink;
   scrubber.onpointerdown = scrubber.onpointermove = scrub;
   window.addEventListener("keydown", handleKey, { capture: true, signal });
   window.addEventListener(MOMENT_EVENT, update, { signal });

@@ -153,7 +153,7 @@ def _build_status(key: _CacheKey) -> ClusterStatus:
         if leaf.configured_id in resources:
             resources[leaf.configured_id] |= _read_roles(leaf)
     attributes, failcounts = _read_transient_attributes(copy)
-    nodes = {node.name: _read_node_state(node) for node in cluster.nodes}
+    nodes = {node.name: read_node_state(node) for node in cluster.nodes}
     busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
     changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
     return ClusterStatus(dc, copy.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
@@ -167,7 +167,8 @@ def _read_roles(leaf: Primitive) -> dict[str, str]:
     return {node.name: role.text for node in leaf.active_on}
 
 
-def _read_node_state(node: Node) -> str:
+def read_node_state(node: Node) -> str:
+    """Return the state of a node, as in `ClusterStatus.nodes`."""
     if node.unclean:
         return "unclean"
     if node.pending:

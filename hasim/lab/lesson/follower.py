@@ -115,7 +115,6 @@ class LessonFollower:
         board = Board(session, title=title)
         controller = board.controller
         controller.tools, controller.pause_seconds = self._tools, self._lesson.pause_seconds
-        controller.plots_votes = self._lesson.plots_votes
         controller.observe(lambda change: rebind_variables(change["old"], change["new"]), "session")
         if autosave := controller.autosave:
             autosave.resume_quietly()

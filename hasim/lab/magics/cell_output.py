@@ -93,10 +93,9 @@ def _display_result(change: ShownAnimation, session: Session, lang: str, *, with
     display_id, mirrors = uuid4().hex, tuple(_mirror_ids)
     view = kernel.CURRENT.views_by_session.get(id(session))
     is_on_board = view is not None
-    votes = view is not None and view.controller.plots_votes
 
     def publish(source: Session, *, update: bool) -> None:
-        data, metadata = _build_bundle(change, source, lang, votes=votes, with_plot=with_plot, is_on_board=is_on_board)
+        data, metadata = _build_bundle(change, source, lang, with_plot=with_plot, is_on_board=is_on_board)
         display_output(data, metadata=metadata, display_id=display_id, update=update)
         for mirror in mirrors:
             display_output(data, metadata=metadata, display_id=mirror, update=True)
@@ -108,14 +107,14 @@ def _display_result(change: ShownAnimation, session: Session, lang: str, *, with
 
 
 def _build_bundle(
-    change: ShownAnimation, session: Session, lang: str, *, votes: bool, with_plot: bool, is_on_board: bool
+    change: ShownAnimation, session: Session, lang: str, *, with_plot: bool, is_on_board: bool
 ) -> tuple[dict[str, str], dict[str, Any]]:
     """Return the MIME bundle and its metadata."""
     sentence, status = change.animation.summary, get_plot_status(lang)
     data, metadata = {"text/plain": sentence}, {}
     body = f"<small>{escape(status)}</small>" if status else ""
     if with_plot and not status:
-        plot = render_overview(session, lang, votes=votes, since=change.before.time / 1000)
+        plot = render_overview(session, lang)
         data = {"text/plain": f"{sentence}\n{plot.alt_text}", "image/png": plot.to_base64()}
         metadata["image/png"] = {"alt": plot.alt_text, "width": plot.width, "height": plot.height}
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.

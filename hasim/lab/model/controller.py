@@ -65,7 +65,7 @@ class BoardController(ObservableBoardState):
         """Request the explanation of a resource or node, unless results are hidden."""
         if not self.hidden:
             if name in list_movable(self.session):
-                self.selected = name
+                self.select(name)
             self.explained, self.panel = name, "why"
 
     def toggle_scores(self, resource: str) -> None:

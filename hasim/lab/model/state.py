@@ -12,6 +12,7 @@ from hasim.lab.model.branches import BranchError, BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.session import Session, VerbError
+from hasim.views.timeline_series import ResourceSelection
 
 
 @contextmanager
@@ -46,8 +47,6 @@ class ObservableBoardState(HasTraits):
     """Whether the results of steps are concealed, so that a class can predict them."""
     investigating = Bool()
     """Whether the Board offers only what an administrator has: terminals, power switches, and time."""
-    plots_votes = Bool()
-    """Whether the timeline has a strip for the votes."""
     large = Bool()
     """Whether the Board fills the window in large type."""
     panel = Unicode()
@@ -56,6 +55,8 @@ class ObservableBoardState(HasTraits):
     """The resource whose scores the diagram shows, or ""."""
     selected = Unicode()
     """The resource that the toolbar acts on, or ""."""
+    followed = Instance(ResourceSelection, allow_none=True)
+    """The resource that the user last selected, which the timeline follows until an action concerns another one."""
     explained = Unicode()
     """The resource or node that is explained instead of the selected resource, or ""."""
 
@@ -112,7 +113,13 @@ class ObservableBoardState(HasTraits):
         if self.is_stale and not (keep_panel or self.is_ticking or self.terminal_open):
             self.panel = ""
         self._shown_world = self.session.world
+        if self.followed and self.followed.time > self.session.time:  # The time has gone back.
+            self.followed = self.followed._replace(time=self.session.time)
         self.revision += 1
+
+    def select(self, resource: str) -> None:
+        """Select a resource for the toolbar and the timeline, at the user's request."""
+        self.selected, self.followed = resource, ResourceSelection(resource, self.session.time)
 
     def toggle(self, name: str) -> None:
         """Invert a Boolean trait."""

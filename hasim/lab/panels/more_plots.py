@@ -62,8 +62,10 @@ class MorePlotsPanel:
     def _render(self, file_format: str) -> RenderedPlot:
         session, kind, number = self._controller.session, self.kind.value, self.transition.value
         if kind == "overview":
-            votes = self._controller.plots_votes
-            return render_overview(session, self._lang, OVERVIEW_SIZE_PIXELS, file_format=file_format, votes=votes)
+            followed = self._controller.followed
+            return render_overview(
+                session, self._lang, OVERVIEW_SIZE_PIXELS, file_format=file_format, selection=followed
+            )
         args = (number,) if kind == "transition" and number != _LATEST_TRANSITION else ()
         return render_plot(kind, session, *args, lang=self._lang, file_format=file_format)
 

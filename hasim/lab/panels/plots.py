@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TypedDict
+from typing import Any, TypedDict
 
 import traitlets
 
@@ -10,6 +10,7 @@ from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
+from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.state import pause_garbage_collection
 from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ObservingView
@@ -38,7 +39,7 @@ class PlotReply(TypedDict):
     status: str
     svg: str
     alt: str
-    axis: TimeAxis | None
+    axes: list[TimeAxis]
 
 
 class PlotWidget(FrontendWidget):
@@ -62,9 +63,9 @@ class PlotsPanel(ObservingView):
             "failcounts": translate("plot.failcounts.title", lang),
         }
         self.widget = PlotWidget(labels=labels).add_class("hasim-plots")
-        self.widget.on_msg(lambda _, content, __: self.widget.send(self.create_reply(content["plot"])))
+        self.widget.on_msg(lambda _, content, __: self._receive(content))
         self._observe(controller, "ticks", self.refresh)
-        self._observe(controller, "plots_votes", self._invalidate)
+        self._observe(controller, "followed", self._invalidate)
         call_when_loaded(self._invalidate)
 
     def refresh(self) -> None:
@@ -72,6 +73,12 @@ class PlotsPanel(ObservingView):
         controller, session = self._controller, self._controller.session
         if not controller.hidden and session.world is not self._source[1].world:
             self._source = (session, session.fork())
+
+    def _receive(self, message: dict[str, Any]) -> None:
+        if "plot" in message:
+            self.widget.send(self.create_reply(message["plot"]))
+        elif message["select"] in list_movable(self._controller.session):
+            self._controller.select(message["select"])
 
     def _invalidate(self) -> None:
         self.widget.version += 1
@@ -87,18 +94,18 @@ class PlotsPanel(ObservingView):
                 status=get_plot_status(lang),
                 svg="",
                 alt="",
-                axis=None,
+                axes=[],
             )
             if CELL.is_running or reply["status"]:
                 return reply
             try:
-                reply["svg"], reply["alt"], reply["axis"] = render_moments(
+                reply["svg"], reply["alt"], reply["axes"] = render_moments(
                     session if session.world is snapshot.world else snapshot,  # The session caches the timeline.
                     moments,
                     (request["width"], request["height"]),
                     DARK if request["dark"] else LIGHT,
                     lang=lang,
-                    votes=self._controller.plots_votes,
+                    selection=self._controller.followed,
                     only=request["only"],
                 )
             except Exception as error:  # Otherwise the plots would stay grayed out without an explanation.

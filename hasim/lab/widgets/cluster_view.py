@@ -21,7 +21,6 @@ from hasim.views.animation.serialize import describe_outage, serialize_view, tra
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram_data import AnimationData, FrameData, PresentData, ScoreOverlayData
-from hasim.views.timeline_series import Moment
 
 
 class ClusterWidget(FrontendWidget):
@@ -75,8 +74,8 @@ class ClusterAnimator:
         self._start = self._seek_start = 0
         """The index of the first step of `_frames`, and of the step whose events the page has."""
         self.revision = 0
-        self.moments: list[Moment] = []
-        """The frames that the page has, followed by their events."""
+        self.moments: list[ClusterView] = []
+        """The states of the frames that the page has, followed by those of their events."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
@@ -170,7 +169,7 @@ class ClusterAnimator:
         elif self._widget is not None:
             view = build_cluster_view(session.world)
             index = len(self._widget.view_data["frames"]) - 1 if self._widget.view_data else 0
-            self.moments[index] = self.moments[index]._replace(time=view.time, view=view)
+            self.moments[index] = view
             self._frames = (*self._frames[:-1], replace(self._frames[-1], view=view))
             frame = serialize_view(view, self.lang)
             self._widget.present = {"number": self._widget.number, "frame": frame}
@@ -218,7 +217,7 @@ class ClusterAnimator:
         """Serialize frames for the diagram, and make them the moments of the plots."""
         self.revision += 1
         self.moments = _list_moments(frames)
-        self.moments[len(frames) - 1] = _list_moments(self._frames)[len(self._frames) - 1]  # It is always the present.
+        self.moments[len(frames) - 1] = self._frames[-1].view  # It is always the present.
         return [frame.to_json(self.lang) for frame in frames]
 
     def _publish(
@@ -317,11 +316,9 @@ class ClusterAnimator:
         }
 
 
-def _list_moments(frames: Sequence[AnimationFrame]) -> list[Moment]:
-    states = [(frame.view.time, frame.view) for frame in frames]
-    states += [(event.time, event.view or frame.view) for frame in frames for event in frame.events]
-    since = min(time for time, _ in states)
-    return [Moment(time, view, since) for time, view in states]
+def _list_moments(frames: Sequence[AnimationFrame]) -> list[ClusterView]:
+    events = (event.view or frame.view for frame in frames for event in frame.events)
+    return [*(frame.view for frame in frames), *events]
 
 
 def _count_events(steps: tuple[Step, ...]) -> int:

@@ -81,7 +81,7 @@ class Toolbar(ObservingView):
 
     def _on_resource_chosen(self, change: dict[str, str]) -> None:
         if not self._is_refreshing:
-            self._controller.selected = change["new"] or ""
+            self._controller.select(change["new"] or "")
 
     def _on_kill(self) -> None:
         self._controller.call_from_widget(

@@ -70,7 +70,7 @@ def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) 
         else:
             output = lesson.run(cell_id)
         assert NOTICE not in output, cell_id
-    assert NOTICE not in lesson.run_source("plot-failcounts", lesson.cells["plot-failcounts"])
+    assert NOTICE not in lesson.run_source("plot-history", lesson.cells["plot-history"])
 
 
 @pytest.mark.parametrize(

@@ -3,12 +3,13 @@
 import re
 from base64 import b64decode
 from unittest.mock import patch
+from xml.etree.ElementTree import fromstring
 
 import pytest
 
 from hasim.lab import Board
 from hasim.lab.panels.more_plots import KINDS
-from tests.lab.board_inspection import request_plot
+from tests.lab.board_inspection import iter_visible, request_plot
 
 
 @pytest.mark.exhaustive(sample=3)
@@ -46,3 +47,44 @@ def test_past_transition_can_be_chosen(board: Board) -> None:
     alt = panel.image.value.partition("src=")[0]
     assert f" {first}" in alt
     assert "node2" not in alt
+
+
+def read_followed(board: Board) -> str:
+    return re.findall(r">Fail count timeline: (\w+)<", request_plot(board)["svg"])[0]
+
+
+def test_timeline_follows_last_action_unless_another_resource_is_selected(board: Board) -> None:
+    assert read_followed(board) == "httpd"
+    board.kill("vip")
+    assert read_followed(board) == "vip"
+    version = board.view.plots.widget.version
+    board.view.open_menu("resource:ping@node1")
+    assert board.view.plots.widget.version > version
+    board.controller.wait(60)
+    assert read_followed(board) == "ping"
+    assert "other failures: vip" in request_plot(board)["svg"]
+    board.undo()
+    board.undo()
+    assert read_followed(board) == "ping"
+    board.kill("httpd")
+    assert read_followed(board) == "httpd"
+
+
+def test_earlier_pages_reach_start_of_long_session(board: Board) -> None:
+    for _ in range(8):
+        board.kill("httpd")
+        board.cleanup("httpd")
+    starts = []
+    while True:
+        reply, data = request_plot(board), board.view.cluster_widget.view_data
+        index = len(data["frames"]) + data["position"] if starts else len(data["frames"]) - 1
+        (axis,) = (axis for axis in reply["axes"] if index in axis["moments"])
+        starts.append(axis["times"][0])
+        links = [each for each in iter_visible(fromstring(reply["svg"]), index) if "seek:" in each.get("data-gid", "")]
+        earlier = [link.attrib["data-gid"] for link in links if "earlier" in "".join(link.itertext())]
+        if not earlier:
+            break
+        board.view.animator.seek(board.session, time=int(earlier[0].removeprefix("seek:")))
+    assert starts == sorted(set(starts), reverse=True)
+    assert len(starts) > 2
+    assert starts[-1] < 0

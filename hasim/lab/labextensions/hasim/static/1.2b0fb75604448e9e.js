@@ -580,11 +580,14 @@
 .hasim-plot-image text { font-family: var(--jp-ui-font-family, sans-serif) !important; }
 .hasim-plot-image { will-change: opacity; } /* Graying out must not delay the first frame of the diagram. */
 .hasim-plot[aria-busy="true"] .hasim-plot-image { opacity: .3; }
+.hasim-plot-image [data-gid="label"] { pointer-events: none; } /* A click on a name reaches its box. */
+.hasim-plot-image :is([data-gid^="seek:"], [data-gid^="select:"], [data-gid^="resource:"]) { cursor: pointer; }
+.hasim-plot-image :is([data-gid^="seek:"], [data-gid^="select:"]) text { text-decoration: underline; }
 .hasim-scrubber { position: absolute; cursor: ew-resize; touch-action: pan-y; }
 .hasim-plots :focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: -1px; }
 
 /* The buttons share the row of the timeline's title. */
-.hasim-stepper { position: absolute; top: 0; right: 14px; display: flex; gap: .3em; align-items: center; font-size: 12px; white-space: nowrap; }
+.hasim-stepper { position: absolute; top: 0; right: 4px; display: flex; gap: .3em; align-items: center; font-size: 12px; white-space: nowrap; }
 .hasim-stepper button { min-width: 2.3em; height: 1.67em; padding: 0 .5em; border: 1px solid var(--hasim-border); border-radius: 4px;
   font: inherit; line-height: 1; color: inherit; background: var(--hasim-surface); cursor: pointer; }
 .hasim-stepper button:hover { background: var(--hasim-accent-surface); }

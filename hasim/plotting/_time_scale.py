@@ -1,0 +1,104 @@
+"""The scale of a time axis: linear, or compressed so that every event has room for its label."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Sequence
+from itertools import accumulate, pairwise
+from math import inf, log1p
+from typing import Final, NamedTuple
+
+_MIN_GAP_EM: Final = 0.08
+_LEAD_IN_EM: Final = 2.0
+_MAX_SQUEEZE: Final = 1.6
+"""By how much the labels since the last action may exceed the width before the axis begins after that action."""
+MILLISECOND: Final = 0.001
+
+
+class Span(NamedTuple):
+    """The width that a label needs between two times. An `end` of inf is the right edge.
+
+    With `is_period`, the label is also needed if only the end of the span is visible.
+    """
+
+    start: float
+    end: float
+    width: float
+    is_period: bool = True
+
+
+class TimeScale(NamedTuple):
+    """A piecewise linear map from seconds to positions, which are multiples of the font size.
+
+    The time between `end` and the right edge shows the state at `end`. `is_squeezed` means that labels may not fit.
+    """
+
+    times: tuple[float, ...]
+    positions: tuple[float, ...]
+    width: float
+    end: float
+    is_linear: bool = False
+    is_squeezed: bool = False
+
+    @property
+    def start(self) -> float:
+        """The time at the left edge."""
+        return self.times[0]
+
+    def locate(self, time: float) -> float:
+        """Return the position of a time, or that of the nearest edge if it is not visible."""
+        index = bisect_right(self.times, time)
+        if not 0 < index < len(self.times):
+            return self.width if index else 0
+        (early, late), (left, right) = self.times[index - 1 : index + 1], self.positions[index - 1 : index + 1]
+        return left + (right - left) * (time - early) / (late - early)
+
+
+def compress_time(
+    changes: Iterable[float], spans: Sequence[Span], actions: Sequence[float], end: float, width: float
+) -> TimeScale:
+    """Return a scale that ends at `end` and begins at the earliest of the `actions` for which all `spans` fit.
+
+    `changes` are the times at which anything is drawn. An action at -inf stands for the whole history. The space that
+    no label needs is shared in proportion to the logarithm of each duration, so quiet periods shrink most.
+    """
+    times = sorted({time for time in (*changes, *actions) if -inf < time <= end})
+    starts = sorted({bisect_left(times, time) for time in actions}, reverse=True)
+    best = _allocate(times[len(times) :], spans, end)
+    first = len(times)
+    for index in starts:
+        widths = _allocate(times[index:], spans, end) if len(times) - index < 20 * width else [inf]
+        if sum(widths) > width * (_MAX_SQUEEZE if index == starts[0] else 1):
+            break
+        first, best = index, widths
+    for index in range(len(times) - 1, -1, -1) if first == len(times) else ():
+        widths = _allocate(times[index:], spans, end)
+        if sum(widths) > width and first < len(times):
+            break
+        first, best = index, widths
+    times, needed = times[first:], sum(best)
+    weights = _weigh(times, end)
+    slack = max(0, width - needed) / sum(weights)
+    widths = [each * min(1, width / needed) + slack * weight for each, weight in zip(best, weights, strict=True)]
+    knots = (times[0] if times else end) - MILLISECOND / 2, *times, end + MILLISECOND / 2
+    return TimeScale(knots, (0, *accumulate(widths)), width, end, is_squeezed=needed > width)
+
+
+def _weigh(times: Sequence[float], end: float) -> list[float]:
+    """Return the weight of the lead-in and of the period after each time."""
+    weights = [0.05 + log1p(late - early) for early, late in pairwise([*times, end])]
+    return [1.5, *weights[:-1], *(weight + 2 for weight in weights[-1:])]
+
+
+def _allocate(times: Sequence[float], spans: Sequence[Span], end: float) -> list[float]:
+    """Return the least width of the lead-in and of the period after each time."""
+    widths, weights, ranges = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times), _weigh(times, end), []
+    for span in spans:
+        first, last = bisect_right(times, span.start), len(widths) if span.end == inf else bisect_right(times, span.end)
+        if first < last and (first or span.is_period):
+            ranges.append((last - first, first, last, span.width))
+    for _, first, last, needed in sorted(ranges):
+        if (lack := needed - sum(widths[first:last])) > 0:
+            share = lack / sum(weights[first:last])
+            widths[first:last] = [widths[index] + share * weights[index] for index in range(first, last)]
+    return widths

@@ -1,0 +1,75 @@
+"""The state of each node as the timeline shows it, read quickly enough to be sampled after every event."""
+
+from __future__ import annotations
+
+from collections import deque
+
+from hasim.cib import Cib, Element
+from hasim.cluster import Simulation, World
+from hasim.cluster.status.cluster_status import get_node_cib, read_node_state
+from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.linux.time_formats import get_timezone
+
+
+class NodeStateReader:
+    """A reader that unpacks a CIB only if something has changed that the states of its nodes depend on."""
+
+    def __init__(self) -> None:
+        self._unpacked: deque[tuple[Element, dict[str, str]]] = deque(maxlen=8)
+        self._configuration: Element | None = None
+        self._needs_history = False
+
+    def read(self, world: World | Simulation) -> dict[str, str]:
+        """Return the state of each machine, according to its own CIB if it has one.
+
+        The state is the first of these that applies: "off", "offline" (on, but not a cluster member), "inquorate",
+        "split" (another partition also has quorum), "standby", "maintenance", or "online".
+        """
+        copies = {name: get_node_cib(world, name) for name in world.nodes}
+        fallback = viewpoint.cib if (viewpoint := find_viewpoint(world)) else None
+        distinct = {id(cib): cib for cib in (*copies.values(), fallback) if cib is not None}
+        reports = {key: self._unpack(cib, world) for key, cib in distinct.items()}
+        rings = {name: stack.corosync for name, stack in world.stacks.items() if world.machines[name].on}
+        quorate = {name: set(ring.members) for name, ring in rings.items() if ring is not None and ring.quorate}
+        states = {}
+        for name, machine in world.machines.items():
+            own = copies.get(name)
+            state = reports.get(id(own or fallback), {}).get(name, "offline")
+            if machine.power == "off":
+                state = "off"
+            elif not machine.on or (own is None and state not in ("online", "standby", "maintenance")):
+                state = "offline"
+            elif own is not None and name not in quorate:
+                state = "inquorate"
+            elif own is not None and any(members.isdisjoint(quorate[name]) for members in quorate.values()):
+                state = "split"
+            elif state in ("pending", "unclean"):
+                state = "offline" if state == "pending" else "online"
+            states[name] = state
+        return states
+
+    def _unpack(self, cib: Cib, world: World | Simulation) -> dict[str, str]:
+        if cib.configuration is not self._configuration:
+            self._configuration = cib.configuration
+            self._needs_history = any(map(_affects_nodes, cib.configuration.walk()))
+        root = (cib if self._needs_history else _remove_resources(cib)).root.with_attributes({"num_updates": "0"})
+        states = next((states for known, states in self._unpacked if known == root), None)
+        if states is None:
+            cluster = unpack_cluster(Cib(root), int(world.now), zone=get_timezone(world.timezone))
+            states = {node.name: read_node_state(node) for node in cluster.nodes}
+            self._unpacked.appendleft((root, states))
+        return states
+
+
+def _affects_nodes(element: Element) -> bool:
+    """Return whether an element lets the operations of a resource decide the state of a node."""
+    is_remote = element.tag == "bundle" or element.get("type") == "remote" or element.get("name") == "remote-node"
+    return is_remote or "standby" in (element.get("on-fail"), element.get("name") == "on-fail" and element.get("value"))
+
+
+def _remove_resources(cib: Cib) -> Cib:
+    entries = (state.with_children(state.all("transient_attributes")) for state in cib.status.all("node_state"))
+    for section in (cib.status.with_children(entries), Element("resources"), Element("constraints")):
+        cib = cib.with_section(section)
+    return cib
