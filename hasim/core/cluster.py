@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from copy import copy
+from copy import copy, deepcopy
 from html import escape
 from itertools import chain, count
 from math import inf
@@ -27,6 +27,7 @@ from hasim.core.failcount import get_fail_count
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler import schedule
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.simulate.injection import Injections, inject
 from hasim.core.simulate.partition import NOW_SECONDS, SettledPartition, clear_failures, merge_copies, settle_partition
 from hasim.i18n import LANGUAGES, translate
@@ -285,18 +286,18 @@ class Cluster:
 
     @property
     def nodes(self) -> list[Node]:
-        """The nodes, as the largest partition sees them. This and the next two lists are read-only snapshots."""
-        return list(self._main.state.nodes)
+        """The nodes, as the largest partition sees them. Changing these objects does not affect the cluster."""
+        return list(self._take_snapshot().nodes)
 
     @property
     def resources(self) -> list[Resource]:
-        """The resources, with each group before its members."""
-        return [resource for top in self._main.state.resources for resource in top.walk()]
+        """A snapshot of the resources, with each group before its members."""
+        return [resource for top in self._take_snapshot().resources for resource in top.walk()]
 
     @property
     def constraints(self) -> list[Location | Colocation | OrderingConstraint]:
-        """The constraints that were added, including those of `move`."""
-        state = self._main.state
+        """A snapshot of the constraints that were added, including those of `move`."""
+        state = self._take_snapshot()
         unpacked: list[Any] = [*state.locations, *state.colocations, *state.orderings]
         return [item for element in self.cib().constraints.children for item in unpacked if item.id == element.id]
 
@@ -380,6 +381,10 @@ class Cluster:
     def _main(self) -> SettledPartition:
         """The largest partition, in which the administrator works."""
         return self._partitions[0]
+
+    def _take_snapshot(self) -> WorkingSet:
+        """Return objects that the caller may modify, because they share nothing with this cluster or its copies."""
+        return schedule(deepcopy(self.cib()), NOW_SECONDS).cluster
 
     def _settle(self, members: Sequence[str], cib: Cib) -> SettledPartition:
         if (partition := settle_partition(members, cib)) is None:

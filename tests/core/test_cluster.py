@@ -168,6 +168,22 @@ def test_copy_is_independent(duplicate: Callable[[Cluster], Cluster]) -> None:
     assert (cluster.fail_count("web", "b"), other.fail_count("web", "b")) == (0, 1)
 
 
+@pytest.mark.parametrize("duplicate", [lambda cluster: cluster, copy.copy, copy.deepcopy])
+def test_changing_snapshot_does_not_affect_cluster(duplicate: Callable[[Cluster], Any]) -> None:
+    cluster = make_example()
+    cluster.add_location("web", "b", 10)
+    cluster.add_order("vip", "web")
+    before, other = cluster.cib().text(), duplicate(cluster)
+    other.resources[0].stickiness = 99
+    other.resources[0].active_on.clear()
+    other.nodes[0].standby = True
+    other.constraints[0].resource.active_on.clear()
+    other.constraints[1].element.attributes["first"] = "web"
+    assert (cluster.resources[0].stickiness, cluster.nodes[0].state) == (0, "online")
+    assert cluster.running() == {"vip": ["a"], "web": ["b"]}
+    assert cluster.cib().text() == before
+
+
 def test_explanation_and_table_name_what_stops_resource() -> None:
     cluster = make_example()
     assert "ties" in str(cluster.why("web"))
