@@ -29,7 +29,14 @@ from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.simulate.injection import Injections, inject
-from hasim.core.simulate.partition import NOW_SECONDS, SettledPartition, clear_failures, merge_copies, settle_partition
+from hasim.core.simulate.partition import (
+    NOW_SECONDS,
+    SettledPartition,
+    clear_failures,
+    merge_copies,
+    settle_partition,
+    take_down_all,
+)
 from hasim.i18n import LANGUAGES, translate
 
 _MONITOR_SECONDS: Final = 10
@@ -40,8 +47,9 @@ _NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
 class Cluster:
     """A cluster without a clock or machines, which reacts to each call at once.
 
-    Fencing is off, and a partition without quorum stops its resources. To add time, commands, and plots, pass the
-    cluster to `Session.from_config`. ``copy.copy(cluster)`` makes an independent copy.
+    Fencing is off, and a partition without quorum stops its resources. ``hasim.plot_placement(cluster)`` draws the
+    cluster. To add time, commands, and the other plots, pass it to `Session.from_config`. ``copy.copy(cluster)`` makes
+    an independent copy.
 
     Parameters
     ----------
@@ -79,6 +87,9 @@ class Cluster:
         options = _build_set("cluster_property_set", "cib-bootstrap-options", {"stonith-enabled": "false"})
         cib = _append(_append(Cib.empty(), "nodes", *entries), "crm_config", options)
         self._partitions = [self._settle(names, merge_copies(dict.fromkeys(names, cib)))]
+        self._network = [names]  # The groups of nodes that can reach each other while they are powered on.
+        self._off: frozenset[str] = frozenset()
+        self._waiting: frozenset[str] = frozenset()  # The nodes that have not seen all nodes since they were off.
 
     # Building
 
@@ -253,6 +264,35 @@ class Cluster:
         """
         self._set_standby(node, "off")
 
+    def power(self, node: str, on: bool) -> None:
+        """Switch a node on, or cut its power without a shutdown.
+
+        A node that is off has no vote and runs nothing, and its fail counts are lost. When it is switched on, it joins
+        the nodes that it can reach. In a cluster of two nodes, it has no quorum until it has seen the other node
+        (``wait_for_all``).
+
+        Parameters
+        ----------
+        node : str
+            The name of the node.
+        on : bool
+            The new power state.
+
+        Examples
+        --------
+        >>> cluster = make_example()
+        >>> cluster.power("b", on=False)
+        >>> cluster
+        <Cluster: vip on a, web on c; b off>
+        >>> cluster.power("c", on=False)
+        >>> cluster.has_quorum("a"), cluster.running()
+        (False, {'vip': [], 'web': []})
+        """
+        self._get_partition(node)
+        if on not in (True, False):  # A string such as "off" would be truthy.
+            raise self._create_error("boolean", name="on", value=on)
+        self._regroup(self._network, self._off - {node} if on else self._off | {node})
+
     def partition(self, *groups: Iterable[str]) -> None:
         """Split the network into lists of nodes that reach only each other. Unlisted nodes form one more partition.
 
@@ -266,13 +306,12 @@ class Cluster:
         lists = [self._convert_names([group] if isinstance(group, str) else group) for group in groups]
         listed = [name for group in lists for name in group]
         lists.append([name for name in self._names if name not in listed])
-        copies = {name: self._get_partition(name).cib for name in self._convert_names([*listed, *lists[-1]])}
-        ordered = [[name for name in self._names if name in group] for group in lists if group]
-        ordered.sort(key=lambda group: (-len(group), self._names.index(group[0])))
-        self._partitions = [self._settle(each, merge_copies({name: copies[name] for name in each})) for each in ordered]
+        for name in self._convert_names([*listed, *lists[-1]]):
+            self._get_partition(name)
+        self._regroup(lists, self._off)
 
     def heal(self) -> None:
-        """Rejoin all partitions.
+        """Rejoin all partitions. Nodes that are powered off stay off.
 
         >>> cluster = make_example()
         >>> cluster.partition(["b"])
@@ -331,6 +370,18 @@ class Cluster:
         """
         return self._get_partition(node).state.quorate
 
+    def get_node_state(self, node: str) -> str:
+        """Return "online", "standby", or "off". Unlike `nodes`, this describes a node in any partition.
+
+        >>> cluster = make_example()
+        >>> cluster.partition(["a"])
+        >>> cluster.power("b", on=False)
+        >>> cluster.get_node_state("a"), cluster.get_node_state("b")
+        ('online', 'off')
+        """
+        state = self._get_node(node).state
+        return "off" if node in self._off else state
+
     def why(self, resource: str, node: str | None = None) -> str | ScoreBreakdown:
         """Explain the placement of a resource by its scores, or return the `ScoreBreakdown` for one node.
 
@@ -358,14 +409,15 @@ class Cluster:
 
     def __repr__(self) -> str:
         places = [f"{id} on {' and '.join(on)}" if on else f"{id} stopped" for id, on in self.running().items()]
-        return f"<Cluster: {', '.join(places) or 'no resources'}>"
+        off = ", ".join(f"{name} off" for name in self._names if name in self._off)
+        return f"<Cluster: {', '.join(places) or 'no resources'}{off and '; '}{off}>"
 
     def _repr_html_(self) -> str:
         """Return a table with one row per node, and the stopped resources as its caption."""
         running, rows = self.running(), [translate("cluster.columns", self.lang).split("|")]
         for name in self._names:
             counts = {leaf.id: self.fail_count(leaf.id, name) for leaf in self._main.state.leaves()}
-            state = self._get_node(name).state if self.has_quorum(name) else "inquorate"
+            state = self.get_node_state(name) if self.has_quorum(name) or name in self._off else "inquorate"
             hosted = ", ".join(id for id, nodes in running.items() if name in nodes)
             failures = ", ".join(f"{id}: {count}" for id, count in counts.items() if count)
             rows.append([name, translate(f"cluster.node.{state}", self.lang), hosted, failures])
@@ -391,7 +443,23 @@ class Cluster:
             raise self._create_error("unsettled")
         return partition
 
+    def _regroup(self, network: list[list[str]], off: frozenset[str]) -> None:
+        """Form the partitions. Each node that is off comes last, in a partition that only keeps its copy of the CIB."""
+        copies = {name: self._get_partition(name).cib for name in self._names}
+        groups = [members for each in network if (members := [n for n in self._names if n in each and n not in off])]
+        waiting = frozenset() if self._names in groups else self._waiting | off
+        partitions = [
+            self._settle(each, merge_copies({name: copies[name] for name in each}, waiting=each[0] in waiting))
+            for each in groups
+        ]
+        partitions.sort(key=lambda p: (not p.state.quorate, -len(p.members), self._names.index(p.members[0])))
+        stored = [self._settle([name], take_down_all(copies[name])) for name in self._names if name in off]
+        partitions += sorted(stored, key=lambda partition: partition.cib.version, reverse=True)
+        self._partitions, self._network, self._off, self._waiting = partitions, network, off, waiting
+
     def _update(self, cibs: Mapping[SettledPartition, Cib]) -> None:
+        if len(self._off) == len(self._names):
+            raise self._create_error("cluster_down")
         self._partitions = [self._settle(old.members, cibs[old]) if old in cibs else old for old in self._partitions]
 
     def _configure(self, cib: Cib) -> None:
@@ -410,7 +478,8 @@ class Cluster:
         self._configure(_append(cib, "constraints", Element(f"rsc_{tag}", {"id": id, **resources, **options})))
 
     def _set_standby(self, node: str, value: str) -> None:
-        if self._get_partition(node) is not self._main:  # crmsh also skips a node that it cannot reach.
+        # crmsh also skips a node that it cannot reach.
+        if self._get_partition(node) is not self._main and len(self._off) < len(self._names):
             warn(translate("session.unreachable", self.lang, node=node), stacklevel=3)
             return
         cib, set_id = self.cib(), f"nodes-{self._get_node(node).id}"

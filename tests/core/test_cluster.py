@@ -53,10 +53,12 @@ def build_cluster(random: Random) -> Cluster:
 def choose_action(random: Random, cluster: Cluster) -> tuple[Any, ...]:
     nodes = [node.name for node in cluster.nodes]
     node, resource = random.choice(nodes), random.choice(cluster.resources).id
-    is_whole = all(node.online for node in cluster.nodes)
+    off = [name for name in nodes if cluster.get_node_state(name) == "off"]
+    is_whole = not off and all(node.online for node in cluster.nodes)
     network = ("partition", random.sample(nodes, random.randint(1, len(nodes) - 1))) if is_whole else ("heal",)
     kill = ("kill", random.choice(list(cluster.running())))
     actions = [kill, kill, kill, network, network, ("cleanup", resource), ("unmove", resource)]
+    actions += [("power", node, False), ("power", random.choice(off or nodes), bool(off))]
     return random.choice(
         [*actions, ("move", resource, node, random.random() < 0.5), ("standby", node), ("online", node)]
     )
@@ -91,7 +93,10 @@ def compare_with_session(random: Random, log: Callable[[str], None] = note) -> N
                 session.settle()
         for node in session.nodes:
             view = session.view(node)
-            assert view is not None
+            assert (view is None) == (cluster.get_node_state(node) == "off")
+            if view is None:
+                assert not cluster.has_quorum(node)
+                continue
             assert cluster.has_quorum(node) == view.quorate
             for name in cluster.running():
                 assert cluster.fail_count(name, node) == view.failcounts.get(name, {}).get(node, 0), (name, node)
@@ -150,6 +155,8 @@ def test_real_scheduler_reaches_same_placement(seed: int, tmp_path: Path, monkey
         (lambda c: c.add_colocation("web", "web"), "used twice"),
         (lambda c: c.partition(["a"], ["a", "b"]), "used twice"),
         (lambda c: c.partition(["d"]), "Unknown node"),
+        (lambda c: c.power("d", on=False), "Unknown node"),
+        (lambda c: c.power("a", on="off"), "True or False"),
     ],
 )
 def test_error_leaves_cluster_unchanged(call: Callable[[Cluster], None], message: str) -> None:
@@ -182,6 +189,57 @@ def test_changing_snapshot_does_not_affect_cluster(duplicate: Callable[[Cluster]
     assert (cluster.resources[0].stickiness, cluster.nodes[0].state) == (0, "online")
     assert cluster.running() == {"vip": ["a"], "web": ["b"]}
     assert cluster.cib().text() == before
+
+
+@pytest.mark.parametrize(
+    ("nodes", "script", "hosts"),
+    [
+        ("abc", "kill web, off a, on a", ["b"]),
+        ("abc", "off a, off b", []),
+        ("abc", "off c, partition a, on c", ["b"]),
+        ("abc", "partition c, off a, heal", ["b"]),
+        ("abc", "off c, standby a, off a, off b, on c, on a", ["c"]),
+        ("ab", "off a", ["b"]),
+        ("ab", "off a, off b, on a", []),
+        ("ab", "off a, off b, on a, on b, off a", ["b"]),
+        ("ab", "partition a, off a, on a", ["b"]),
+    ],
+)
+def test_power_has_same_effect_as_in_session(nodes: str, script: str, hosts: list[str]) -> None:
+    cluster = Cluster(list(nodes))
+    cluster.add_resource("web", stickiness=100)
+    session = Session.from_config(cluster)
+    for verb, *arguments in map(str.split, script.split(", ")):
+        action = ("power", *arguments, verb == "on") if verb in ("on", "off") else (verb, *arguments)
+        assert apply_action(cluster, *action)
+        assert apply_action(session, *action)
+        assert cluster.running() == session.running()
+        for node in nodes:
+            view = session.view(node)
+            assert cluster.has_quorum(node) == bool(view and view.quorate)
+            assert cluster.fail_count("web", node) == (view.failcounts.get("web", {}).get(node, 0) if view else 0)
+    assert cluster.running()["web"] == hosts
+
+
+def test_cluster_without_power_shows_state_and_rejects_changes() -> None:
+    cluster = make_example()
+    for node in "abc":
+        cluster.power(node, on=False)
+    assert repr(cluster) == "<Cluster: vip stopped, web stopped; a off, b off, c off>"
+    assert cluster._repr_html_().count("<td>powered off</td>") == 3
+    with pytest.raises(ValueError, match="not running on any node"):
+        cluster.standby("b")
+
+
+@pytest.mark.parametrize("nodes", ["ab", "abc"])
+def test_session_resumes_with_node_powered_off(nodes: str) -> None:
+    cluster = Cluster(list(nodes))
+    cluster.add_resource("web")
+    cluster.power("a", on=False)
+    session = Session.from_config(cluster)
+    assert (session.running(), session.view("a")) == ({"web": ["b"]}, None)
+    session.power("a", on=True)
+    assert session.view("a") is not None
 
 
 def test_explanation_and_table_name_what_stops_resource() -> None:

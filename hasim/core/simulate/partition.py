@@ -42,11 +42,12 @@ def settle_partition(members: Sequence[str], cib: Cib) -> SettledPartition | Non
     return None
 
 
-def merge_copies(copies: dict[str, Cib]) -> Cib:
+def merge_copies(copies: dict[str, Cib], *, waiting: bool = False) -> Cib:
     """Return the CIB of a new partition, given the copy that each member brings.
 
     The newest configuration wins, each member reports its own resources and fail counts, and all other nodes are
-    assumed to be down. A cluster of two nodes uses ``two_node``, as crmsh and pcs configure it.
+    assumed to be down. A cluster of two nodes uses ``two_node``, as crmsh and pcs configure it. That implies
+    ``wait_for_all``, so a node that is `waiting` to see the other one for the first time has no quorum.
     """
     cib = max(copies.values(), key=lambda copy: copy.version)
     status, nodes = StatusBuilder(cib), {str(node.get("uname")): node.id for node in cib.nodes.children}
@@ -57,9 +58,18 @@ def merge_copies(copies: dict[str, Cib]) -> Cib:
             state.children = StatusBuilder(copies[name]).node(name).children
         else:
             state.take_down()
-    quorum = calculate_quorum(len(copies), len(nodes), two_node=len(nodes) == 2)
+    two_node = len(nodes) == 2
+    quorum = calculate_quorum(len(copies), len(nodes), two_node=two_node, waiting=waiting and two_node)
     attributes = {"have-quorum": str(int(quorum.is_quorate)), "dc-uuid": nodes[next(iter(copies))]}
     return status.cib().with_root_attributes(attributes)
+
+
+def take_down_all(cib: Cib) -> Cib:
+    """Return what remains of a CIB after a power failure: the configuration, with every node down."""
+    status = StatusBuilder(cib)
+    for node in cib.nodes.children:
+        status.node(str(node.get("uname")), node.id).take_down()
+    return status.cib().with_root_attributes({"have-quorum": "0", "dc-uuid": None})
 
 
 def clear_failures(cib: Cib, resources: Collection[str], nodes: Collection[str]) -> Cib:
