@@ -15,10 +15,11 @@ from hasim._version import __version__
 if TYPE_CHECKING:
     from hasim.cib import INFINITY
     from hasim.core.cluster import Cluster
+    from hasim.plotting.placement import plot_placement
     from hasim.session import Session
 
-__all__ = ["INFINITY", "Cluster", "Session", "__version__"]
-_MODULES = {"INFINITY": "cib", "Cluster": "core.cluster", "Session": "session"}
+__all__ = ["INFINITY", "Cluster", "Session", "__version__", "plot_placement"]
+_MODULES = {"INFINITY": "cib", "Cluster": "core.cluster", "Session": "session", "plot_placement": "plotting.placement"}
 
 logging.getLogger(__name__).addHandler(logging.NullHandler())
 

@@ -777,8 +777,14 @@ class Session(Replay):
             frame.columns.name = translate("panel.why.view", self.lang, node=viewpoint.node)
         return frame
 
-    def placement_graph(self) -> nx.DiGraph[str]:
+    def placement_graph(self, *, constraints: bool = False) -> nx.DiGraph[str]:
         """Return a graph with an edge from each primitive to each node on which it actually runs.
+
+        Parameters
+        ----------
+        constraints : bool, default False
+            Return the graph that the placement plot draws. It also has edges for bans, preferences, reached migration
+            thresholds, colocations, orderings, and instances that the cluster only believes to be running.
 
         Returns
         -------
@@ -786,27 +792,48 @@ class Session(Replay):
             The vertices are resource ids and node names, with the flags ``is_resource`` and ``is_node``. A remote
             node has the name of its connection resource, so their shared vertex has both flags set.
 
-            * Nodes have ``state``, ``dc``, ``quorate``, ``partition`` (0 unless the cluster is split) and
+            * Nodes have ``state``, ``fencing``, ``dc``, ``quorate``, ``partition`` (0 unless the cluster is split) and
               ``node_type`` ("member", "remote", or "guest").
-            * Resources have ``parents`` (outermost first), ``managed``, ``migration_threshold`` and ``fail_counts``
-              (by node).
+            * Resources have ``position`` (in the configuration), ``parents`` (outermost first), ``group``, ``cloned``,
+              ``managed``, ``orphan``, ``migration_threshold`` and ``fail_counts`` (by node).
             * Edges have ``role`` (if known to the cluster), ``fail_count``, and ``state``: "running",
               "duplicate", "untracked" (unknown to the cluster), "pending", "failed", or "blocked".
 
             So that the graph can be saved as GraphML, unset and empty attributes are left out, lists of names are
-            joined with spaces, and other lists and mappings are JSON text.
+            joined with spaces, and other lists and mappings are JSON text. With `constraints`, the attributes remain
+            Python objects instead.
+
+        Notes
+        -----
+        With `constraints`, each edge has ``kinds``, a tuple of one or more words.
+
+        * From a resource to a node: "running" (it actually runs there), "promoted", any other ``state`` of the
+          instance, "dead" (its failure is not detected yet), "reported" (known only from the cluster's status),
+          "threshold", "ban", "prefers", "avoids", and "promotion" (a location score for the promoted role).
+        * From a dependent resource to its primary: "colocation", or "apart" if the score is negative.
+        * From the resource that starts first to the next: "order". If the two also have a colocation, "order" is added
+          to that edge. The attribute ``first`` names the resource that starts first.
+
+        ``scores`` maps the kinds that have a score to its total, ``rule`` is the rule that causes a ban, and
+        ``operation`` is the operation of a pending instance. A ban applies to every member of a group. Its other
+        constraints are attached to its first member, or to its last member if another resource starts after it.
 
         Examples
         --------
-        >>> graph = Session("tutorial").placement_graph()
+        >>> session = Session("tutorial")
+        >>> graph = session.placement_graph()
         >>> list(graph.predecessors("node1"))
         ['vip', 'httpd', 'ping']
         >>> graph.edges["httpd", "node1"]["role"]
         'Started'
+        >>> session.move("web", "node2", force=True)
+        >>> sorted(session.placement_graph(constraints=True).edges("vip", data="kinds"))
+        [('vip', 'httpd', ('order',)), ('vip', 'node1', ('ban',)), ('vip', 'node2', ('running', 'prefers'))]
         """
         from hasim.views.placement import build_placement_graph
 
-        return flatten_attributes(build_placement_graph(self))
+        graph = build_placement_graph(self, constraints=constraints)
+        return graph if constraints else flatten_attributes(graph)
 
     def constraint_graph(self, *, seen_from: str | None = None) -> nx.MultiDiGraph[str]:
         """Return the constraints as a graph, with resource sets, tags, and patterns expanded.

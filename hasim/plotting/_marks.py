@@ -8,6 +8,7 @@ Lengths are multiples of the font size, and y points down.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
 from functools import lru_cache
 from itertools import pairwise
 from typing import Any, Final, NamedTuple, TypeAlias
@@ -83,15 +84,29 @@ class Box(NamedTuple):
     gid: str = "box"
 
 
-class Edge(NamedTuple):
-    """An edge of a graph. `bend` is the ``rad`` of matplotlib's arc3 connection style."""
+@dataclass(frozen=True, slots=True)
+class VertexLabel:
+    """The name of a vertex of `graph`. Labels that look the same are equal, even if their graphs differ."""
 
+    graph: nx.DiGraph[str] = field(compare=False)
+    vertex: str
+    label: Label
+    gid: str = "label"
+
+
+@dataclass(frozen=True, slots=True)
+class Edge:
+    """An edge of `graph`, which compares like a `VertexLabel`. `bend` is the ``rad`` of matplotlib's arc3 style."""
+
+    graph: nx.DiGraph[str] = field(compare=False)
+    source: str
+    target: str
     start: Point
     end: Point
+    bend: float
     color: str
     width: float
     style: LineStyle = "-"
-    bend: float = 0
     has_arrow: bool = False
     gid: str = "edge"
 
@@ -110,7 +125,7 @@ class Curve(NamedTuple):
     gid: str
 
 
-Mark: TypeAlias = Label | Box | Edge | Curve
+Mark: TypeAlias = Label | Box | VertexLabel | Edge | Curve
 
 
 class Scene:
@@ -172,9 +187,10 @@ def draw_marks(
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
     for mark in dict.fromkeys(mark for marks in moments for mark in marks):
         artist: Artist
-        if isinstance(mark, Edge):
-            artist = (_draw_reusable_edge if len(moments) > 1 else _draw_edge)(ax, mark, em)
+        if isinstance(mark, Edge | VertexLabel) or (isinstance(mark, Label | Box) and transform is ax.transData):
+            artist = (_draw_reusable_part if len(moments) > 1 else _draw_graph_part)(ax, mark, em)
             if artist.axes is None:
+                artist.set_clip_path(clip_path)
                 ax.add_artist(artist)
         else:
             artist = _create_artist(mark, em, styles)
@@ -201,17 +217,33 @@ def _create_artist(mark: Label | Box | Curve, em: float, styles: Sequence[dict[s
     return FancyBboxPatch((x - width / 2, y - height / 2), width, height, shape, zorder=mark.zorder, **style)
 
 
+def _draw_vertex_label(ax: Axes, mark: VertexLabel, em: float) -> Artist:
+    label, vertex = mark.label, mark.vertex
+    options: dict[str, Any] = {"font_size": label.scale * em, "font_weight": "bold" if label.bold else "normal"}
+    options |= {"font_color": label.color, "font_family": None, "verticalalignment": "baseline", "hide_ticks": False}
+    position = {vertex: (label.x, label.y + 0.33 * label.scale)}
+    artist: Artist = nx.draw_networkx_labels(mark.graph, position, {vertex: label.text}, ax=ax, **options)[vertex]
+    return artist
+
+
 def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
     options: dict[str, Any] = {"edge_color": edge.color, "width": edge.width * em, "style": [edge.style]}
     options["arrows"] = edge.has_arrow or bool(edge.bend)
     if options["arrows"]:
         options |= {"arrowstyle": "-|>" if edge.has_arrow else "-", "arrowsize": 0.9 * em, "node_size": 0}
         options["connectionstyle"] = f"arc3,rad={edge.bend}"
-    graph = nx.DiGraph([(0, 1)])
-    drawn: Any = nx.draw_networkx_edges(graph, {0: edge.start, 1: edge.end}, ax=ax, hide_ticks=False, **options)
+    ends = {edge.source: edge.start, edge.target: edge.end}  # An edge ends at the outline of a box, not at its center.
+    pair = edge.source, edge.target
+    drawn: Any = nx.draw_networkx_edges(edge.graph, ends, [pair], nodelist=pair, ax=ax, hide_ticks=False, **options)
     artist: Artist = drawn[0] if options["arrows"] else drawn
     return artist
 
 
-_draw_reusable_edge: Final = lru_cache(maxsize=64)(_draw_edge)
-"""The Board empties and reuses its Axes for each step, and most edges stay the same."""
+def _draw_graph_part(ax: Axes, mark: Edge | VertexLabel | Label | Box, em: float) -> Artist:
+    if isinstance(mark, Label | Box):
+        return _create_artist(mark, em, ())
+    return _draw_edge(ax, mark, em) if isinstance(mark, Edge) else _draw_vertex_label(ax, mark, em)
+
+
+_draw_reusable_part: Final = lru_cache(maxsize=256)(_draw_graph_part)
+"""The Board empties and reuses its Axes for each step, and most of the graph stays the same."""

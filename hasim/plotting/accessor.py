@@ -122,8 +122,12 @@ class PlotAccessor:
     def placement(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot a graph of what runs where, and of the constraints that hold it there.
 
-        Solid lines are the edges of ``Session.placement_graph()``, and dotted lines are instances that have failed or
-        are changing. Dashed lines are bans and preferences, and arrows are ordering and colocation constraints.
+        The plot draws ``Session.placement_graph(constraints=True)``. Solid lines are running instances, and dotted
+        lines are instances that have failed or are changing. Dashed lines are bans, reached migration thresholds, and
+        preferences. Arrows are ordering and colocation constraints, and read from tail to head: "app with, after db".
+
+        A resource and a node have at most one line. A label that does not fit on its line is written under the node or
+        at the bottom, after the name of its resource.
 
         Parameters
         ----------

@@ -1,17 +1,30 @@
-"""The current placement as a networkx graph."""
+"""What runs where, and the constraints that hold it there, as a networkx graph."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections import deque
+from typing import TYPE_CHECKING, Any, Final
 
+from hasim.cib import INFINITY, CibError, Unsupported
+from hasim.cib.score import add as add_scores
+from hasim.cluster.status.cluster_status import read_cib_status
+from hasim.views.cluster import ClusterView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
+from hasim.views.constraints import iter_constraints
+from hasim.views.session_protocol import SchedulerInput
 
 if TYPE_CHECKING:
     import networkx as nx
 
+RESOURCE_KINDS: Final = ("colocation", "apart", "order")
+"""The kinds of edges whose target is a resource. All others point to a node."""
+_PROMOTED_ROLES: Final = ("Promoted", "Master")
+_Constraints = list[tuple[str, str | None, dict[str, Any]]]
+_RECENT: Final[deque[tuple[object, _Constraints]]] = deque(maxlen=8)
 
-def build_placement_graph(source: ViewSource) -> nx.DiGraph[str]:
-    """Build the placement graph of a session, world, CIB, or view. See `hasim.Session.placement_graph`."""
+
+def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> nx.DiGraph[str]:
+    """Build the placement graph of a session, cluster, world, CIB, or view. See `hasim.Session.placement_graph`."""
     import networkx as nx
 
     view = build_cluster_view(source)
@@ -22,24 +35,138 @@ def build_placement_graph(source: ViewSource) -> nx.DiGraph[str]:
             is_node=True,
             is_resource=False,
             state=node.state,
+            fencing=node.fencing,
             dc=node.dc,
             quorate=node.quorate,
             partition=node.partition,
             node_type=node.kind or "member",
         )
     names = set(graph)
-    for resource in view.resources:
+    for position, resource in enumerate(view.resources):
         graph.add_node(
             resource.id,
             is_node=resource.id in names,
             is_resource=True,
+            position=position,
             parents=resource.parents,
+            group=resource.group or None,
+            cloned=resource.cloned,
             managed=resource.managed,
+            orphan=resource.orphan,
             migration_threshold=resource.threshold,
             fail_counts=dict(resource.fail_counts),
         )
-        states = resource.classify_instances()
-        for name in resource.running:
-            count = resource.fail_counts.get(name, 0)
-            graph.add_edge(resource.id, name, role=resource.roles.get(name), state=states[name], fail_count=count)
+        for name, state in resource.classify_instances().items():
+            if name in resource.running or (constraints and name in names):
+                count = resource.fail_counts.get(name, 0)
+                graph.add_edge(resource.id, name, role=resource.roles.get(name), state=state, fail_count=count)
+    if constraints:
+        for resource in view.resources:
+            _add_status_kinds(graph, resource)
+        _add_constraints(graph, view)
     return graph
+
+
+def _add_kind(graph: nx.DiGraph[str], source: str, target: str, kind: str, score: int | None = None) -> None:
+    """Add a kind to the edge of a pair. The scores of several constraints of one kind add up."""
+    if target not in graph or source == target:
+        return
+    graph.add_edge(source, target)
+    edge = graph.edges[source, target]
+    edge["kinds"] = tuple(dict.fromkeys((*edge.get("kinds", ()), kind)))
+    if score is not None:
+        scores = edge.setdefault("scores", {})
+        scores[kind] = add_scores(scores.get(kind, 0), score)
+
+
+def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView) -> None:
+    for node, edge in list(graph[resource.id].items()):
+        if node in resource.running:
+            _add_kind(graph, resource.id, node, "running")
+        if edge["state"] != "running":
+            _add_kind(graph, resource.id, node, edge["state"])
+        elif node not in resource.running:
+            _add_kind(graph, resource.id, node, "reported")
+        elif edge["role"] in _PROMOTED_ROLES:
+            _add_kind(graph, resource.id, node, "promoted")
+        if edge["state"] == "pending":
+            edge["operation"] = resource.pending[node]
+    for node in filter(resource.has_reached_threshold, resource.fail_counts):
+        _add_kind(graph, resource.id, node, "threshold")
+
+
+def _add_constraints(graph: nx.DiGraph[str], view: ClusterView) -> None:
+    """Add the constraints, attaching those of groups and clones to their members."""
+    constraints = _read_constraints(view.scheduler_input) if view.scheduler_input else []
+    evaluated = {data["id"] for *_, data in constraints}
+    members: dict[str | None, list[str]] = {}
+    for resource in view.resources:
+        for name in (resource.id, *resource.parents):
+            members.setdefault(name, []).append(resource.id)
+        for node, constraint in resource.banned.items():
+            if constraint not in evaluated:  # Bans are known even if the scheduler cannot read the configuration.
+                _add_kind(graph, resource.id, node, "ban")
+    usable = _find_usable_nodes(view) if any(target and data.get("rule") for _, target, data in constraints) else set()
+    # Orderings come last, because they take the direction of a colocation between the same resources.
+    for source, target, data in sorted(constraints, key=lambda item: item[2]["kind"] == "order"):
+        sources, score = members.get(source), data.get("score") or 0
+        if not sources or target is None:
+            continue
+        if data["kind"] == "location" and score and (not data["rule"] or target in usable):
+            _add_location(graph, sources, target, data)
+        elif data["kind"] == "colocation" and target in members and score and not data["implicit"]:
+            _add_kind(graph, sources[0], members[target][0], "colocation" if score > 0 else "apart", score)
+        elif data["kind"] == "order" and target in members:
+            _add_order(graph, sources[-1], members[target][0])
+
+
+def _add_location(graph: nx.DiGraph[str], resources: list[str], node: str, data: dict[str, Any]) -> None:
+    score = data["score"]
+    if data["role"] in _PROMOTED_ROLES:
+        _add_kind(graph, resources[0], node, "promotion", score)
+    elif score > -INFINITY:
+        _add_kind(graph, resources[0], node, "prefers" if score > 0 else "avoids", score)
+    else:
+        for name in resources:
+            _add_kind(graph, name, node, "ban")
+            if data["rule"] and graph.has_edge(name, node):
+                graph.edges[name, node]["rule"] = data["rule"]
+
+
+def _add_order(graph: nx.DiGraph[str], first: str, then: str) -> None:
+    kinds = graph.get_edge_data(then, first, {}).get("kinds", ())
+    pair = (then, first) if set(kinds).intersection(RESOURCE_KINDS) else (first, then)
+    _add_kind(graph, *pair, "order")
+    if graph.has_edge(*pair):
+        graph.edges[pair].setdefault("first", first)
+
+
+def _find_usable_nodes(view: ClusterView) -> set[str]:
+    """Return the nodes that can run resources. A rule such as "not_defined pingd" matches others, but is no cause."""
+    current = view.scheduler_input
+    states = read_cib_status(current.cib, current.now, current.timezone).nodes if current else {}
+    return {
+        node.name
+        for node in view.nodes
+        if node.state == states.get(node.name) == "online" and node.quorate is not False
+    }
+
+
+def _read_constraints(source: SchedulerInput) -> _Constraints:
+    """Evaluate the constraints. Between the events of a step, usually nothing changes that they depend on."""
+    configuration, tags = source.cib.configuration, {element.tag for element in source.cib.constraints.walk()}
+    inputs = (
+        [section for section in configuration.children if section.tag != "nodes"],
+        [node.get("uname") for node in source.cib.nodes.children],
+        "rule" in tags and read_cib_status(source.cib, source.now, source.timezone).attributes,
+        "date_expression" in tags and source.now,
+    )
+    for cached, constraints in tuple(_RECENT):
+        if cached == inputs:
+            return constraints
+    try:
+        constraints = list(iter_constraints(source.cib, source.decision.cluster))
+    except (CibError, Unsupported):  # The placement is still known.
+        constraints = []
+    _RECENT.append((inputs, constraints))
+    return constraints

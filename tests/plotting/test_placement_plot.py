@@ -1,14 +1,22 @@
 """Tests for the content and layout of the placement plot."""
 
+from dataclasses import replace
+from math import inf
+from unittest.mock import patch
+
 import matplotlib as mpl
+import networkx as nx
 import pytest
 from matplotlib import pyplot
 from matplotlib.axes import Axes
+from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
+from matplotlib.path import Path
 
+from hasim import Cluster, Session, plot_placement
 from hasim.cib import INFINITY
-from hasim.i18n import LANGUAGES
-from hasim.plotting.placement import plot_placement
+from hasim.i18n import LANGUAGES, translate
+from hasim.plotting.rendering import open_figure
 from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
 from hasim.views.cluster_builder import ViewSource
 from hasim.views.placement import build_placement_graph
@@ -44,6 +52,30 @@ def plot_small(source: ViewSource, lang: str = "en") -> Figure:
 def read_gids(ax: Axes, prefix: str = "running") -> set[str]:
     parts = ((artist.get_gid() or "").partition(":") for artist in ax.get_children())
     return {name for kind, _, name in parts if kind == prefix}
+
+
+def read_notes(ax: Axes, node: str) -> str:
+    """Return the lines under a node, up to the next node."""
+    boxes = {each.get_gid().partition("=")[0]: each.get_bbox() for each in ax.patches if "=" in each.get_gid()}
+    box = boxes[f"node:{node}"]
+    floor = min((each.y0 for each in boxes.values() if each.x0 == box.x0 and each.y0 > box.y0), default=inf)
+    floor = min(floor, ax.get_ylim()[0] - 1)  # The last line is the footer.
+    positions = ((text.get_text(), *text.get_position()) for text in ax.texts)
+    return " ".join(
+        text for text, x, y in positions if box.y1 < y < floor and min(abs(x - box.x0), abs(x - box.x1)) < 0.01
+    )
+
+
+def create_constrained_cluster() -> Cluster:
+    cluster = Cluster(["node1", "node2", "node3"])
+    for name in ("db", "app", "mail"):
+        cluster.add_resource(name)
+    cluster.add_location("app", "node1", 100)
+    cluster.add_location("app", "node1", -INFINITY)
+    cluster.add_colocation("app", "db")
+    cluster.add_order("db", "app")
+    cluster.add_colocation("mail", "db", -INFINITY)
+    return cluster
 
 
 def create_view(nodes: int, resources: int) -> ClusterView:
@@ -113,10 +145,86 @@ def test_constraints_are_edges_of_group_members() -> None:
         assert session.run("node1", f"crm configure {line}").exit == 0
     ax = plot_placement(session)
     assert read_gids(ax, "ban") == {"vip@node2", "httpd@node2"}
-    assert read_gids(ax, "prefers") == {"vip@node1"}
+    assert read_gids(ax, "prefers") == set()  # The edge of the running instance stands for the preference too.
     assert read_gids(ax, "colocation") == {"vip@ping"}
     assert "vip@httpd" in read_gids(ax, "order")
-    assert {"banned", "prefers +50", "then"} <= set(read_texts(ax.figure))
+    assert "vip, httpd: banned" in read_notes(ax, "node2")
+    assert "vip: prefers +50" in read_notes(ax, "node1")
+    assert "then" in read_texts(ax.figure)
+
+
+def test_networkx_draws_each_edge_of_public_graph_once() -> None:
+    session = Session.from_config(create_constrained_cluster())
+    graph = session.placement_graph(constraints=True)
+    with patch.object(nx, "draw_networkx_edges", wraps=nx.draw_networkx_edges) as draw:
+        session.plot.placement()
+    assert sorted(pair for call in draw.call_args_list for pair in call.args[2]) == sorted(graph.edges)
+    assert all(nx.utils.graphs_equal(call.args[0], graph) for call in draw.call_args_list)
+
+
+def test_three_nodes_stand_on_one_side_with_notes_that_name_resources() -> None:
+    ax = plot_small(create_constrained_cluster()).axes[0]
+    assert len({text.get_position()[0] for text in ax.texts if text.get_text().startswith("node")}) == 1
+    assert read_notes(ax, "node1") == "app: banned prefers +100"
+    assert read_notes(ax, "node2") == read_notes(ax, "node3") == ""
+    assert {"with, after", "not with"} <= set(read_texts(ax.figure))
+
+
+@pytest.mark.parametrize("size", [(2.4, 2.1), (3, 2.9), (5, 4)])
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_label_on_edge_touches_no_other_edge(size: tuple[float, float], lang: str) -> None:
+    figure, cluster = Figure(size), create_constrained_cluster()
+    cluster.add_location("mail", "node3", -INFINITY)
+    ax = plot_placement(cluster, ax=figure.add_axes((0, 0, 1, 1)), lang=lang)
+    FigureCanvasAgg(figure).draw()
+    paths = {each.get_gid(): each.get_paths()[0] for each in ax.collections}
+    arrows = (each for each in ax.patches if "@" in each.get_gid())
+    paths |= {each.get_gid(): Path(each.get_path().to_polygons(closed_only=False)[0]) for each in arrows}
+    words = {translate(f"placement.edge.{kind}", lang): kind for kind in ("ban", "apart")}
+    labels = [text for text in ax.texts if text.get_text() in words and text.get_horizontalalignment() == "center"]
+    assert labels
+    for label in labels:
+        box = label.get_window_extent().transformed(ax.transData.inverted())
+        touched = [gid.partition(":")[0] for gid, path in paths.items() if path.intersects_bbox(box, filled=False)]
+        assert touched == [words[label.get_text()]]
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_crowded_plot_keeps_node_states_bans_and_thresholds(lang: str) -> None:
+    view = create_view(5, 12)
+    first, second, *others = view.resources
+    first, second = replace(first, fail_counts={"node1": 3}, threshold=3), replace(second, banned={"node2": "ban"})
+    nodes = (*view.nodes[:4], NodeView("node4", "standby", quorate=False))
+    with open_figure((255 / 96, 200 / 96)) as figure:
+        ax = plot_placement(ClusterView(nodes, (first, second, *others)), ax=figure.add_axes((0, 0, 1, 1)), lang=lang)
+        ax.set_title("", loc="left")
+        assert find_defects(figure) == []
+    assert len(read_gids(ax)) == 12
+    assert read_notes(ax, "node1") == f"dummy0: {translate('placement.edge.threshold', lang)}"
+    assert f"dummy1 → node2: {translate('placement.edge.ban', lang)}" in read_texts(figure)
+    assert translate("placement.node.inquorate", lang) in read_notes(ax, "node4")
+
+
+def test_names_lose_what_they_share() -> None:
+    texts = read_texts(plot_small(Cluster(["server1.example.com", "server2.example.com"])))
+    assert {"server1", "server2"} <= set(texts)
+
+
+def test_stopped_cluster_services_differ_from_power_failure() -> None:
+    ax = plot_placement(ClusterView((NodeView("a", "stopped"), NodeView("b", "off"))))
+    assert (read_notes(ax, "a"), read_notes(ax, "b")) == ("cluster stopped", "powered off")
+    assert len({box.get_linestyle() for box in ax.patches if box.get_gid().startswith("node:")}) == 2
+
+
+def test_plot_of_cluster_shows_every_partition() -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.add_resource("web")
+    cluster.partition(["a"])
+    assert read_gids(plot_placement(cluster)) == {"web@a", "web@b"}
+    cluster.power("a", on=False)
+    assert read_gids(plot_placement(cluster), "node") == {"a=off", "b=online"}
+    cluster.power("a", on=True)
+    assert read_notes(plot_placement(cluster), "a") == "no quorum"
 
 
 @pytest.mark.parametrize("nodes", [1, 2, 5, 16])
@@ -173,9 +281,12 @@ def test_cluster_copy_is_not_blamed_for_an_untracked_one() -> None:
     nodes = NodeView("node1", "online"), NodeView("node2", "online")
     mailer = ResourceView("mailer", roles={"node1": "Started"}, running=("node1", "node2"))
     texts = set(read_texts(plot_placement(ClusterView(nodes, (mailer,))).figure))
-    assert texts & {"runs on", "untracked", "duplicate"} == {"runs on", "untracked"}
+    assert {word for word in ("runs on", "untracked", "duplicate") if word in " ".join(texts)} == {
+        "runs on",
+        "untracked",
+    }
 
 
 def test_stopped_resource_is_labeled_as_unmanaged() -> None:
     view = ClusterView((NodeView("node1", "online"),), (ResourceView("db", managed=False),))
-    assert "unmanaged" in read_texts(plot_small(view))
+    assert {"stopped", "db: unmanaged"} <= set(read_texts(plot_small(view)))
