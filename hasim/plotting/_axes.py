@@ -209,8 +209,13 @@ def shorten_names(names: Iterable[str], width: float, size: float, *, bold: bool
         if count > 1:  # Start these labels where the names differ.
             alike = [name for name in short if short[name] == label]
             shared = len(_find_shared_prefix(alike))
-            short |= {name: shorten_text(f"…{name[shared - 1 :]}", width, size, bold=bold) for name in alike}
+            short |= {name: _truncate(f"…{name[shared:]}", width, size, bold) for name in alike}
     return short
+
+
+def _truncate(text: str, width: float, size: float, bold: bool) -> str:
+    forms = (text, *(f"{text[:length]}…" for length in range(len(text) - 2, 1, -1)))
+    return next((form for form in forms if measure_text(form, size, bold=bold) <= width), text[:2])
 
 
 def _find_shared_prefix(names: list[str]) -> str:

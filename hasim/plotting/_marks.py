@@ -8,8 +8,8 @@ Lengths are multiples of the font size, and y points down.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
 from functools import lru_cache
-from itertools import pairwise
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import networkx as nx
@@ -20,7 +20,7 @@ from matplotlib.patches import FancyBboxPatch
 from matplotlib.text import Text
 from matplotlib.transforms import Transform, TransformedPatchPath
 
-from hasim.plotting._axes import SMALL_FONT_SCALE, get_background, get_font_size, measure_text
+from hasim.plotting._axes import SMALL_FONT_SCALE, get_font_size, measure_text
 from hasim.plotting._sugiyama import Point
 
 LINE_HEIGHT: Final = 1.15
@@ -83,15 +83,29 @@ class Box(NamedTuple):
     gid: str = "box"
 
 
-class Edge(NamedTuple):
-    """An edge of a graph. `bend` is the ``rad`` of matplotlib's arc3 connection style."""
+@dataclass(frozen=True, slots=True)
+class VertexLabel:
+    """The name of a vertex of `graph`. Labels that look the same are equal, even if their graphs differ."""
 
+    graph: nx.DiGraph[str] = field(compare=False)
+    vertex: str
+    label: Label
+    gid: str = "label"
+
+
+@dataclass(frozen=True, slots=True)
+class Edge:
+    """An edge of `graph`, which compares like a `VertexLabel`. `bend` is the ``rad`` of matplotlib's arc3 style."""
+
+    graph: nx.DiGraph[str] = field(compare=False)
+    source: str
+    target: str
     start: Point
     end: Point
+    bend: float
     color: str
     width: float
     style: LineStyle = "-"
-    bend: float = 0
     has_arrow: bool = False
     gid: str = "edge"
 
@@ -114,53 +128,32 @@ class Rule(NamedTuple):
     gid: str = "rule"
 
 
-Mark: TypeAlias = Label | Box | Edge | Rule
+Mark: TypeAlias = Label | Box | VertexLabel | Edge | Rule
 
 
 class Scene:
     """The marks of one moment, and the space that is still free for labels."""
 
-    def __init__(self, ax: Axes, width: float, height: float) -> None:
+    def __init__(self, width: float, height: float) -> None:
         self.marks: list[Mark] = []
-        self._ax, self._width, self._height = ax, width, height
+        self._width, self._height = width, height
         self._taken: list[Rect] = []
-        self._segments: list[tuple[Point, Point]] = []
 
-    def add(self, mark: Label | Box) -> None:
-        """Add a mark that later labels must not overlap."""
-        self.marks.append(mark)
-        self._taken.append(mark.rect)
+    def add(self, label: Label) -> None:
+        """Add a label that later ones must not overlap."""
+        self.marks.append(label)
+        self._taken.append(label.rect)
 
-    def reserve(self, rect: Rect) -> None:
-        """Keep later labels out of an area."""
-        self._taken.append(rect)
-
-    def add_line(self, mark: Edge, points: Iterable[Point]) -> None:
-        """Add a line through `points`, which later labels avoid if they can."""
-        self.marks.append(mark)
-        self._segments += pairwise(points)
-
-    def place(self, candidates: Iterable[Label], *, may_cover: bool = True, margin: float = 0) -> bool:
-        """Add the first label that is in free space, or else the first that only covers lines. Return the success."""
-        fallback = None
+    def place(self, candidates: Iterable[Label], *, margin: float = 0) -> bool:
+        """Add the first label that has free space, with `margin` on both sides, and return whether there was one."""
         for label in candidates:
-            x, y, width, height = rect = label.rect
+            x, y, width, height = label.rect
             is_inside = abs(2 * x - self._width) + width <= self._width + 0.3
-            if (
-                not is_inside
-                or abs(2 * y - self._height) + height > self._height
-                or any(map(rect._replace(width=width + 2 * margin).overlaps, self._taken))
-            ):
-                continue
-            if not any(rect.is_crossed_by(*segment) for segment in self._segments):
+            is_inside = is_inside and abs(2 * y - self._height) + height <= self._height
+            if is_inside and not any(map(Rect(x, y, width + 2 * margin, height).overlaps, self._taken)):
                 self.add(label)
                 return True
-            fallback = fallback or label
-        if fallback is None or not may_cover:
-            return False
-        self.marks.append(Box(fallback.rect, get_background(self._ax) + "dd", zorder=2.5))
-        self.add(fallback)
-        return True
+        return False
 
 
 def format_gid(name: str, visible: Sequence[bool]) -> str:
@@ -174,9 +167,10 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
     for mark in dict.fromkeys(mark for marks in moments for mark in marks):
         artist: Artist
-        if isinstance(mark, Edge):
-            artist = (_draw_reusable_edge if len(moments) > 1 else _draw_edge)(ax, mark, em)
+        if isinstance(mark, Edge | VertexLabel) or (isinstance(mark, Label | Box) and transform is ax.transData):
+            artist = (_draw_reusable_part if len(moments) > 1 else _draw_graph_part)(ax, mark, em)
             if artist.axes is None:
+                artist.set_clip_path(clip_path)
                 ax.add_artist(artist)
         else:
             artist = _create_artist(mark, em)
@@ -206,17 +200,33 @@ def _create_artist(mark: Label | Box | Rule, em: float) -> Artist:
     return FancyBboxPatch((x - width / 2, y - height / 2), width, height, shape, zorder=mark.zorder, **style)
 
 
+def _draw_vertex_label(ax: Axes, mark: VertexLabel, em: float) -> Artist:
+    label, vertex = mark.label, mark.vertex
+    options: dict[str, Any] = {"font_size": label.scale * em, "font_weight": "bold" if label.bold else "normal"}
+    options |= {"font_color": label.color, "font_family": None, "verticalalignment": "baseline", "hide_ticks": False}
+    position = {vertex: (label.x, label.y + 0.33 * label.scale)}
+    artist: Artist = nx.draw_networkx_labels(mark.graph, position, {vertex: label.text}, ax=ax, **options)[vertex]
+    return artist
+
+
 def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
     options: dict[str, Any] = {"edge_color": edge.color, "width": edge.width * em, "style": [edge.style]}
     options["arrows"] = edge.has_arrow or bool(edge.bend)
     if options["arrows"]:
         options |= {"arrowstyle": "-|>" if edge.has_arrow else "-", "arrowsize": 0.9 * em, "node_size": 0}
         options["connectionstyle"] = f"arc3,rad={edge.bend}"
-    graph = nx.DiGraph([(0, 1)])
-    drawn: Any = nx.draw_networkx_edges(graph, {0: edge.start, 1: edge.end}, ax=ax, hide_ticks=False, **options)
+    ends = {edge.source: edge.start, edge.target: edge.end}  # An edge ends at the outline of a box, not at its center.
+    pair = edge.source, edge.target
+    drawn: Any = nx.draw_networkx_edges(edge.graph, ends, [pair], nodelist=pair, ax=ax, hide_ticks=False, **options)
     artist: Artist = drawn[0] if options["arrows"] else drawn
     return artist
 
 
-_draw_reusable_edge: Final = lru_cache(maxsize=64)(_draw_edge)
-"""The Board empties and reuses its Axes for each step, and most edges stay the same."""
+def _draw_graph_part(ax: Axes, mark: Edge | VertexLabel | Label | Box, em: float) -> Artist:
+    if isinstance(mark, Label | Box):
+        return _create_artist(mark, em)
+    return _draw_edge(ax, mark, em) if isinstance(mark, Edge) else _draw_vertex_label(ax, mark, em)
+
+
+_draw_reusable_part: Final = lru_cache(maxsize=256)(_draw_graph_part)
+"""The Board empties and reuses its Axes for each step, and most of the graph stays the same."""

@@ -363,7 +363,7 @@ class _LaneChart(TimeChart):
 
     def list_marks(self, scale: TimeScale, moment: _Moment) -> list[Mark]:
         """Return the marks of one moment."""
-        scene, series = Scene(self.ax, self.width, self.height), moment.series
+        scene, series = Scene(self.width, self.height), moment.series
         self.add_key(scene, self.wrap_key(self._list_key(scale, *moment))[: self.key_rows], 0)
         self.add_client(scene, scale, series.client, self.strip_top, self.duration_rows, is_named=self.is_named)
         tops = {name: self.lanes_top + index * self.lane_height for index, name in enumerate(self.nodes)}

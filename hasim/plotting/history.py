@@ -87,7 +87,7 @@ class _HistoryChart(TimeChart):
     def list_marks(self, rows: list[_Row], *, legend: bool) -> list[Mark]:
         """Return the marks."""
         names = self.node_names
-        scene, scale = Scene(self.ax, self.width, self.height), self.get_linear_scale()
+        scene, scale = Scene(self.width, self.height), self.get_linear_scale()
         client, colors = build_client_series(self.timeline), get_series_colors(self.ax)
         fills = {node: blend(self.ax, colors[index % len(colors)], 0.3) for index, node in enumerate(names)}
         is_small = self.height < 9 + _MIN_ROW_EM * min(len(rows), 3)

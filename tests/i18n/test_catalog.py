@@ -106,6 +106,7 @@ def test_japanese_messages_contain_japanese_text() -> None:
         "caption.ms_per_character",
         "predict.subject",
         "check.colon",
+        "plot.count_of_threshold",
         "placement_reason.reason",
     }
     japanese = read_entries("ja")

@@ -13,6 +13,7 @@ from hasim.plotting._axes import measure_text, shorten_names
         (["tokyo-production-db-a", "tokyo-production-db-b"], ["…-a", "…-b"]),
         (["vip", "filesystem-1-of-the-site", "filesystem-2-of-the-site"], None),
         (["server1.example.com", "server2.example.com", "quorum.example.org"], None),
+        (["vip", *(f"rsc_prod_{role}_main_service" for role in ("app", "web", "db"))], None),
     ],
 )
 def test_labels_fit_and_differ(names: list[str], expected: list[str] | None) -> None:

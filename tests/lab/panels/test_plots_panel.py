@@ -75,7 +75,7 @@ def test_earlier_pages_reach_start_of_long_session(board: Board) -> None:
         board.kill("httpd")
         board.cleanup("httpd")
     starts = []
-    while True:
+    for _ in range(8):
         reply, data = request_plot(board), board.view.cluster_widget.view_data
         index = len(data["frames"]) + data["position"] if starts else len(data["frames"]) - 1
         (axis,) = (axis for axis in reply["axes"] if index in axis["moments"])
