@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import pytest
+
+from hasim import Session
 from hasim.cib import Dialect
 from hasim.cluster import Simulation, World, find_running, read_statuses
 from hasim.cluster.agents import apache
@@ -166,3 +169,15 @@ def test_killed_worker_is_not_counted_as_failure() -> None:
         kill(sim, "node1", worker.pid, 9)
 
     assert get_failcounts(after(tutorial(), intervention)) == {}
+
+
+@pytest.mark.parametrize("delay_ms", range(0, 100, 20))
+def test_failure_during_monitor_is_detected_by_next_monitor(delay_ms: int) -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    due = next(event.time for event in session.world.dormant.values() if "httpd_monitor" in str(event.data))
+    session.run("node1", "touch /root/wake")  # A monitor runs only after its machine has changed.
+    session.wait((due + delay_ms - session.world.time) / 1000)
+    session.run("node1", "pkill -9 httpd")
+    session.wait(11)
+    assert session.failcounts()["fail_count"].tolist() == [1, 2]

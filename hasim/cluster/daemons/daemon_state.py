@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
     from hasim.engine import ScheduledEvent
     from hasim.engine.event_loop import Handler
+    from hasim.linux.machine import Machine
+    from hasim.linux.network.state import Network
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,7 +125,7 @@ class InFlightOperation:
 
     ``started_at`` is its start time in ms, and ``event`` is the ID of its next event. ``phase``, ``progress`` and
     ``note`` come from the agent's latest `ActionPending`. ``is_volatile`` is copied from the agent's result.
-    ``observation`` is the latest one that the agent made.
+    ``observation`` is the latest one that the agent made. ``inspected`` is the state on which its result is based.
     """
 
     request: OperationRequest
@@ -135,6 +137,7 @@ class InFlightOperation:
     note: str = ""
     is_volatile: bool = False
     observation: Observation | None = None
+    inspected: tuple[Machine, Network] | None = field(default=None, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,6 +32,7 @@ from hasim.cluster.daemons.daemon_state import (
     update_stack,
 )
 from hasim.cluster.observation import Observation
+from hasim.cluster.status.service_availability import has_same_resources
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
@@ -198,7 +199,8 @@ def _advance(sim: Simulation, node: str, flight: InFlightOperation) -> None:
     else:
         exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
         number = sim.schedule(outcome.after, exited, node)
-        _set_in_flight(sim, node, replace(flight, event=number, is_volatile=outcome.is_volatile))
+        inspected = sim.machines[node], sim.network
+        _set_in_flight(sim, node, replace(flight, event=number, is_volatile=outcome.is_volatile, inspected=inspected))
 
 
 def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> ActionOutcome:
@@ -329,13 +331,21 @@ def _update_recurring(sim: Simulation, node: str, flight: InFlightOperation, res
     if flight.repeat and old is None:
         return False
     same = old is not None and flight.repeat and (old.rc, old.status) == (result.rc, result.status)
-    if flight.is_volatile:
+    if flight.is_volatile or _is_outdated(sim, node, flight):
         number = sim.schedule(request.interval, events.MonitorDue(request.name), node)
     else:
         number = _schedule_recurring(sim, node, request, result.exec_ms)
     kept = RecurringMonitor(request, number, result.rc, result.status, result.reason, flight.started_at)
     update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
     return not same
+
+
+def _is_outdated(sim: Simulation, node: str, flight: InFlightOperation) -> bool:
+    """Return whether something changed after the agent had looked. That change would not wake a dormant operation."""
+    if flight.inspected is None:
+        return False
+    machine, network = flight.inspected
+    return network is not sim.network or not has_same_resources(machine, sim.machines[node])
 
 
 def _schedule_recurring(sim: Simulation, node: str, request: OperationRequest, exec_ms: int) -> int:
