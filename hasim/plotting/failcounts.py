@@ -46,6 +46,7 @@ from hasim.views.cluster import ClusterView
 from hasim.views.labels import abbreviate_list, format_fail_count
 from hasim.views.timeline_series import (
     RECENT_ACTIONS,
+    Moment,
     NodeSeries,
     ResourceSelection,
     ResourceSeries,
@@ -66,7 +67,7 @@ _BRIEF_SECONDS: Final = 1
 """A shorter overlap of two instances gets no room for a label, which would make it look like a split brain."""
 
 
-class _Moment(NamedTuple):
+class _State(NamedTuple):
     """The history up to a moment, and the primitives that have a fail count then."""
 
     series: ResourceSeries
@@ -131,7 +132,7 @@ def plot_failcounts(
 
     def draw_chart() -> list[Artist]:
         chart = _LaneChart(axes, timeline, lang, indent, series, legend=legend)
-        scale, moment = chart.get_linear_scale(), _Moment(series, tuple(list_failed(timeline)))
+        scale, moment = chart.get_linear_scale(), _State(series, tuple(list_failed(timeline)))
         chart.arrange_rows(scale, [moment])
         return chart.draw([chart.list_marks(scale, moment)])
 
@@ -146,7 +147,7 @@ def plot_recent_failcounts(
     indent: float,
     *,
     selection: ResourceSelection | None = None,
-    moments: Sequence[ClusterView] = (),
+    moments: Sequence[Moment] = (),
     controls: float = 0,
 ) -> list[Page]:
     """Plot the last actions on a compressed axis, as they appear at each of the `moments` or else at the present.
@@ -156,14 +157,14 @@ def plot_recent_failcounts(
     """
     timeline = session.timeline(actions=RECENT_ACTIONS + 1)
     resource = choose_resource(timeline, selection)
-    views: Sequence[ClusterView | None] = moments or [None]
-    times = [min(view.time / 1000, timeline.end) if view else timeline.end for view in views]
+    views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
     ax.set_axis_off()
     chart = _LaneChart(ax, timeline, lang, indent, build_resource_series(timeline, resource))
     scales = [chart.compress(timeline.end)]
     alt_text = describe_failcounts(timeline, lang, chart.series.crop(scales[0].start, timeline.end))
-    if min(times) < scales[0].start and timeline.is_partial:
+    if timeline.is_partial and any(moment.time / 1000 < scales[0].start for moment in moments):
         chart = _LaneChart(ax, session.timeline(), lang, indent, build_resource_series(session.timeline(), resource))
+    times = chart.locate_moments(moments) or [timeline.end]
     while min(times) < scales[-1].start and chart.has_earlier(scales[-1]):
         scales.append(chart.compress(scales[-1].start - MILLISECOND / 2))
     numbers = [sum(time < scale.start for scale in scales[:-1]) for time in times]
@@ -172,7 +173,7 @@ def plot_recent_failcounts(
     for number in sorted(set(numbers)):
         scale = scales[number]
         shown = {
-            index: _Moment(chart.series.crop(scale.start, time, view), tuple(list_failed(timeline, view)))
+            index: _State(chart.series.crop(scale.start, time, view), tuple(list_failed(timeline, view)))
             for index, (time, view) in enumerate(zip(times, views, strict=True))
             if numbers[index] == number
         }
@@ -262,6 +263,11 @@ class _LaneChart(TimeChart):
         ]
         return compress_time([*changes, *(action.time for action in series.actions)], spans, starts, end, self.width)
 
+    def locate_moments(self, moments: Sequence[Moment]) -> list[float]:
+        """Return the time of each moment in seconds."""
+        changes = self._list_changes(self.series)
+        return [min(moment.locate(changes, self.series.actions), self.timeline.end) for moment in moments]
+
     def has_earlier(self, scale: TimeScale) -> bool:
         """Return whether anything happened before the left edge."""
         firsts = [each.changes[1][0] for each in self._list_series(self.series) if len(each.changes) > 1]
@@ -304,7 +310,7 @@ class _LaneChart(TimeChart):
 
     # The rows
 
-    def arrange_rows(self, scale: TimeScale, moments: Collection[_Moment]) -> None:
+    def arrange_rows(self, scale: TimeScale, moments: Collection[_State]) -> None:
         """Divide the height among the key, the strip, the lanes and the actions, dropping details if it is small."""
         lanes = max(len(self.nodes), 1)
         full = (True, 2, min(3, len(self.series.actions))) if scale.is_linear else (True, 1, 2 + self.has_clock)
@@ -361,7 +367,7 @@ class _LaneChart(TimeChart):
 
     # The marks
 
-    def list_marks(self, scale: TimeScale, moment: _Moment) -> list[Mark]:
+    def list_marks(self, scale: TimeScale, moment: _State) -> list[Mark]:
         """Return the marks of one moment."""
         scene, series = Scene(self.width, self.height), moment.series
         self.add_key(scene, self.wrap_key(self._list_key(scale, *moment))[: self.key_rows], 0)

@@ -91,7 +91,10 @@ class _HistoryChart(TimeChart):
         client, colors = build_client_series(self.timeline), get_series_colors(self.ax)
         fills = {node: blend(self.ax, colors[index % len(colors)], 0.3) for index, node in enumerate(names)}
         is_small = self.height < 9 + _MIN_ROW_EM * min(len(rows), 3)
-        has_strip, label_rows = self.height > 7 and any(status for _, status in client.status.changes), 2 - is_small
+        has_strip, label_rows = (
+            self.height > 5 + _MIN_ROW_EM * min(len(rows), 3) and any(status for _, status in client.status.changes),
+            2 - is_small,
+        )
         used = {node for row in rows for _, segment in row.series.changes for node in segment.promoted or segment.nodes}
         entries = [KeyEntry(names[node], fill) for node, fill in fills.items() if node in used and len(used) <= 6]
         key = self.wrap_key([*entries, *self.format_downtime(client)] if legend and not is_small else [])

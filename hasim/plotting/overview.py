@@ -18,9 +18,8 @@ from hasim.plotting._axes import DescribedFigure, create_figure, get_font_size, 
 from hasim.plotting.failcounts import Page, measure_names, plot_failcounts, plot_recent_failcounts
 from hasim.plotting.placement import measure_graph, plot_placement
 from hasim.replay.replay import Replay
-from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.timeline_series import ResourceSelection
+from hasim.views.timeline_series import Moment, ResourceSelection
 
 _PADDING_EM, _TIMELINE_WIDTH_EM, _MIN_GRAPH_WIDTH_EM, _MAX_TIMELINE_HEIGHT_EM = 0.4, 38, 19.5, 60
 _CONTROLS_WIDTH_EM: Final = 12.5
@@ -61,7 +60,7 @@ def plot_recent(
     lang: str,
     *,
     selection: ResourceSelection | None = None,
-    moments: Sequence[ClusterView] = (),
+    moments: Sequence[Moment] = (),
     only: str = "",
 ) -> list[Page]:
     """Plot the placement graph and the last actions, and return the pages of the timeline.
@@ -71,7 +70,7 @@ def plot_recent(
     """
     _, axes, indent = _arrange(session, figure, size, None, only, 0)
     if only != "failcounts":
-        plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=moments)
+        plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=[each.view for each in moments])
     if only == "placement":
         return []
     controls = _CONTROLS_WIDTH_EM if moments and not only else 0

@@ -22,8 +22,7 @@ if TYPE_CHECKING:
 
     from hasim.plotting.failcounts import Page
     from hasim.replay.replay import Replay
-    from hasim.views.cluster import ClusterView
-    from hasim.views.timeline_series import ResourceSelection
+    from hasim.views.timeline_series import Moment, ResourceSelection
 
 CSS_DPI: Final = 96
 RENDER_LOCK: Final = RLock()
@@ -121,7 +120,7 @@ def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
     return {
         "moments": page.moments,
         "times": list(page.scale.times),
-        "positions": [position / page.scale.width for position in page.scale.positions],
+        "positions": [float(position / page.scale.width) for position in page.scale.positions],
         "left": left,
         "right": right,
         "top": 1 - top + page.top * (top - bottom),
@@ -131,7 +130,7 @@ def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
 
 def render_moments(
     session: Replay,
-    moments: Sequence[ClusterView],
+    moments: Sequence[Moment],
     size: tuple[float, float],
     palette: Palette,
     *,

@@ -84,6 +84,8 @@ def _split_commands(action: RunAction) -> Iterator[list[str]]:
 
 
 def _find_verb(words: list[str]) -> str:
+    if words[0] == "ssh" and words[2:]:
+        words = words[2:]
     if words[0] in _EDITORS:
         return ""
     leading = [word for word in words if not word.startswith("-")][:_VERB_POSITIONS]
@@ -96,8 +98,8 @@ def _find_verb(words: list[str]) -> str:
 
 def _find_targets(words: list[str], names: Collection[str], verb: str, node: str) -> tuple[str, ...]:
     """Return the names that a command on `node` concerns."""
-    if words[0] == "ssh" and len(words) > 2:
-        node, words = words[1] if words[1] in names else node, words[2:]
+    if words[0] == "ssh" and words[2:] and words[1] in names:
+        node, words = words[1], words[2:]
     known = list(dict.fromkeys(name for word in words if (name := word.rstrip(":")) in names))
     if verb == "configure":
         if {"property", "rsc_defaults", "op_defaults", "defaults"}.intersection(words):

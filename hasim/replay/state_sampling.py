@@ -120,8 +120,10 @@ class StateSampler:
                 request = response if name == catalog.website else None
                 if request.seen == OK if request else served.is_available:
                     self._providers[name] = request.servers if request else served.by
-                elif request and served.is_available:
+                elif request and served.is_available and any(part.is_web_server for part in service.parts):
                     self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
+                elif served.is_available:  # The rest of a group is running, but its web server is disabled.
+                    self._down[name] = "not running"
                 else:
                     self._down[name] = _explain_outage(service, served, activity)
         counts, states = read_fail_counts(world), self._node_states.read(world)
@@ -220,7 +222,9 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
             services.append(top.id)
             if members[0] not in enabled:
                 disabled.add(top.id)
+    servers = {part.id for part in parts.values() if part and part.is_web_server}
     websites = [name for name in services if any(part.is_web_server for part in resources[name].parts)]
+    websites = websites or [name for name in services if servers.intersection(primitives[name])]  # It is disabled.
     return SampledConfiguration(
         primitives=configured,
         parts=tuple(filter(None, parts.values())),

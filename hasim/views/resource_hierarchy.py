@@ -59,11 +59,15 @@ def _walk(container: Element, parents: tuple[Element, ...]) -> Iterator[Configur
             yield from _walk(child, (*parents, child))
 
 
+_PROMOTED = ("Promoted", "Master")
+"""A constraint for this role only prevents the promotion, so the resource can still run on the node."""
+
+
 def read_bans(cib: Cib) -> dict[str, dict[str, str]]:
     """Return the ids of the -INFINITY location constraints that name a node, by resource and node."""
     bans: dict[str, dict[str, str]] = {}
     for location in cib.constraints.all("rsc_location"):
         node, resource, score = (location.get(name) for name in ("node", "rsc", "score"))
-        if node and resource and score and score.upper() == "-INFINITY":
+        if node and resource and score and score.upper() == "-INFINITY" and location.get("role") not in _PROMOTED:
             bans.setdefault(resource, {})[node] = location.id
     return bans

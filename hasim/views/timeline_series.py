@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import pairwise
@@ -153,6 +153,20 @@ class PlacementSegment(NamedTuple):
 
     nodes: tuple[str, ...] = ()
     promoted: tuple[str, ...] = ()
+
+
+class Moment(NamedTuple):
+    """A frame or event of the diagram: its time in milliseconds, and the state that it shows."""
+
+    time: int
+    view: ClusterView
+
+    def locate(self, changes: Sequence[float], actions: Sequence[ActionMarker]) -> float:
+        """Return the position on the timeline in seconds. The view of an event may already include its effects."""
+        end = self.view.time / 1000
+        is_next_step = any(action.time == end for action in actions)
+        count = (bisect_left if is_next_step else bisect_right)(changes, end)
+        return max([self.time / 1000, *changes[max(count - 1, 0) : count]])
 
 
 class ResourceSelection(NamedTuple):

@@ -105,7 +105,7 @@ def find_disagreements(board: Board) -> Iterator[str]:
     assert (reply["status"], reply["revision"]) == ("", data["revision"])
     svg, frames, spans = fromstring(reply["svg"]), data["frames"], list_service_spans(board.session)
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
-        view = board.view.animator.moments[index]
+        view = board.view.animator.moments[index].view
         problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]
         problems += compare_lanes(svg, index, view, is_resting=index == len(frames) - 1)
         finished = [span for span in spans if not span.nodes and not span.is_current and span.end <= view.time]

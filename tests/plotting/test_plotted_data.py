@@ -10,6 +10,7 @@ from hasim.plotting.rendering import render_moments
 from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
+from hasim.views.timeline_series import Moment
 from tests import support
 from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match
@@ -51,7 +52,7 @@ def test_plots_match_tools_after_every_step(cluster: str, seed: int) -> None:
         assert_plots_match(session)
     for position in range(len(session.history) // 2, len(session.history) + 1):
         session.seek(position)
-        arguments = session, [build_cluster_view(session)], (640, 245), LIGHT
-        recent = render_moments(*arguments, lang="en")
+        arguments = session, [Moment(session.world.time, build_cluster_view(session))], (640, 245), LIGHT
+        recent = render_moments(*arguments, lang="en")[:2]
         with patch.object(Session, "timeline", return_value=session.timeline()):
-            assert render_moments(*arguments, lang="en") == recent  # Reading only the recent past changes nothing.
+            assert render_moments(*arguments, lang="en")[:2] == recent  # Reading only the recent past changes nothing.

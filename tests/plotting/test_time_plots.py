@@ -20,7 +20,7 @@ from hasim.replay.action_markers import ActionMarker
 from hasim.replay.timeline import Timeline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
-from hasim.views.timeline_series import RECENT_ACTIONS
+from hasim.views.timeline_series import RECENT_ACTIONS, Moment
 from tests.plotting.inspection import find_defects, find_omissions, read_texts
 from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match, read_current
@@ -106,6 +106,8 @@ def test_site_without_page_shows_reason_and_moves() -> None:
 )
 def test_split_brain_is_bar_in_two_lanes(fault: dict[str, object]) -> None:
     session = Session("tutorial")
+    session.run("node1", "crm configure delete web_location")  # Otherwise an unplugged node bans the group.
+    session.settle()
     session.apply(fault)
     session.settle()
     ax = plot_board(session)
@@ -250,7 +252,7 @@ def test_small_figure_shows_changed_and_failed_resources() -> None:
     for name in "bcd":
         session.run("node1", f"crm resource stop {name}")
         session.wait(5)
-    assert sorted(read_labels(session.plot.history(figsize=(6, 1.5)), "name")) == ["a", "d"]
+    assert sorted(read_labels(session.plot.history(figsize=(6, 1.3)), "name")) == ["a", "d"]
 
 
 def test_close_actions_have_their_own_labels() -> None:
@@ -281,7 +283,9 @@ def test_history_and_timeline_describe_service_alike() -> None:
 def test_reused_figure_keeps_nothing_of_earlier_session() -> None:
     def render(name: str, lang: str = "en") -> object:
         session = get_sample_session(name)
-        return render_moments(session, [build_cluster_view(session)], (640, 250), LIGHT, lang=lang)
+        return render_moments(
+            session, [Moment(session.world.time, build_cluster_view(session))], (640, 250), LIGHT, lang=lang
+        )
 
     render("settled", "ja")  # The next call starts with a new figure.
     expected = render("settled")

@@ -25,7 +25,13 @@ def test_service_is_down_while_all_nodes_are_off(agent: str) -> None:
 
 @pytest.mark.parametrize(
     "command",
-    ["pkill -9 httpd", "kill -9 $(cat /etc/httpd/run/httpd.pid)", "crm node standby", "crm resource stop web"],
+    [
+        "pkill -9 httpd",
+        "kill -9 $(cat /etc/httpd/run/httpd.pid)",
+        "crm node standby",
+        "crm resource stop web",
+        "crm resource stop httpd",
+    ],
 )
 def test_downtime_matches_polling_client(command: str) -> None:
     session = Session("tutorial")

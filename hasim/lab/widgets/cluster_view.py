@@ -21,6 +21,7 @@ from hasim.views.animation.serialize import describe_outage, serialize_view, tra
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram_data import AnimationData, FrameData, PresentData, ScoreOverlayData
+from hasim.views.timeline_series import Moment
 
 
 class ClusterWidget(FrontendWidget):
@@ -74,8 +75,8 @@ class ClusterAnimator:
         self._start = self._seek_start = 0
         """The index of the first step of `_frames`, and of the step whose events the page has."""
         self.revision = 0
-        self.moments: list[ClusterView] = []
-        """The states of the frames that the page has, followed by those of their events."""
+        self.moments: list[Moment] = []
+        """The frames that the page has, followed by their events."""
         self.second_language = ""
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
@@ -169,7 +170,7 @@ class ClusterAnimator:
         elif self._widget is not None:
             view = build_cluster_view(session.world)
             index = len(self._widget.view_data["frames"]) - 1 if self._widget.view_data else 0
-            self.moments[index] = view
+            self.moments[index] = Moment(view.time, view)
             self._frames = (*self._frames[:-1], replace(self._frames[-1], view=view))
             frame = serialize_view(view, self.lang)
             self._widget.present = {"number": self._widget.number, "frame": frame}
@@ -217,7 +218,7 @@ class ClusterAnimator:
         """Serialize frames for the diagram, and make them the moments of the plots."""
         self.revision += 1
         self.moments = _list_moments(frames)
-        self.moments[len(frames) - 1] = self._frames[-1].view  # It is always the present.
+        self.moments[len(frames) - 1] = _list_moments(self._frames[-1:])[0]  # It is always the present.
         return [frame.to_json(self.lang) for frame in frames]
 
     def _publish(
@@ -316,9 +317,9 @@ class ClusterAnimator:
         }
 
 
-def _list_moments(frames: Sequence[AnimationFrame]) -> list[ClusterView]:
-    events = (event.view or frame.view for frame in frames for event in frame.events)
-    return [*(frame.view for frame in frames), *events]
+def _list_moments(frames: Sequence[AnimationFrame]) -> list[Moment]:
+    events = (Moment(event.time, event.view or frame.view) for frame in frames for event in frame.events)
+    return [*(Moment(frame.view.time, frame.view) for frame in frames), *events]
 
 
 def _count_events(steps: tuple[Step, ...]) -> int:
