@@ -52,7 +52,7 @@ PADDING_EM: Final = 0.3
 STRIP_HEIGHT_EM: Final = 1.5
 MIN_BAR_EM: Final = 0.25
 NAME_GAP_EM: Final = 0.5
-_ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 5, 13, 1.1
+_ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 7.5, 14, 1.1
 _MAX_NAME_EM: Final = 6.5
 _MIN_SECONDS: Final = 20
 _LEAD_IN_FRACTION: Final = 0.06
@@ -204,10 +204,7 @@ class TimeChart:
         heights = top + rows * LINE_HEIGHT, top + rows * LINE_HEIGHT + STRIP_HEIGHT_EM
         above = [heights[0] - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
         name, error = translate("plot.client", self.lang), self.palette.error
-        if self.indent is None or measure_label(name) <= self.indent - NAME_GAP_EM:
-            scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
-        else:
-            scene.add(Label(-self.indent, heights[0] - 0.6, name, align="left"))
+        scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
         fills = {"served": self.served_fill, "down": error, "": self.palette.surface}
         for period in reversed(client.status.list_periods()):
             is_down, is_current = period.value == "down", period.end == inf
@@ -221,14 +218,30 @@ class TimeChart:
                 self.label_bar(scene, rect, texts, self.background if is_down else None, gid="status")
             elif period.value == "served":
                 self.label_bar(scene, rect, [translate("plot.client.served", self.lang)], self.palette.muted)
-            if is_down and is_current:
-                reason = format_reason(client.reason.current, self.lang)
-                scene.place(Label(self.width, y, reason, error, "right", gid="reason") for y in above if reason)
-            elif is_down:
-                text, left = format_duration(period, self.timeline.start, self.lang), rect.x - rect.width / 2
-                places = [(rect.x, "center"), (left, "left"), (left + rect.width, "right")]
-                labels = [Label(x, y, text, error, align, gid="duration") for y in above for x, align in places]
-                scene.place(labels, margin=0.25)
+        self._label_outages(scene, scale, client, above)
+
+    def _label_outages(self, scene: Scene, scale: TimeScale, client: ClientSeries, rows: Sequence[float]) -> None:
+        """Write the reason for the current outage and the duration of each finished one above the strip."""
+        error, periods = self.palette.error, client.status.list_periods()
+        outages = [
+            each
+            for each in periods
+            if each.value == "down" and each.end >= scale.start and each.start <= scale.times[-1]
+        ]
+        if outages and outages[-1].end == inf:
+            del outages[-1]
+            reason = format_reason(client.reason.current, self.lang)
+            scene.place(Label(self.width, y, reason, error, "right", gid="reason") for y in rows if reason)
+        texts = [format_duration(outage, self.timeline.start, self.lang) for outage in outages]
+        for index, (start, end, _) in reversed(list(enumerate(outages))):
+            left, right, width = scale.locate(start), scale.locate(end), measure_label(texts[index])
+            places = [(left + right - width) / 2, left, right - width]
+            if index and not scale.is_linear:  # Leave the room that the scale has reserved for the previous label.
+                reserved = scale.locate(outages[index - 1].start) + measure_label(texts[index - 1]) + 0.5
+                places.sort(key=lambda x: x < reserved)
+            scene.place(
+                (Label(x, y, texts[index], error, "left", gid="duration") for y in rows for x in places), margin=0.25
+            )
 
     def format_downtime(self, client: ClientSeries) -> list[KeyEntry]:
         """Return the total downtime of the session as an entry of the key, if there was any."""
@@ -280,10 +293,9 @@ class TimeChart:
         labels = self._merge_actions(actions, changes)
         for label, end in zip(labels, [*(label.time for label in labels[1:]), inf], strict=False):
             widths = [measure_label(label.verb), has_clock * measure_label(self._format_clock(label.time))]
-            if label.targets and end == inf:
-                widths.append(min(measure_label(label.targets[0]), _MAX_LAST_TARGET_EM))
-            elif label.targets:
-                widths.append(min(measure_label(label.targets[-1]), _MAX_TARGET_EM))
+            targets = label.targets if end == inf else label.targets[-1:]
+            limit = _MAX_LAST_TARGET_EM if end == inf else _MAX_TARGET_EM
+            widths += [width for width in map(measure_label, targets) if width <= limit]
             yield Span(label.time, end, max(widths) + (_ACTION_GAP_EM if end < inf else 0.5), is_period=False)
         yield from (Span(early.time, late.time, 0.3, is_period=False) for early, late in pairwise(actions))
 
@@ -320,8 +332,7 @@ class TimeChart:
             if scale.is_linear:
                 lines = {row: [*(f"{verb} {text}" for text in label.targets), verb]}
             else:
-                elided = [shorten_text(text, room, SMALL_FONT_SCALE) for text in label.targets[-1:] if room > 4]
-                lines = dict(enumerate(([verb], [*label.targets, *elided], [self._format_clock(label.time)])[:rows]))
+                lines = dict(enumerate(([verb], list(label.targets), [self._format_clock(label.time)])[:rows]))
             for row, texts in lines.items():
                 if text := next((text for text in texts if measure_label(text) <= room), ""):
                     color = self.palette.muted if row == 2 and not scale.is_linear else None

@@ -79,7 +79,10 @@ def compress_time(
     times, needed = times[first:], sum(best)
     weights = _weigh(times, end)
     slack = max(0, width - needed) / sum(weights)
-    widths = [each * min(1, width / needed) + slack * weight for each, weight in zip(best, weights, strict=True)]
+    widths = [each + slack * weight for each, weight in zip(best, weights, strict=True)]
+    if needed > width:  # The current state matters most, so it is squeezed last.
+        present = min(best[-1], width / 2) if best[1:] else width
+        widths = [*(each * (width - present) / (needed - best[-1]) for each in best[:-1]), present]
     knots = (times[0] if times else end) - MILLISECOND / 2, *times, end + MILLISECOND / 2
     return TimeScale(knots, (0, *accumulate(widths)), width, end, is_squeezed=needed > width)
 

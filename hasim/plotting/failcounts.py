@@ -192,6 +192,8 @@ def _add_title(ax: Axes, resource: str, alt_text: str, lang: str, indent: float,
     title, em = translate("plot.failcounts.title", lang), get_font_size()
     width, size = get_size(ax)[0] / em, get_font_size(mpl.rcParams["axes.titlesize"]) / em
     if resource:
+        if measure_text(f"{title}: {resource}", size) > width + indent - controls:
+            title = translate("plot.failcounts.short_title", lang)
         room = width + indent - controls - measure_text(f"{title}: ", size)
         title += f": {shorten_text(resource, max(room, 4), size)}"
     if mpl.rcParams["axes.titlelocation"] == "left":
@@ -288,12 +290,16 @@ class _LaneChart(TimeChart):
             yield Span(start, end, measure_label(self._label_role(role)) + padding if is_labeled else 0.4)
         current = self._label_count(node.fail_count.current, series.threshold.current)[0]
         current_width = measure_label(current, bold=True) + padding if series.resource else 0
+        counts = []
         for start, end, count in node.fail_count.list_periods():
             width = measure_label(self._label_count(count, 0)[-1], bold=True) + padding if count else 0
-            yield Span(start, end, current_width if end == inf else width)
+            counts.append(Span(start, end, current_width if end == inf else width))
+        yield from counts
         for start, end, state in node.state.list_periods():
-            width = measure_label(self._label_state(state)) + padding if state != "online" else 0.3
-            yield Span(start, end, width + (current_width if end == inf else 0))
+            beside = sum(count.width for count in counts if count.start < end and count.end > start)
+            yield Span(
+                start, end, measure_label(self._label_state(state)) + padding + beside if state != "online" else 0.3
+            )
 
     def _label_role(self, role: str) -> str:
         return translate(f"plot.role.{role}", self.lang)
@@ -408,7 +414,7 @@ class _LaneChart(TimeChart):
             threshold = thresholds.get(end - MILLISECOND / 2)
             is_reached, left, right = count >= (threshold or INFINITY), scale.locate(start), scale.locate(end)
             rect, texts = Rect((left + right) / 2, lane.label_y, right - left, 1), self._label_count(count, threshold)
-            color = error if is_reached else None if count else self.palette.muted
+            color = error if is_reached else None
             if count:
                 fill, heights = self.count_fills[is_reached], (lane.locate(count), lane.floor)
                 self.add_bar(scene, scale, (start, end), heights, fill, f"failcount:{node.name}", 1.6)

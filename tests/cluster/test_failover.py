@@ -175,7 +175,7 @@ def test_killed_worker_is_not_counted_as_failure() -> None:
 def test_failure_during_monitor_is_detected_by_next_monitor(delay_ms: int) -> None:
     session = Session("tutorial")
     session.kill("httpd")
-    due = next(event.time for event in session.world.dormant.values() if "httpd_monitor" in str(event.data))
+    due = next(event.time for event in Simulation(session.world).list_events() if "httpd_monitor" in str(event.data))
     session.run("node1", "touch /root/wake")  # A monitor runs only after its machine has changed.
     session.wait((due + delay_ms - session.world.time) / 1000)
     session.run("node1", "pkill -9 httpd")

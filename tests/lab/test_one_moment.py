@@ -59,7 +59,7 @@ def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
 
 
 def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
-    title = next(text for text in svg.itertext() if re.match(r"(Fail count timeline|フェイルカウントの推移)", text))
+    title = next(text for text in svg.itertext() if re.match(r"(Fail count|フェイルカウント)", text))
     states = dict(name.split("=") for name in read_labels(svg, index, "current-state:"))
     for node in view.nodes if is_resting else ():
         expected = "inquorate" if node.quorate is False else node.state
@@ -114,9 +114,14 @@ def find_disagreements(board: Board) -> Iterator[str]:
         if scene["client"] and not plotted <= known:
             problems.append(f"the plot shows outages of {plotted}, not {known}")
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
+    left = 1000 * reply["axes"][0]["times"][0]
     remark = re.escape(translate("caption.impact.downtime", data["lang"], seconds="@")).replace("@", f"({NUMBER})")
     outages = [span for span in spans if not span.nodes and span.end > frames[0]["time"]]
-    if (stated := re.search(remark, data["summary"])) and len(outages) == 1 and outages[0].start >= frames[0]["time"]:
+    if (
+        (stated := re.search(remark, data["summary"]))
+        and len(outages) == 1
+        and outages[0].start >= max(frames[0]["time"], left)
+    ):
         labels = read_labels(svg, len(frames) - 1, "duration")[""]
         if translate("plot.seconds", data["lang"], seconds=stated[1]) not in labels:
             yield f"{data['summary']}: the plot shows {labels}"

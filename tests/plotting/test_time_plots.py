@@ -252,7 +252,7 @@ def test_small_figure_shows_changed_and_failed_resources() -> None:
     for name in "bcd":
         session.run("node1", f"crm resource stop {name}")
         session.wait(5)
-    assert sorted(read_labels(session.plot.history(figsize=(6, 1.3)), "name")) == ["a", "d"]
+    assert sorted(read_labels(session.plot.history(figsize=(6, 1.1)), "name")) == ["a", "d"]
 
 
 def test_close_actions_have_their_own_labels() -> None:
