@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import groupby, pairwise
-from math import inf
+from math import inf, log1p
 from typing import Final, NamedTuple
 
 import matplotlib as mpl
@@ -51,6 +51,8 @@ from hasim.views.timeline_series import (
 PADDING_EM: Final = 0.3
 STRIP_HEIGHT_EM: Final = 1.5
 MIN_BAR_EM: Final = 0.25
+MAX_PRESENT_EM: Final = 12
+"""The largest width of the margin that shows the current state on a linear axis."""
 NAME_GAP_EM: Final = 0.5
 _ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 7.5, 14, 1.1
 _MAX_NAME_EM: Final = 6.5
@@ -126,8 +128,10 @@ class TimeChart:
         return artists
 
     def get_linear_scale(self) -> TimeScale:
-        """Return the scale that the limits of the Axes define."""
-        return TimeScale(self.ax.get_xlim(), (0, self.width), self.width, self.timeline.end, is_linear=True)
+        """Return the scale that the limits of the Axes define. It ends soon after the session, even if they do not."""
+        (left, right), end = self.ax.get_xlim(), self.timeline.end
+        share = max(0.05, min(1, (end - left) / (right - left) + MAX_PRESENT_EM / self.width))
+        return TimeScale((left, left + share * (right - left)), (0, share * self.width), share * self.width, end, True)
 
     def add_bar(
         self,
@@ -142,13 +146,13 @@ class TimeChart:
         """Add the visible part of a bar, at least as a thin line, and return the space for its label."""
         if times[1] < scale.start or times[0] > scale.times[-1]:
             return None
-        left, (top, bottom) = min(scale.locate(times[0]), self.width - MIN_BAR_EM), heights
+        left, (top, bottom) = min(scale.locate(times[0]), scale.width - MIN_BAR_EM), heights
         width = max(scale.locate(times[1]) - left, MIN_BAR_EM)
         rect = Rect(left + width / 2, (top + bottom) / 2, width, bottom - top)
         scene.marks.append(Box(rect, fill, zorder=zorder, gid=gid))
         now = scale.locate(scale.end)
-        if scale.is_linear and times[1] == inf and left < now < self.width:  # See add_present.
-            left, width = (left, now - left) if now - left > self.width - now else (now, self.width - now)
+        if scale.is_linear and times[1] == inf and left < now < scale.width:  # See add_present.
+            left, width = (left, now - left) if now - left > scale.width - now else (now, scale.width - now)
         return rect._replace(x=left + width / 2, width=width)
 
     def label_bar(
@@ -179,7 +183,8 @@ class TimeChart:
         for outage, following in zip(outages, [*outages[1:], None], strict=False):
             if outage.end < inf:
                 width = measure_label(format_duration(outage, self.timeline.start, self.lang)) + 0.9
-                yield Span(outage.start, outage.end, 0.6)
+                seconds = outage.end - max(outage.start, self.timeline.start)
+                yield Span(outage.start, outage.end, 0.5 + 0.55 * log1p(seconds), is_rigid=True)
                 if following and following.end < inf:
                     yield Span(outage.start, following.start, width)
                 else:  # The reason for the current outage shares the row of the durations.
@@ -231,7 +236,7 @@ class TimeChart:
         if outages and outages[-1].end == inf:
             del outages[-1]
             reason = format_reason(client.reason.current, self.lang)
-            scene.place(Label(self.width, y, reason, error, "right", gid="reason") for y in rows if reason)
+            scene.place(Label(scale.width, y, reason, error, "right", gid="reason") for y in rows if reason)
         texts = [format_duration(outage, self.timeline.start, self.lang) for outage in outages]
         for index, (start, end, _) in reversed(list(enumerate(outages))):
             left, right, width = scale.locate(start), scale.locate(end), measure_label(texts[index])
@@ -354,8 +359,8 @@ class TimeChart:
         if scale.start < scale.end < scale.times[-1]:
             x, (top, bottom), text = scale.locate(scale.end), heights, translate("diagram.step.now", self.lang)
             scene.marks.append(Rule((x, top), (x, bottom), self.background, 0.15, zorder=2.4, gid="now"))
-            if self.width - x > 4:
-                scene.marks.append(Label(0.4 * x + 0.6 * self.width, self.height + 0.4, text, gid="now"))
+            if scale.width - x > 4:
+                scene.marks.append(Label(0.4 * x + 0.6 * scale.width, self.height + 0.4, text, gid="now"))
 
     # The key
 

@@ -18,13 +18,15 @@ MILLISECOND: Final = 0.001
 class Span(NamedTuple):
     """The width that a label needs between two times. An `end` of inf is the right edge.
 
-    With `is_period`, the label is also needed if only the end of the span is visible.
+    With `is_period`, the label is also needed if only the end of the span is visible. With `is_rigid`, the span
+    grows beyond `width` only as far as the labels within it require, so that outages can be compared.
     """
 
     start: float
     end: float
     width: float
     is_period: bool = True
+    is_rigid: bool = False
 
 
 class TimeScale(NamedTuple):
@@ -77,7 +79,7 @@ def compress_time(
             break
         first, best = index, widths
     times, needed = times[first:], sum(best)
-    weights = _weigh(times, end)
+    weights = _weigh(times, spans, end)
     slack = max(0, width - needed) / sum(weights)
     widths = [each + slack * weight for each, weight in zip(best, weights, strict=True)]
     if needed > width:  # The current state matters most, so it is squeezed last.
@@ -87,15 +89,19 @@ def compress_time(
     return TimeScale(knots, (0, *accumulate(widths)), width, end, is_squeezed=needed > width)
 
 
-def _weigh(times: Sequence[float], end: float) -> list[float]:
+def _weigh(times: Sequence[float], spans: Sequence[Span], end: float) -> list[float]:
     """Return the weight of the lead-in and of the period after each time."""
     weights = [0.05 + log1p(late - early) for early, late in pairwise([*times, end])]
-    return [1.5, *weights[:-1], *(weight + 2 for weight in weights[-1:])]
+    weights = [1.5, *weights[:-1], *(weight + 2 for weight in weights[-1:])]
+    for span in (span for span in spans if span.is_rigid):
+        for index in range(bisect_right(times, span.start), bisect_right(times, span.end)):
+            weights[index] /= 10_000
+    return weights
 
 
 def _allocate(times: Sequence[float], spans: Sequence[Span], end: float) -> list[float]:
     """Return the least width of the lead-in and of the period after each time."""
-    widths, weights, ranges = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times), _weigh(times, end), []
+    widths, weights, ranges = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times), _weigh(times, spans, end), []
     for span in spans:
         first, last = bisect_right(times, span.start), len(widths) if span.end == inf else bisect_right(times, span.end)
         if first < last and (first or span.is_period):

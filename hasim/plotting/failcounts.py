@@ -62,6 +62,7 @@ _MIN_LANE_EM, _ROOMY_LANE_EM, _MAX_LANE_EM, _LANE_GAP_EM = 1.7, 3.0, 5.2, 0.4
 _BAR_HEIGHT_EM, _THIN_BAR_HEIGHT_EM, _PRESENT_EM = 1.2, 0.4, 6
 _MIN_CLOCK_WIDTH_EM: Final = 24
 """A narrower timeline omits the clock, so that more actions fit."""
+_RED_ROLES: Final = ("duplicate", "overpromoted")
 _PALE_ROLES: Final = ("unpromoted", "workers")
 _BRIEF_SECONDS: Final = 1
 """A shorter overlap of two instances gets no room for a label, which would make it look like a split brain."""
@@ -191,12 +192,13 @@ def plot_recent_failcounts(
 def _add_title(ax: Axes, resource: str, alt_text: str, lang: str, indent: float, controls: float = 0) -> Axes:
     title, em = translate("plot.failcounts.title", lang), get_font_size()
     width, size = get_size(ax)[0] / em, get_font_size(mpl.rcParams["axes.titlesize"]) / em
+    indent *= mpl.rcParams["axes.titlelocation"] == "left"
     if resource:
         if measure_text(f"{title}: {resource}", size) > width + indent - controls:
             title = translate("plot.failcounts.short_title", lang)
         room = width + indent - controls - measure_text(f"{title}: ", size)
         title += f": {shorten_text(resource, max(room, 4), size)}"
-    if mpl.rcParams["axes.titlelocation"] == "left":
+    if indent:
         ax.set_title(title, x=-indent / width, y=1)
     return finish_axes(ax, title, alt_text)
 
@@ -221,8 +223,8 @@ class _LaneChart(TimeChart):
         self.is_named = series.resource not in configuration.members.get(service, [series.resource])
         _, purple, teal, pink, *_ = palette.series
         self.state_fills = {
-            "off": blend(ax, palette.muted, 0.45),
-            "offline": blend(ax, palette.muted, 0.25),
+            "off": blend(ax, palette.muted, 0.52),
+            "offline": blend(ax, palette.muted, 0.3),
             "fenced": blend(ax, purple, 0.3),
             "inquorate": palette.warning_surface,
             "split": blend(ax, pink, 0.14),
@@ -230,7 +232,9 @@ class _LaneChart(TimeChart):
             "maintenance": blend(ax, teal, 0.2),
         }
         self.role_fills = dict.fromkeys(("running", "promoted"), palette.ok)
-        self.role_fills |= dict.fromkeys(_PALE_ROLES, blend(ax, palette.ok, 0.35)) | {"duplicate": palette.error}
+        self.role_fills |= dict.fromkeys(_PALE_ROLES, blend(ax, palette.ok, 0.35)) | dict.fromkeys(
+            _RED_ROLES, palette.error
+        )
         self.count_fills = blend(ax, palette.warning, 0.38), blend(ax, palette.error, 0.27)
         self.lane_fill = blend(ax, palette.muted, 0.09)
         self.nodes = self._select_nodes(int((self.height - 7.5) / _MIN_LANE_EM))
@@ -286,7 +290,7 @@ class _LaneChart(TimeChart):
     def _list_lane_spans(self, series: ResourceSeries, node: NodeSeries) -> Iterator[Span]:
         padding = 2 * PADDING_EM
         for start, end, role in node.role.list_periods():
-            is_labeled = role and (end == inf or (role == "duplicate" and end - start > _BRIEF_SECONDS))
+            is_labeled = role and (end == inf or (role in _RED_ROLES and end - start > _BRIEF_SECONDS))
             yield Span(start, end, measure_label(self._label_role(role)) + padding if is_labeled else 0.4)
         current = self._label_count(node.fail_count.current, series.threshold.current)[0]
         current_width = measure_label(current, bold=True) + padding if series.resource else 0
@@ -387,7 +391,7 @@ class _LaneChart(TimeChart):
             top = tops[node.name]
             floor = top + height - (_BAR_HEIGHT_EM if self.is_roomy else _THIN_BAR_HEIGHT_EM)
             lane = _Lane(top, floor, top + height, highest)
-            rect = Rect(self.width / 2, top + height / 2, self.width, height)
+            rect = Rect(scale.width / 2, top + height / 2, scale.width, height)
             scene.marks.append(Box(rect, self.lane_fill, zorder=1, gid="lane"))
             scene.marks.append(Label(-NAME_GAP_EM, rect.y, self.node_names[node.name], align="right", gid="name"))
             self._add_roles(scene, scale, node, lane)
@@ -415,13 +419,16 @@ class _LaneChart(TimeChart):
             is_reached, left, right = count >= (threshold or INFINITY), scale.locate(start), scale.locate(end)
             rect, texts = Rect((left + right) / 2, lane.label_y, right - left, 1), self._label_count(count, threshold)
             color = error if is_reached else None
-            if count:
-                fill, heights = self.count_fills[is_reached], (lane.locate(count), lane.floor)
-                self.add_bar(scene, scale, (start, end), heights, fill, f"failcount:{node.name}", 1.6)
+            for first, last, limit in thresholds.list_periods() if count else ():
+                fill, times = self.count_fills[count >= (limit or INFINITY)], (max(start, first), min(end, last))
+                if times[0] < times[1]:
+                    self.add_bar(
+                        scene, scale, times, (lane.locate(count), lane.floor), fill, f"failcount:{node.name}", 1.6
+                    )
             if end == inf:
                 self.label_bar(scene, rect, texts, color, "right", bold=bool(count), gid=f"current-count:{node.name}")
             elif count:
-                self.label_bar(scene, rect, texts[1:], color, "right", bold=True, gid=f"count:{node.name}")
+                self.label_bar(scene, rect, texts[1:], color, "left", bold=True, gid=f"count:{node.name}")
         for start, end, threshold in thresholds.list_periods():
             left, right, y = scale.locate(start), scale.locate(end), lane.locate(threshold)
             if threshold and right > left:

@@ -22,6 +22,7 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Scene
 from hasim.plotting._time_axis import (
+    MAX_PRESENT_EM,
     NAME_GAP_EM,
     STRIP_HEIGHT_EM,
     ChartUpdater,
@@ -43,7 +44,7 @@ from hasim.views.timeline_series import (
     describe_history,
 )
 
-_MIN_ROW_EM, _MAX_NAME_EM, _MIN_PRESENT_EM, _MAX_PRESENT_EM = 1.3, 9, 6, 12
+_MIN_ROW_EM, _MAX_NAME_EM, _MIN_PRESENT_EM = 1.3, 9, 6
 _ROW_FILL: Final = 0.86
 """The height of a bar, as a fraction of its row."""
 
@@ -71,7 +72,7 @@ def plot_history(
         return show_message(axes, title, translate("plot.history.empty", lang))
     names = shorten_node_names(timeline.nodes)
     present = max(measure_label(_list_labels(row.series.current, names, lang)[0]) + 1 for row in rows)
-    set_time_axis(axes, timeline, lang, max(_MIN_PRESENT_EM, min(present, _MAX_PRESENT_EM)))
+    set_time_axis(axes, timeline, lang, max(_MIN_PRESENT_EM, min(present, MAX_PRESENT_EM)))
 
     def draw_chart() -> list[Artist]:
         chart = _HistoryChart(axes, timeline, lang)

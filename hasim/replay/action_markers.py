@@ -18,6 +18,9 @@ _VERBS: Final = _NODE_VERBS | {
     "restart", "enable", "disable", "manage", "unmanage", "maintenance", "configure", "create", "delete", "install",
     "force-start", "force-stop", "debug-start", "debug-stop",
 }  # fmt: skip
+_CONFIGURE_VERBS: Final = frozenset(
+    {"primitive", "group", "clone", "location", "colocation", "order", "delete", "erase", "rename", "load"}
+)
 _VERB_POSITIONS: Final = 3  # Later words are arguments, as in "pcs constraint order start db".
 _EDITORS: Final = frozenset({"cat", "echo", "printf", "sed", "tee", "vi", "vim", "nano"})
 _PREFIX_WORDS: Final = frozenset({"if", "then", "else", "elif", "fi", "while", "do", "done", "sudo"})
@@ -28,7 +31,8 @@ _DAEMON: Final = re.compile(r"cluster|corosync|sbd|crmd|pacemaker(d|-[a-z]+d)?")
 class ActionMarker(NamedTuple):
     """A fault, or a command that changed the cluster or a file.
 
-    `name` is a fault kind, a word of the command, or one of "kill", "freeze", "resume", "configure", and "edit".
+    `name` is a fault kind, a word of the command, or one of "kill", "freeze", "resume", "configure", "edit", and "run".
+
     `targets` are the resources, nodes, daemons, or options concerned. They never include other arguments, which could
     be passwords.
     """
@@ -57,7 +61,7 @@ def mark_action(before: World, step: Step, previous: StateSample, samples: list[
     )
     for words in commands:
         verb = _find_verb(words)
-        if verb and (verb != "configure" or is_configured) and "CIB_file=" not in action.line:
+        if verb and (is_configured or verb not in ("configure", *_CONFIGURE_VERBS)) and "CIB_file=" not in action.line:
             targets = (stopped[-1],) if verb == "kill" and stopped else _find_targets(words, names, verb, action.node)
             return ActionMarker(time, verb, targets)
     if stopped:
@@ -68,7 +72,8 @@ def mark_action(before: World, step: Step, previous: StateSample, samples: list[
     program = commands[0][0].rpartition("/")[2] if commands else ""
     if program in _EDITORS or re.search(r"CIB_file=|>\s*+(?!&|/dev/)", action.line):
         return ActionMarker(time, "edit")
-    return ActionMarker(time, program if re.fullmatch(r"[\w.-]+", program) else "sh")
+    subcommands = [word for word in commands[0][1:3] if word.isalpha()] if program in ("crm", "pcs") else []
+    return ActionMarker(time, "run", (program, *subcommands) if re.fullmatch(r"[\w.-]+", program) else ())
 
 
 def _split_commands(action: RunAction) -> Iterator[list[str]]:
@@ -93,6 +98,8 @@ def _find_verb(words: list[str]) -> str:
         signals = {word.lstrip("-").removeprefix("SIG") for word in words}
         return "freeze" if "STOP" in signals else "resume" if "CONT" in signals else "kill"
     options = [word.removeprefix("--") for word in words if word.startswith("--") and words[0] != "pcs"]
+    if leading[1:2] in (["configure"], ["constraint"], ["resource"]) and _CONFIGURE_VERBS.intersection(leading[2:]):
+        return "create" if leading[2] == "primitive" else leading[2]
     return next((word for word in (*leading, *options) if word in _VERBS), "")
 
 
@@ -103,11 +110,14 @@ def _find_targets(words: list[str], names: Collection[str], verb: str, node: str
     known = list(dict.fromkeys(name for word in words if (name := word.rstrip(":")) in names))
     if verb == "configure":
         if {"property", "rsc_defaults", "op_defaults", "defaults"}.intersection(words):
-            return tuple(word.partition("=")[0] for word in words if "=" in word)[:1]
+            pairs = (word for word in words if "=" in word)
+            return tuple(pair if pair.endswith(("=true", "=false")) else pair.partition("=")[0] for pair in pairs)[:1]
         return tuple(known or [name for word in words if (name := word.partition(".")[0]) in names])[:1]
     units = [word for word in words[2:] if words[0] == "systemctl" and not word.startswith("-")]
     if daemons := [word for word in words[1:] if _DAEMON.fullmatch(word)] or units:
         return daemons[0], *(() if "--all" in words else [name for name in known if name != daemons[0]][:1] or [node])
+    if verb in ("create", "group", "clone"):
+        return tuple(known[:1])
     if verb in _NODE_VERBS and not known and "--all" not in words:
         return (node,)
     return *known[:2], *{"force"}.intersection(words)

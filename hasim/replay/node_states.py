@@ -58,6 +58,8 @@ class NodeStateReader:
         if states is None:
             cluster = unpack_cluster(Cib(root), int(world.now), zone=get_timezone(world.timezone))
             states = {node.name: read_node_state(node) for node in cluster.nodes}
+            if cluster.options.maintenance_mode:
+                states = {name: "maintenance" if state == "online" else state for name, state in states.items()}
             self._unpacked.appendleft((root, states))
         return states
 

@@ -83,6 +83,8 @@ class StateSample:
     node_states: Mapping[str, str]
     providers: Mapping[str, tuple[str, ...]]
     response: ClientResponse | None
+    workers: Mapping[tuple[str, str], bool]
+    """The web servers whose main process is dead while their child processes still answer."""
 
 
 class StateSampler:
@@ -103,11 +105,13 @@ class StateSampler:
         self._update_catalog(world)
         catalog = self._catalog
         in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
-        activity, roles = {}, {}
+        activity, roles, workers = {}, {}, {}
+        servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
         for node, machine in world.machines.items():
             state, running = self._inspect(machine)
             devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
             activity[node] = state._replace(serving=state.serving | devices)
+            workers.update({(name, node): True for name in sorted((state.serving & servers) - running)})
             for name in sorted(running | devices):
                 role = "Promoted" if name in state.promoted else "Unpromoted"
                 roles[name, node] = role if name in catalog.promotable else "Started"
@@ -127,7 +131,9 @@ class StateSampler:
                 else:
                     self._down[name] = _explain_outage(service, served, activity)
         counts, states = read_fail_counts(world), self._node_states.read(world)
-        return StateSample(world.time / 1000, catalog, roles, counts, self._down, states, self._providers, response)
+        return StateSample(
+            world.time / 1000, catalog, roles, counts, self._down, states, self._providers, response, workers
+        )
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         """Return the distinct states during a step, and whether the step is a command that changed anything.

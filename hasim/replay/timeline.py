@@ -111,6 +111,10 @@ class Timeline:
         The resource that `service_spans` describes, or `WEBSITE`.
     placement, fail_counts, thresholds, outages, actions, node_states, fencings : tuple
         The rows, ordered by time.
+    initial_placement : frozenset of tuple of str
+        The (primitive, node) pairs that ran before any action at `start`.
+    workers : tuple of PlacementInterval
+        The periods in which only the child processes of a web server were left.
     outage_reasons : tuple of OutageInterval
         The outages of the resources and of `WEBSITE`, split wherever the reason changed.
     spans : mapping of str to tuple of ServiceSpan
@@ -139,6 +143,8 @@ class Timeline:
     actions: tuple[ActionMarker, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
+    initial_placement: frozenset[tuple[str, str]] = frozenset()
+    workers: tuple[PlacementInterval, ...] = ()
     outage_reasons: tuple[OutageInterval, ...] = ()
     main_resource: str = WEBSITE
     spans: Mapping[str, tuple[ServiceSpan, ...]] = field(default_factory=dict)
@@ -250,6 +256,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
     catalogs = list({id(sample.catalog): sample.catalog for sample in reversed(samples)}.values())
     samples = list(_exclude_first_starts(_backdate_website(samples, catalogs[0]), traces[0].started))
     placement = find_intervals((sample.time, sample.roles) for sample in samples)
+    workers = find_intervals((sample.time, sample.workers) for sample in samples)
     thresholds = find_intervals((sample.time, sample.catalog.thresholds) for sample in samples)
     states = find_intervals((sample.time, sample.node_states) for sample in samples)
     reasons = find_intervals((sample.time, _list_outages(sample)) for sample in samples)
@@ -276,6 +283,8 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         services=tuple(dict.fromkeys(services)),
         cloned=frozenset(name for catalog in catalogs for name, service in catalog.resources.items() if service.clone),
         placement=tuple(PlacementInterval(*key, role, start, end) for key, role, start, end in placement),
+        initial_placement=frozenset(first.roles),
+        workers=tuple(PlacementInterval(*key, "", start, end) for key, _, start, end in workers),
         fail_counts=tuple(counts),
         thresholds=tuple(ThresholdInterval(*row) for row in thresholds),
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),

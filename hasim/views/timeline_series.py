@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import pairwise
+from itertools import groupby, pairwise
 from math import inf
 from operator import itemgetter
 from typing import Final, Generic, NamedTuple, Self, TypeVar
@@ -16,7 +16,7 @@ from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import format_seconds
 from hasim.replay.action_markers import ActionMarker
-from hasim.replay.timeline import WEBSITE, PlacementInterval, ServiceSpan, Timeline
+from hasim.replay.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import abbreviate_list, format_fail_count
 
@@ -90,7 +90,8 @@ class StepSeries(Generic[_V]):
 class NodeSeries(NamedTuple):
     """The history of a node, and of one resource on it.
 
-    A role is "running", "promoted", "unpromoted", "duplicate", "workers" (only the child processes of a web server are
+    A role is "running", "promoted", "unpromoted", "duplicate", "overpromoted" (more than
+    ``promoted-max``), "workers" (only the child processes of a web server are
     left), or "". A state is "fenced" or one of those of `NodeStateReader.read`.
     """
 
@@ -136,7 +137,7 @@ class ResourceSeries(NamedTuple):
             for index, (name, role, count, state) in enumerate(nodes):
                 current = "running" if role.current in ("", "duplicate", "workers") else role.current
                 current = "duplicate" if self.is_exclusive and len(shown.running) > 1 else current
-                rest = "workers" if role.current == "workers" and status.current == "served" else ""
+                rest = "workers" if role.current == "workers" else ""
                 role = role.with_current(end, current if name in shown.running else rest)
                 nodes[index] = NodeSeries(name, role, count.with_current(end, shown.fail_counts.get(name, 0)), state)
         stop = bisect_right(self.actions, end, key=itemgetter(0))
@@ -208,7 +209,7 @@ def choose_resource(timeline: Timeline, selection: ResourceSelection | None = No
         named = {name for target in action.targets for name in members.get(target, ())}
         for names in (
             failing & with_clients,
-            with_clients.intersection(action.targets),
+            with_clients.intersection(action.targets[:1]),
             cleared & with_clients,
             moved & with_clients & named,
             moved & with_clients,
@@ -248,13 +249,12 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
         name for name in configuration.services if resource in configuration.members[name] and name in timeline.spans
     )
     service = WEBSITE if website and website[-1].is_current else next(own, timeline.main_resource)
-    spans = (("served" if span.nodes else "down", *_convert_span(span)) for span in timeline.spans.get(service, ()))
+    spans = (
+        ("served" if span.nodes else "down", span.start / 1000, None if span.is_current else span.end / 1000)
+        for span in timeline.spans.get(service, ())
+    )
     reasons = (row[1:] for row in timeline.outage_reasons if row.resource == service)
     return ClientSeries(service, *(StepSeries.from_intervals(rows, timeline.start, "") for rows in (spans, reasons)))
-
-
-def _convert_span(span: ServiceSpan) -> tuple[float, float | None]:
-    return span.start / 1000, None if span.is_current else span.end / 1000
 
 
 def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
@@ -264,24 +264,22 @@ def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
     thresholds = (row[1:] for row in timeline.thresholds if row.resource == resource)
     has_roles = resource in configuration.promotable
 
-    is_web_server = any(part.id == resource and part.is_web_server for part in configuration.parts)
-    website = timeline.spans.get(WEBSITE, ()) if is_web_server else ()
-    servers: StepSeries[tuple[str, ...]] = StepSeries.from_intervals(
-        ((span.nodes, *_convert_span(span)) for span in website), start, ()
-    )
-    times = sorted({time for time, _ in (*placement.changes, *servers.changes)})
+    promotable = (name for name in configuration.services if resource in configuration.members[name])
+    promoted_max = next((configuration.resources[name].promoted for name in promotable), 0)
 
-    def find_role(node: str, time: float) -> str:
-        segment = placement.get(time)
+    def find_role(node: str, segment: PlacementSegment, has_workers: bool) -> str:
         if node not in segment.nodes:
-            return "workers" if node in servers.get(time) and not segment.nodes else ""
-        if has_roles:
-            return "promoted" if node in segment.promoted else "unpromoted"
-        return "duplicate" if is_exclusive and len(segment.nodes) > 1 else "running"
+            return "workers" if has_workers else ""
+        if node in segment.promoted:
+            return "overpromoted" if len(segment.promoted) > promoted_max > 0 else "promoted"
+        return "unpromoted" if has_roles else "duplicate" if is_exclusive and len(segment.nodes) > 1 else "running"
 
     nodes = []
     for node in timeline.nodes:
-        roles = [(time, find_role(node, time)) for time in times]
+        rows = ((True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node))
+        workers = StepSeries.from_intervals(rows, start, False)
+        times = sorted({time for time, _ in (*placement.changes, *workers.changes)})
+        roles = [(time, find_role(node, placement.get(time), workers.get(time))) for time in times]
         counts = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
         initial = next((row.fail_count for row in counts if row.cause == "initial"), 0)
         count = StepSeries.from_changes(initial, ((row.time, row.fail_count) for row in counts))
@@ -323,7 +321,10 @@ def build_placement_series(timeline: Timeline) -> dict[str, StepSeries[Placement
 def _build_placement(intervals: list[PlacementInterval], timeline: Timeline) -> StepSeries[PlacementSegment]:
     changes: dict[float, dict[str, str]] = defaultdict(dict, {-inf: {}})
     for interval in intervals:
-        changes[-inf if interval.start <= timeline.start else interval.start][interval.node] = interval.role
+        is_initial = interval.start <= timeline.start and interval[:2] in timeline.initial_placement
+        changes[-inf if is_initial and interval.node not in changes[-inf] else interval.start][interval.node] = (
+            interval.role
+        )
         if interval.end is not None:
             changes[interval.end][interval.node] = ""
     roles, segments = dict.fromkeys(timeline.nodes, ""), []
@@ -360,8 +361,8 @@ def format_service(service: str, lang: str) -> str:
 
 
 def format_threshold(threshold: int, lang: str) -> str:
-    """Return the migration threshold, or say that there is none."""
-    return translate("plot.threshold" if threshold else "plot.threshold.none", lang, threshold=threshold)
+    """Return the migration threshold, which is INFINITY by default."""
+    return translate("plot.threshold", lang, threshold=threshold or "∞")
 
 
 def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | None = None) -> str:
@@ -370,9 +371,10 @@ def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | 
     resource, clauses = series.resource, []
     if actions := [" ".join([format_action(action, lang), *action.targets]) for action in series.actions]:
         clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
+    nodes = sorted(series.nodes, key=lambda node: not any(count for _, count in node.fail_count.changes))
     if resource:
         clauses.append(translate("plot.alt.placement", lang, resource=resource, steps=_describe_roles(series, lang)))
-        clauses += _truncate([_describe_counts(resource, node, lang) for node in series.nodes], lang)
+        clauses += _truncate([_describe_counts(resource, node, lang) for node in nodes], lang)
         clauses.append(format_threshold(series.threshold.current, lang))
     states = {node.name: [state for _, state in node.state.changes] for node in series.nodes}
     clauses += _truncate(
@@ -399,12 +401,14 @@ def _describe_roles(series: ResourceSeries, lang: str) -> str:
         roles = ((node.name, node.role.get(time)) for node in series.nodes)
         promoted = partial(translate, "plot.history.promoted", lang)
         names = [
-            promoted(nodes=name) if role == "promoted" else name for name, role in roles if role not in ("", "workers")
+            promoted(nodes=name) if role in ("promoted", "overpromoted") else name
+            for name, role in roles
+            if role not in ("", "workers")
         ]
         return format_list(names, lang) or translate("plot.history.stopped", lang)
 
     times = sorted({time for node in series.nodes for time, _ in node.role.changes[1:]})
-    return _join_steps([describe(time) for time in [-inf, *times][-_MAX_DESCRIBED - 1 :]])
+    return _join_steps([text for text, _ in groupby(map(describe, [-inf, *times]))])
 
 
 def _describe_client(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
@@ -414,7 +418,8 @@ def _describe_client(client: ClientSeries, start: float, lang: str) -> Iterator[
         yield translate("plot.alt.outages", lang, durations=translate("list.separator", lang).join(shown))
     if current.value:
         service, reason = format_service(client.service, lang), format_reason(client.reason.current, lang)
-        yield translate(f"plot.alt.{current.value}", lang, service=service, reason=reason)
+        key = "conflict" if current.value == "down" and client.reason.current in CONFLICTS else current.value
+        yield translate(f"plot.alt.{key}", lang, service=service, reason=reason)
 
 
 def describe_history(timeline: Timeline, lang: str) -> str:

@@ -26,6 +26,7 @@ ABSENT = ["offline", "stopped", "booting", "pending", "unclean"]
 LANE_STATES = {
     "online": ["online", "unclean"],
     "split": ["online", "standby"],
+    "maintenance": ["online", "maintenance"],
     "offline": ABSENT,
     "fenced": ["off", *ABSENT],
 }

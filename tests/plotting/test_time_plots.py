@@ -75,7 +75,7 @@ def test_infinite_fail_count_is_plotted_without_threshold_line() -> None:
     assert read_current(ax, "count") == {"node1": "INFINITY"}
     lines = [line.get_transform().transform(line.get_xydata()) for line in ax.lines if line.get_gid() == "threshold:3"]
     assert [20 <= ax.transData.inverted().transform(line)[-1, 0] <= removed + 0.01 for line in lines] == [True, True]
-    assert "no threshold" in read_texts(ax.figure)
+    assert "threshold ∞" in read_texts(ax.figure)
 
 
 def test_open_outage_has_reason_and_no_duration() -> None:
@@ -114,6 +114,69 @@ def test_split_brain_is_bar_in_two_lanes(fault: dict[str, object]) -> None:
     assert read_current(ax, "role") == dict.fromkeys(session.nodes, "duplicate")
     assert read_current(ax, "state") == dict.fromkeys(session.nodes, "split")
     assert not read_labels(ax, "status")[0].endswith("down")
+    assert "still down" not in ax.get_label()
+
+
+def test_second_promoted_instance_is_marked() -> None:
+    session = Session.from_config(
+        "property stonith-enabled=false\nprimitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true"
+    )
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    assert read_current(plot_board(session), "role") == dict.fromkeys(session.nodes, "overpromoted")
+
+
+def test_new_threshold_does_not_recolor_past() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    session.wait(100)
+    session.run("node1", "crm resource meta httpd set migration-threshold 1")
+    session.settle()
+    before, after = (bar for bar in plot_board(session).patches if bar.get_gid() == "failcount:node1")
+    assert before.get_facecolor() != after.get_facecolor()
+
+
+def test_effect_of_first_action_is_not_part_of_initial_state() -> None:
+    session = Session("tutorial")
+    session.run("node2", "systemctl start httpd")
+    session.wait(5)
+    assert "placement of httpd: node1 → node1 and node2" in plot_board(session).get_label()
+
+
+def test_renamed_resource_has_no_earlier_history() -> None:
+    session = Session("tutorial")
+    for line in ("resource stop web", "configure rename httpd www", "resource start web"):
+        session.run("node1", f"crm {line}")
+        session.settle()
+    ax = plot_board(session)
+    assert [bar.get_gid().partition(":")[0] for bar in ax.patches if "role:" in bar.get_gid()] == ["current-role"]
+
+
+def test_longer_outage_is_wider_on_board() -> None:
+    session = Session("tutorial")
+    for seconds in (0, 9, 2):
+        session.wait(seconds)
+        session.kill("httpd")
+    widths = [end - start for start, end in read_extents(plot_board(session), "client:down")]
+    assert numpy.argsort(widths).tolist() == session.downtime()["seconds"].argsort().tolist()
+
+
+def test_shared_axis_does_not_extend_shorter_session() -> None:
+    short, long = Session("tutorial"), Session("tutorial")
+    short.kill("httpd", settle=False)
+    long.wait(1000)
+    figure, axes = plt.subplots(2, sharex=True, figsize=(12, 6), layout="constrained")
+    for session, ax in zip((short, long), axes, strict=True):
+        session.plot.failcounts(ax)
+    assert find_defects(figure) == []
+    assert read_extents(axes[0], "client:down")[0][1] < 250
+
+
+def test_maintenance_mode_shades_every_lane() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm configure property maintenance-mode=true")
+    session.settle()
+    assert read_current(plot_board(session), "state") == dict.fromkeys(session.nodes, "maintenance")
 
 
 def test_lanes_show_states_of_nodes() -> None:
@@ -277,7 +340,7 @@ def test_history_and_timeline_describe_service_alike() -> None:
     assert len(read_labels(history, "duration")) == 3
     for gid in ("duration", "downtime"):
         assert read_labels(history, gid) == read_labels(timeline, gid)
-    assert read_labels(history, "downtime") == [f"down for {session.downtime()['seconds'].sum():.1f} s in total"]
+    assert read_labels(history, "downtime") == [f"all outages: {session.downtime()['seconds'].sum():.1f} s"]
 
 
 def test_reused_figure_keeps_nothing_of_earlier_session() -> None:
