@@ -301,9 +301,9 @@ class _LaneChart(TimeChart):
         yield from counts
         for start, end, state in node.state.list_periods():
             beside = sum(count.width for count in counts if count.start < end and count.end > start)
-            yield Span(
-                start, end, measure_label(self._label_state(state)) + padding + beside if state != "online" else 0.3
-            )
+            is_labeled = state != "online" or (end == inf and start > -inf)
+            width = measure_label(self._label_state(state)) + padding + beside if is_labeled else 0.3
+            yield Span(start, end, width, is_period=state != "online")
 
     def _label_role(self, role: str) -> str:
         return translate(f"plot.role.{role}", self.lang)
@@ -428,7 +428,7 @@ class _LaneChart(TimeChart):
             if end == inf:
                 self.label_bar(scene, rect, texts, color, "right", bold=bool(count), gid=f"current-count:{node.name}")
             elif count:
-                self.label_bar(scene, rect, texts[1:], color, "left", bold=True, gid=f"count:{node.name}")
+                self.label_bar(scene, rect, texts[1:], color, "left", gid=f"count:{node.name}")
         for start, end, threshold in thresholds.list_periods():
             left, right, y = scale.locate(start), scale.locate(end), lane.locate(threshold)
             if threshold and right > left:
@@ -437,12 +437,11 @@ class _LaneChart(TimeChart):
     def _add_states(self, scene: Scene, scale: TimeScale, node: NodeSeries, lane: _Lane) -> None:
         runs = [period for period in node.role.list_periods() if period.value]
         for start, end, state in reversed(node.state.list_periods()):
-            if state == "online":
+            if state == "online" and (end < inf or start < scale.start):  # Only a recent return needs a label.
                 continue
             gid, zorder = f"{'current-' * (end == inf)}state:{node.name}={state}", 1.4 if state == "fenced" else 1.3
-            rect = self.add_bar(
-                scene, scale, (start, end), (lane.top, lane.bottom), self.state_fills[state], gid, zorder
-            )
+            fill = self.state_fills.get(state, self.lane_fill)
+            rect = self.add_bar(scene, scale, (start, end), (lane.top, lane.bottom), fill, gid, zorder)
             if rect is None:
                 continue
             # Where the resource does not run, the label takes the place of its bar.
