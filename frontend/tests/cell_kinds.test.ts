@@ -1,19 +1,27 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
-import { type CellProgress, canRunUnasked, classifyCode, findStop } from "../src/extension/cell_kinds";
+import { type CellProgress, canRunUnasked, classifyCode, findStop, isCardKind } from "../src/extension/cell_kinds";
 
-test("every set-up cell, step and question of the core path is recognized", () => {
-  const names = readdirSync("../notebooks/en-pcs").filter((name) => /^(0[1-9]|10)-/.test(name));
-  assert.equal(names.length, 10);
-  for (const name of names) {
-    const cells: { cell_type: string; source: string[] }[] = JSON.parse(
-      readFileSync(`../notebooks/en-pcs/${name}`, "utf8"),
-    ).cells;
-    const [setup, ...others] = cells.filter((cell) => cell.cell_type === "code").map((cell) => cell.source.join(""));
-    assert.equal(classifyCode(setup), "setup");
-    for (const source of others) assert.equal(canRunUnasked(source), /your_turn|%%predict/.test(source), source);
-  }
+test("the allow-list accepts every cell of every built notebook as what its metadata says", () => {
+  const paths = ["en", "ja", "en-pcs", "ja-pcs"].flatMap((edition) =>
+    readdirSync(`../notebooks/${edition}`)
+      .filter((name) => name.endsWith(".ipynb"))
+      .map((name) => `../notebooks/${edition}/${name}`),
+  );
+  assert.ok(paths.length > 80);
+  for (const path of paths)
+    for (const { cell_type, source, metadata } of JSON.parse(readFileSync(path, "utf8")).cells) {
+      if (cell_type !== "code") continue;
+      const [code, { kind }] = [source.join(""), metadata.hasim];
+      assert.equal(classifyCode(code, metadata.hasim), kind, code);
+      assert.equal(canRunUnasked(code), isCardKind(kind), code);
+    }
+});
+
+test("metadata cannot turn code into a step", () => {
+  assert.equal(classifyCode("import os", { kind: "step" }), "python");
+  assert.equal(classifyCode('your_turn("a")', { kind: "setup" }), "python");
 });
 
 test("arbitrary code is neither hidden nor run", () => {

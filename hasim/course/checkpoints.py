@@ -16,6 +16,7 @@ from typing import Any, Final
 from hasim.cib import Element
 from hasim.cluster import World
 from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_statuses
+from hasim.course.cell_kinds import CellKind, classify_cell
 from hasim.replay.inputs import Action, RunAction, SettleAction, WaitAction, parse_input
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.steps import Step
@@ -41,6 +42,11 @@ class RecordedCell:
     header: Mapping[str, Any] = field(default_factory=dict)
     title: str = ""
     has_own_board: bool = False
+
+    @property
+    def kind(self) -> CellKind:
+        """The role of the cell in the lesson."""
+        return classify_cell(self.source)
 
     @property
     def uses_lesson_cluster(self) -> bool:
@@ -159,8 +165,13 @@ def is_read_only(before: World, step: Step) -> bool:
         return False
     if any(record.kind == "killed" for record in step.records):  # A daemon that respawns leaves no other trace.
         return False
+    return has_same_files(before, step.world)
+
+
+def has_same_files(before: World, after: World) -> bool:
+    """Return whether no file has changed, apart from logs and the state of daemons."""
     for name, machine in before.machines.items():
-        old, new = machine.files.entries, step.world.machines[name].files.entries
+        old, new = machine.files.entries, after.machines[name].files.entries
         changed = (path for path in {*old, *new} if old.get(path) is not new.get(path))
         if old is not new and not all(path.startswith(_VOLATILE_FOLDERS) for path in changed):
             return False

@@ -1,7 +1,9 @@
-// Recognizes the cells of a lesson by their source. The patterns accept only literal arguments, because the page hides
-// some of these cells and runs others without a key press.
+// The kinds of a lesson's cells. The build stores them in the metadata, which is untrusted. Because the page hides some
+// cells and runs others without a key press, the source must also be on the allow-list here, with literal arguments.
 
-export type CellKind = "text" | "setup" | "step" | "question" | "exercise" | "shell" | "python";
+import type { CellMetadata } from "../generated/messages";
+
+export type CellKind = "text" | CellMetadata["kind"];
 
 const PATTERNS: [CellKind, RegExp][] = [
   [
@@ -14,10 +16,12 @@ const PATTERNS: [CellKind, RegExp][] = [
   ["shell", /^%%(on|write) /],
 ];
 const SIMULATED_QUESTION =
-  /^%%predict [\w .-]+(\n%%(on|write) [\w ./-]+\n.*|(\n(board|session)\.(fault|wait|settle|kill|power)\([\w"=, .[\]-]*\);?)+)$/s;
+  /^%%predict [\w .-]+(\n%%(on|write) [\w ./-]+\n.*|(\n(board|session)\.(fault|wait|settle|kill|power)\([\w"=, ./[\]-]*\);?)+)$/s;
 
-export function classifyCode(source: string): CellKind {
-  return PATTERNS.find(([, pattern]) => pattern.test(source.trimEnd()))?.[0] ?? "python";
+/** Return the kind of a code cell. It is plain Python if its metadata, which a handwritten cell lacks, disagrees. */
+export function classifyCode(source: string, metadata?: Partial<CellMetadata>): CellKind {
+  const kind = PATTERNS.find(([, pattern]) => pattern.test(source.trimEnd()))?.[0] ?? "python";
+  return (metadata?.kind ?? kind) === kind ? kind : "python";
 }
 
 /** Whether a cell is a step, or a question whose code affects only the simulation. */

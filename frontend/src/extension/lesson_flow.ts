@@ -45,7 +45,7 @@ function hasCard({ model }: Cell, status: "open" | "skipped"): boolean {
 export function readProgress(cell: Cell): CellProgress {
   const { model } = cell;
   if (!isCodeCell(model) || model.isDisposed) return { kind: "text", state: "new" }; // disposed while a backup is opened
-  const kind = classifyCode(getSource(cell));
+  const kind = classifyCode(getSource(cell), model.getMetadata("hasim"));
   if (isRunning(cell)) return { kind, state: "open" };
   if (!model.outputs.length && !model.executionCount) return { kind, state: "new" };
   if (listOutputs(model).some(({ type }) => type === "error")) return { kind: "python", state: "finished" }; // show the code that failed

@@ -57,6 +57,10 @@ export interface CardState {
   content: CardContent | null;
 }
 
+export interface CellMetadata {
+  kind: "setup" | "step" | "question" | "exercise" | "shell" | "python";
+}
+
 export interface ClickableHtmlState {
   html: string;
 }

@@ -9,6 +9,7 @@ from typing import Any, Final
 import nbformat
 
 from hasim.course.authoring.compiler import EditionCell, LessonSource
+from hasim.course.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
 from hasim.course.lessons import Edition, Lesson
 from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
 from hasim.course.variants import select_variant
@@ -37,7 +38,8 @@ def format_notebook(
         _add_navigation(cells, source.lesson, course, edition.lang)
         for cell in cells:
             cell.source = _PAGE.sub(lambda match: _select_sections(read_page(match[1]), edition.lang), cell.source)
-    metadata = {**METADATA, LANGUAGE_KEY: edition.lang} if source.folder else METADATA
+    role = {"kind": "lesson" if source.lesson.setups else "page", "language": edition.lang}
+    metadata = {**METADATA, METADATA_KEY: role, **({LANGUAGE_KEY: edition.lang} if source.folder else {})}
     return str(nbformat.v4.nbjson.JSONWriter().writes(nbformat.v4.new_notebook(cells=cells, metadata=metadata))) + "\n"
 
 
@@ -46,6 +48,7 @@ def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) ->
     data: dict[str, Any] = {"id": cell.id, "source": cell.source, "metadata": {}}
     if not cell.is_code:
         return data | {"cell_type": "markdown"}
+    data["metadata"][METADATA_KEY] = CellMetadata(kind=classify_cell(cell.source))
     if call := re.fullmatch(r'(?:exercise|incident)\("([\w/-]+)".*\)', cell.source):
         title = select_variant(source.get_table(cell.block, call[1]).get("title", ""), *edition)
         if "{" not in title:  # The page shows it on the cell's button, before a variant is chosen.
@@ -57,7 +60,7 @@ def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
     """Fold the text after each prediction, and the next text up to its heading, which often reveals the result too."""
     kinds = ""
     for cell in cells:
-        kinds += "p" if cell.source.startswith("%%predict") else cell.cell_type[0]
+        kinds += "p" if classify_cell(cell.source) == "question" else cell.cell_type[0]
         if re.search("pc?m$", kinds):
             cell.source = _fold(cell.source, lang, "hasim-explanation")
         elif re.search("pc?mcc?m$", kinds) and not cell.source.startswith("#"):
