@@ -25,6 +25,7 @@ const en = {
   refresh: "Refresh",
   runAbove: "Run the cell above to continue.",
   resume: "Resume",
+  reset: "Reset the cluster and continue",
   skip: "Skip",
   magics: { on: "Shell on ", write: "File on " },
 };
@@ -54,6 +55,7 @@ const ja: typeof en = {
   refresh: "更新",
   runAbove: "上のセルを実行すると、続きが表示されます。",
   resume: "再開",
+  reset: "クラスタを戻して続ける",
   skip: "スキップ",
   magics: { on: "シェル: ", write: "ファイル: " },
 };

@@ -46,9 +46,9 @@ def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> st
         items.append(translate("course.next.last", lang, exam=EXAM_NOTEBOOK))
     else:
         key = "course.next.core" if following.is_core else "course.next.optional"
-        items.append(translate(key, lang, lesson=_link(following, lang)))
+        items.append(translate(key, lang, lesson=f'<span class="hasim-next">{_link(following, lang)}</span>'))
     items.append(translate("course.next.index", lang, index=INDEX_NOTEBOOK))
-    return "\n".join([f"## {translate('course.next', lang)}", "", *(f"* {item}" for item in items)])
+    return "\n\n".join([f"## {translate('course.next', lang, number=lesson.number)}", *items])
 
 
 def format_lesson_table(course: Sequence[Lesson], is_core: bool, lang: str) -> str:

@@ -326,3 +326,9 @@ KINDS: Final[Mapping[str, QuestionKind]] = {
     ),
 }
 """The kinds of question, by `ClusterQuestion.kind`."""
+
+
+def list_correct_choices(question: ClusterQuestion, before: Session, after: Session) -> list[str]:
+    """Return the offered answers that are correct for a change of the cluster."""
+    truth = question.solve(after, before)
+    return [answer for answer in list_choices(question, before, "en") if is_correct(answer, truth)]

@@ -4,12 +4,13 @@ import asyncio
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Protocol
+from typing import NamedTuple, Protocol
 from weakref import WeakSet, WeakValueDictionary
 
 from IPython.core.error import UsageError
 
 from hasim.course.notebooks import language
+from hasim.course.progress import Credit, Entry
 from hasim.i18n import translate
 from hasim.lab.board_view import BoardView
 from hasim.session import Session
@@ -19,11 +20,30 @@ class NoSessionError(UsageError):
     """Raised when a cell needs a session and the notebook has none yet."""
 
 
+class QuestionHooks(NamedTuple):
+    """What an open question asks of its lesson."""
+
+    prepare: Callable[[str], bool] = lambda _: True
+    """Select or reset the cluster for an answer, and return False if the answer was about another cluster."""
+    claim_credit: Callable[[], Credit | None] = lambda: None
+    """Return how the learner has done what the cell does, if they have."""
+    finish: Callable[[], None] = lambda: None
+    """Note that the cell has run."""
+
+
 class CellBinder(Protocol):
     """The open lesson, which knows the cluster and the checkpoint of each cell."""
 
-    def bind_cell(self) -> Callable[[], bool | None]:
-        """Return a function that prepares the cluster for the running cell again, and returns True if it was reset."""
+    entry: Entry | None
+
+    def bind_question(self) -> QuestionHooks:
+        """Return the functions with which the running question follows the lesson after its cell has ended."""
+
+    def locate_card(self) -> tuple[int, int] | None:
+        """Return the number of the running step or question, and how many of them the lesson has."""
+
+    def show_deferral(self) -> bool:
+        """If the running card needs a reset that the learner has not asked for, say so instead and return True."""
 
     def can_wait(self, question_id: str) -> bool:
         """Return whether the question of a cell can stay open while the current cell runs."""
@@ -59,9 +79,10 @@ def get_session() -> Session:
     return CURRENT.session
 
 
-def bind_cell() -> Callable[[], bool | None]:
-    """Return a callback that restores the current cell's cluster, for widget actions that run later."""
-    return CURRENT.lesson.bind_cell() if CURRENT.lesson else lambda: None
+def get_credit() -> Credit | None:
+    """Return how the learner has already done what the running cell does, if they have."""
+    entry = CURRENT.lesson.entry if CURRENT.lesson else None
+    return entry if isinstance(entry, Credit) else None
 
 
 def refresh_stale_boards() -> None:

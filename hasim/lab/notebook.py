@@ -13,6 +13,8 @@ from IPython.core.getipython import get_ipython
 from hasim.export.markdown import render_markdown
 
 _ipython: Any = _display  # IPython.display is untyped.
+PREDICT_ENV_VAR = "HASIM_PREDICT"
+"""The environment variable that, if set to ``off``, runs a lesson without waiting for the learner."""
 DELIVERY_SECONDS = 0.02
 """Seconds that a message typically takes from the kernel to the screen."""
 
@@ -68,6 +70,11 @@ def wait_for_delivery() -> None:
 def get_cell_id() -> str:
     """Return the id of the running cell, or "" if the front end does not send one."""
     return CELL.impersonated_id or str((get_parent_message().get("metadata") or {}).get("cellId") or "")
+
+
+def is_unrequested() -> bool:
+    """Return whether the page runs the current cell by itself, and not because of a click or a key."""
+    return (get_parent_message().get("metadata") or {}).get("hasim_unrequested") is True
 
 
 @contextmanager

@@ -36,7 +36,7 @@ export const isLive = (cell: Cell): boolean =>
   !!cell.node.querySelector(".hasim-live:not(.jupyter-widgets-disconnected)");
 
 /** Whether a cell's card has the given status, unless the learner has clicked Skip. */
-function hasCard({ model }: Cell, status: "open" | "skipped"): boolean {
+function hasCard({ model }: Cell, status: "open" | "skipped" | "deferred"): boolean {
   if (!isCodeCell(model) || model.getMetadata(SKIPPED_KEY)) return false;
   return listOutputs(model).some(({ data }) => String(data["text/html"]).includes(`data-hasim-card="${status}"`));
 }
@@ -49,7 +49,7 @@ export function readProgress(cell: Cell): CellProgress {
   if (isRunning(cell)) return { kind, state: "open" };
   if (!model.outputs.length && !model.executionCount) return { kind, state: "new" };
   if (listOutputs(model).some(({ type }) => type === "error")) return { kind: "python", state: "finished" }; // show the code that failed
-  return { kind, state: hasCard(cell, "open") ? "open" : "finished" };
+  return { kind, state: hasCard(cell, "open") || hasCard(cell, "deferred") ? "open" : "finished" };
 }
 
 export class LessonFlow {
@@ -79,6 +79,15 @@ export class LessonFlow {
       panel.node.addEventListener(type, (event) => this.onInput(event), { capture: true, passive: true });
     panel.disposed.connect(() => this.sizeObserver?.disconnect());
     this.update();
+    void panel.revealed.then(() => this.scrollToStop());
+  }
+
+  /** Show a lesson that was saved halfway at the place where it waits. */
+  private scrollToStop(): void {
+    if (this.panel.isDisposed || this.hasUserActed) return;
+    this.update();
+    const hasBegun = this.cells.map(readProgress).some(({ kind, state }) => kind !== "setup" && state !== "new");
+    if (this.stop && this.isLesson && hasBegun) void this.panel.content.scrollToCell(this.stop, "center");
   }
 
   private get cells(): readonly Cell[] {
@@ -122,7 +131,7 @@ export class LessonFlow {
     if (!this.isLesson || !stop || isLive(stop) || readProgress(stop).state !== "open") return;
     if (!canRunUnasked(getSource(stop))) return;
     this.keepInView(stop);
-    void this.execute(stop);
+    void this.execute(stop, true);
   }
 
   /** Keep as much of a growing cell in view as possible without hiding the top of `anchor`, until the learner scrolls. */
@@ -160,15 +169,17 @@ export class LessonFlow {
     return box.height > 0 && box.top <= viewport.bottom && box.bottom >= viewport.top;
   }
 
-  /** Unlike Jupyter's command, this neither scrolls nor moves the focus. */
-  private async execute(cell: Cell): Promise<void> {
+  /** Unlike Jupyter's command, this neither scrolls nor moves the focus. An unrequested cell never resets a cluster in use. */
+  private async execute(cell: Cell, isUnrequested = false): Promise<void> {
     const { sessionContext } = this.panel;
     try {
       if (this.connection.status === "connecting") await sessionContext.ready;
       await this.connection.ensureKernel();
       if (isRunning(cell)) return;
       cell.model.deleteMetadata(SKIPPED_KEY);
-      await (cell.constructor as typeof CodeCell).execute(cell as CodeCell, sessionContext);
+      await (cell.constructor as typeof CodeCell).execute(cell as CodeCell, sessionContext, {
+        hasim_unrequested: isUnrequested,
+      });
     } catch (error) {
       console.warn(error); // the cell was run again, or the kernel has ended, which the dock reports
     }
@@ -240,7 +251,7 @@ export class LessonFlow {
     if (!this.isOnScreen(cell)) return;
     this.opened.add(cell);
     this.keepInView(cell, cells[previous]);
-    void this.execute(cell);
+    void this.execute(cell, true);
   }
 
   /** Mark a cell for the style sheet, and give a code cell its buttons. */
@@ -258,7 +269,7 @@ export class LessonFlow {
     const title = kind === "exercise" && cell.model.getMetadata(TITLE_KEY);
     const run = createButton(
       "hasim-run",
-      isResumable ? texts.resume : String(title || label),
+      isResumable ? (hasCard(cell, "deferred") ? texts.reset : texts.resume) : String(title || label),
       () => void this.run(cell),
     );
     run.title = "Shift+Enter";

@@ -22,18 +22,17 @@ from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
 from hasim.cib.score import format_score
+from hasim.course.cell_kinds import CARD_KINDS
 from hasim.course.checkpoints import (
     FOLDER,
     SUFFIX,
-    Checkpoints,
     RecordedCell,
-    hash_configuration,
     parse_cells,
     read_fail_counts,
-    summarize_status,
 )
 from hasim.course.lessons import CELL_FUNCTIONS, Lesson, list_own_lessons
 from hasim.course.notebooks import detect_command_language
+from hasim.course.progress import ClusterProgress, Credit, Entry, Keep, Reset
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab import kernel
@@ -42,12 +41,20 @@ from hasim.lab.board import Board
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
 from hasim.lab.model.controller import BoardController
-from hasim.lab.notebook import CELL, get_cell_id, impersonate_cell, rebind_variables
+from hasim.lab.notebook import (
+    CELL,
+    PREDICT_ENV_VAR,
+    display_output,
+    get_cell_id,
+    impersonate_cell,
+    is_unrequested,
+    rebind_variables,
+)
 from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.lab.widgets.toolbar import NOTE_STYLE
 from hasim.plotting.rendering import RENDER_LOCK
-from hasim.replay.autosave_journal import ACCEPTED_KEY, OPEN_STEP_KEY, has_same_start
+from hasim.replay.autosave_journal import OPEN_STEP_KEY, has_same_start
 from hasim.session import Session, SessionError
 
 IDLE_DELAY_SECONDS: Final = 1.5
@@ -88,13 +95,17 @@ class LessonFollower:
         self.is_project = is_lesson and "exercise" in cells[0].header
         self._boards: dict[int, Board] = {}
         """The Board of each cluster, by the index of the cell that opens it."""
-        self._checkpoints: dict[int, Checkpoints] = {}
+        self._progress: dict[int, ClusterProgress] = {}
+        """The progress on each cluster, by the same index."""
         self._owners: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         """The Board on which each added cell first ran, by cell id."""
         self.last_index = 0
         """The index of the lesson's cell that ran last."""
-        self._accepted_status: object = None
-        """The status that the last correct answer has led to. Any other status is the result of an experiment."""
+        self.entry: Entry | None = None
+        """How the running cell starts. It is a `Reset` only if the cell must wait for the learner's consent."""
+        self._is_applying = False
+        """Whether the running cell applies its recorded inputs at once."""
+        self._notice: tuple[widgets.Widget, StaticCopy] | None = None
         self._running_index: int | None = 0 if is_lesson else None
         self._steps: dict[int, OpenStep] = {}
         """The open steps, by the index of their cell. All but the first are paused."""
@@ -106,8 +117,11 @@ class LessonFollower:
         if index is None or not self._cells[index].header:
             return self._create_board(session, title)
         board = self._boards[index] = self._create_board(session, title)
+        progress = self._get_progress(index)
         if index and not DOCK.resuming:  # The lesson text assumes a new cluster, so reset the autosaved state.
-            self._restore(index, index + 1, index + 1)
+            if not (progress.is_own(board.session) and progress.can_continue(index, board.session)):
+                self._reset(index, index, Reset(progress.get_checkpoint(index + 1)))
+        progress.mark_reached(board.session)
         self.schedule_checkpoints()
         return board
 
@@ -126,14 +140,22 @@ class LessonFollower:
         cell_id = get_cell_id()
         index = self._find_cell(cell_id, source)
         is_unedited = index is not None and self._cells[index].source.strip() == source.strip()
-        self._running_index = index if is_unedited else None
+        self._running_index, self.entry = index if is_unedited else None, None
         if index is not None:
             if is_unedited:
                 self.leave_steps(len(self._cells) if self._cells[index].header else index)  # It replaces the Board.
             self.last_index = index
             if self._lesson.folder is None:  # Never run code from a file that came with a notebook.
                 self.define_names(index)
-            self._prepare(index, is_unedited and not self.is_project, may_ask=True)
+            self._select_cluster(index)
+            if is_unedited and not self.is_project and self._cells[index].uses_lesson_cluster:
+                self.entry = entry = self._decide_entry(index, may_ask=True)
+                # The page opens a card when it comes into view, which must not take a cluster from the learner.
+                if isinstance(entry, Reset) and entry.is_in_use and is_unrequested():
+                    return
+                self._enter(index, entry)
+                self.entry = None if isinstance(entry, Reset) else entry
+                self._is_applying = self._cells[index].kind not in CARD_KINDS and not isinstance(entry, Credit)
             session = kernel.CURRENT.session
             if is_unedited and index and session and self.find_step_start(session, index) is None:
                 self._mark_step(index, session, None)
@@ -142,7 +164,10 @@ class LessonFollower:
         self.schedule_checkpoints()
 
     def leave_cell(self) -> None:
-        """Continue the step that the cell has paused, if possible."""
+        """Note what the cell has done, and continue the step that it has paused, if possible."""
+        if self._running_index and self._is_applying:
+            self._finish(self._running_index)
+        self.entry, self._is_applying = None, False
         if self._steps:
             self._steps[min(self._steps)].resume_if_unchanged()
 
@@ -197,34 +222,58 @@ class LessonFollower:
         if index is None or not self._cells[index].uses_lesson_cluster:
             return lambda _: None, lambda: None
         opening = self._find_opening(index)
-        start, end = self._count_inputs(opening, index), self._count_inputs(opening, index + 1)
-        return partial(self._accept, opening, end), lambda: self._get_checkpoints(opening).get(start)
+        return partial(self._accept, opening, index), lambda: self._get_progress(opening).get_checkpoint(index)
 
-    def _accept(self, opening: int, position: int, session: Session) -> None:
-        self._accepted_status = summarize_status(session.world)
-        accepted, digest = self._get_accepted(opening), hash_configuration(session.world)
-        if accepted.get(str(position)) != digest:
-            self._boards[opening].session.set_metadata(ACCEPTED_KEY, accepted | {str(position): digest})
+    def _accept(self, opening: int, index: int, result: Session) -> None:
+        self._get_progress(opening).accept(index, result, self._boards[opening].session)
+        self._get_progress(opening).mark_reached(result)
 
-    def _get_accepted(self, opening: int) -> dict[str, str]:
-        accepted = self._boards[opening].session.header.get(ACCEPTED_KEY)
-        return accepted if isinstance(accepted, dict) else {}
+    def _finish(self, index: int) -> None:
+        opening = self._find_opening(index)
+        self._get_progress(opening).mark_reached(self._boards[opening].session)
 
     def _find_opening(self, index: int) -> int:
         return max(other for other in range(index) if self._cells[other].header)
 
-    def _count_inputs(self, opening: int, stop: int) -> int:
-        return sum(len(cell.inputs) for cell in self._cells[opening:stop])
+    def locate_card(self) -> tuple[int, int] | None:
+        """Return the number of the running step or question, and how many of them the lesson has."""
+        cards = [index for index, cell in enumerate(self._cells) if cell.kind in CARD_KINDS]
+        return (cards.index(self._running_index) + 1, len(cards)) if self._running_index in cards else None
 
-    def bind_cell(self) -> Callable[[], bool | None]:
-        """Return a function that prepares the cluster for the running cell again, and returns True if it was reset."""
-        if self._running_index is not None:
-            return partial(self._reenter_cell, self._running_index)
-        return partial(DOCK.activate, kernel.CURRENT.view) if kernel.CURRENT.view else lambda: None
+    def show_deferral(self) -> bool:
+        """If the running card needs a reset that the learner has not asked for, say so instead and return True."""
+        if not isinstance(self.entry, Reset):
+            return False
+        reason = self._explain(self.entry, kernel.get_session())
+        text = translate("lesson.deferred.solved" if reason else "lesson.deferred", self._lang, reason=reason)
+        attributes = f'data-hasim-card="deferred" role="status" lang="{self._lang}" style="{NOTE_STYLE}"'
+        html = f'<div class="hasim-deferral" {attributes}>{escape(text)}</div>'
+        display_output({"text/plain": text, "text/html": html})
+        return True
 
-    def _reenter_cell(self, index: int) -> bool:
+    def bind_question(self) -> kernel.QuestionHooks:
+        """Return the functions with which the running question follows the lesson after its cell has ended."""
+        index = self._running_index
+        if index is None or not self._cells[index].uses_lesson_cluster:
+            return kernel.QuestionHooks(partial(_activate, kernel.CURRENT.view))
+        return kernel.QuestionHooks(
+            partial(self._prepare_answer, index), partial(self._claim_credit, index), partial(self._finish, index)
+        )
+
+    def _prepare_answer(self, index: int, answer: str) -> bool:
         self.leave_steps(index)
-        return self._prepare(index, True)
+        self._select_cluster(index)
+        was_reset = self._enter(index, self._decide_entry(index, may_credit=False))
+        return not (was_reset and answer) or answer in self._get_progress(self._find_opening(index)).list_answers(index)
+
+    def _claim_credit(self, index: int) -> Credit | None:
+        if self._steps and min(self._steps) < index:  # The learner has gone back to an earlier step.
+            return None
+        entry = self._decide_entry(index)
+        if not isinstance(entry, Credit):
+            return None
+        self._enter(index, entry)
+        return entry
 
     def _find_cell(self, cell_id: str, source: str) -> int | None:
         if self._uses_ids:
@@ -234,23 +283,19 @@ class LessonFollower:
             return self.last_index + 1
         return matches[0] if len(matches) == 1 else None
 
-    def _prepare(self, index: int, restore: bool, *, may_ask: bool = False) -> bool:
-        """Select the cluster of a cell, and return whether the learner was told that it has been reset."""
+    def _select_cluster(self, index: int) -> None:
         if not self._cells[index].uses_lesson_cluster:
-            return False
+            return
         opening = self._find_opening(index)
         if opening not in self._boards:
             cell = self._cells[opening]
             with impersonate_cell(cell.id if self._uses_ids else ""):
                 self._boards[opening] = self._create_board(self._create_session(opening), cell.title)
+            self._get_progress(opening).mark_reached(self._boards[opening].session)
         board = self._boards[opening]
         DOCK.add(board.view)
         kernel.activate(board.view)
-        restore = restore and self.find_step_start(board.session, index) is None
-        restore = restore and not self._can_keep_cluster(opening, index, may_ask=may_ask)
-        was_reset = restore and self._restore(opening, index, index + 1)
         _get_namespace().update(session=board.session, board=board)
-        return was_reset
 
     def _create_session(self, opening: int) -> Session:
         session = Session.from_header({**self._cells[opening].header, "lang": self._lang})
@@ -258,77 +303,54 @@ class LessonFollower:
             session.apply(data)
         return session
 
-    def _get_checkpoints(self, opening: int) -> Checkpoints:
-        if opening not in self._checkpoints:
-            cells, board = self._cells, self._boards.get(opening)
-            end = next((index for index in range(opening + 1, len(cells)) if cells[index].header), len(cells))
-            is_usable = board is not None and has_same_start(board.session.header, cells[opening].header)
+    def _get_progress(self, opening: int) -> ClusterProgress:
+        if opening not in self._progress:
+            board = self._boards.get(opening)
+            is_usable = board is not None and has_same_start(board.session.header, self._cells[opening].header)
             session = board.session if board and is_usable else self._create_session(opening)
-            inputs = (data for cell in cells[opening:end] for data in cell.inputs)
-            self._checkpoints[opening] = Checkpoints(session, inputs)
-        return self._checkpoints[opening]
+            self._progress[opening] = ClusterProgress(self._cells, opening, session)
+        return self._progress[opening]
 
-    def _is_accepted(self, opening: int, position: int) -> bool:
-        accepted = self._get_accepted(opening).get(str(position))
-        return accepted is not None and accepted == hash_configuration(self._boards[opening].session.world)
+    def _decide_entry(self, index: int, *, may_ask: bool = False, may_credit: bool = True) -> Entry:
+        opening = self._find_opening(index)
+        session = self._boards[opening].session
+        if self.find_step_start(session, index) is not None:  # The step resumes where the learner left it.
+            return Keep(session.fork())
+        is_attended = may_credit and os.environ.get(PREDICT_ENV_VAR) != "off"
+        return self._get_progress(opening).decide_entry(index, session, is_attended=is_attended, may_ask=may_ask)
 
-    def _can_keep_cluster(self, opening: int, index: int, *, may_ask: bool) -> bool:
-        """Return whether a cell works on the cluster of a correct answer, which may differ from the recorded one."""
-        from hasim.lab.magics import predict  # The set-up cell does not need it.
+    def _enter(self, index: int, entry: Entry) -> bool:
+        """Carry out a decision, and return whether the learner was told that the cluster has been reset."""
+        opening = self._find_opening(index)
+        was_told = isinstance(entry, Reset) and self._reset(opening, index, entry)
+        board = self._boards[opening]
+        self._get_progress(opening).enter(index, board.session, entry)
+        _get_namespace().update(session=board.session, board=board)
+        return was_told
 
-        session, source = self._boards[opening].session, self._cells[index].source.lstrip()
-        start, end = self._count_inputs(opening, index), self._count_inputs(opening, index + 1)
-        is_question, checkpoints = source.startswith("%%predict"), self._get_checkpoints(opening)
-        if os.environ.get(predict.PREDICT_ENV_VAR) == "off":
-            may_ask = False
-        if not has_same_start(session.header, self._cells[opening].header):
-            return False
-        if not self._is_accepted(opening, start):
-            return False
-        is_step = source.startswith("your_turn(")
-        # The sample solution need not fit the learner's configuration, but extra failures must not get in its way.
-        if may_ask and is_step and summarize_status(session.world) == summarize_status(checkpoints.get(start).world):
-            return True
-        if (trial := checkpoints.try_inputs(session, start, end)) is None:
-            return False
-        if is_question:
-            question = predict.parse_question(source.splitlines()[0].removeprefix("%%predict"), self._lang)
-            expected = predict.list_correct_choices(question, checkpoints.get(start), checkpoints.get(end))
-            if predict.list_correct_choices(question, session, trial) != expected:
-                return False
-        if not (may_ask and (is_step or is_question)):  # These cells apply no input yet.
-            self._accept(opening, end, trial)
-        return True
+    def _explain(self, reset: Reset, session: Session) -> str:
+        """Say why the lesson cannot continue on a correct answer, or return "" if the cluster is not one."""
+        return _describe_difference(session, reset.checkpoint, self._lang) if reset.follows_solution else ""
 
-    def _restore(self, opening: int, first: int, stop: int) -> bool:
-        """Return a cluster to the state before the cell `first`, unless the cells up to `stop` work on it as it is.
-
-        The result is whether a notice was shown.
-        """
-        board, checkpoints = self._boards[opening], self._get_checkpoints(opening)
-        controller = board.controller
-        start, end = self._count_inputs(opening, first), self._count_inputs(opening, stop)
-        if not has_same_start(board.session.header, self._cells[opening].header):  # The learner has opened a file.
-            board.open(checkpoints.get(start))
+    def _reset(self, opening: int, index: int, reset: Reset) -> bool:
+        """Restore a cell's checkpoint, keep the learner's work as a branch, and return whether there is a notice."""
+        board, progress = self._boards[opening], self._get_progress(opening)
+        controller, reason = board.controller, self._explain(reset, board.session)
+        if not progress.is_own(board.session):
+            board.open(reset.checkpoint)
             self._show_notice(board, "")
             return True
-        if checkpoints.can_continue(board.session, start, end):
-            return False
-        is_unchanged = self._accepted_status == summarize_status(board.session.world)
-        follows_solution = is_unchanged and self._is_accepted(opening, start)
-        reason = _describe_difference(board.session, checkpoints.get(start), self._lang) if follows_solution else ""
         main, experiment = translate("panel.history.main_branch", self._lang), ""
         if controller.branches.name != main and main in controller.branches.names:
             experiment = controller.branches.name
             controller.switch_branch(main)
-        session = board.session
-        has_only_waited = checkpoints.find_position(session) == checkpoints.count_commands(start)
-        if not (experiment and checkpoints.can_continue(session, start, end)):
-            if checkpoints.find_position(session, with_undone=True) is None:
+        has_only_waited = progress.has_only_waited(index, board.session)
+        if not (experiment and progress.can_continue(index, board.session)):
+            if progress.has_own_work(board.session):
                 name = keep_experiment(controller)
                 experiment = experiment or name
             board.view.animator.forget()
-            controller.restore(checkpoints.get(start))
+            controller.restore(reset.checkpoint)
         if has_only_waited and not experiment:
             return False
         self._show_notice(board, experiment, reason)
@@ -351,9 +373,13 @@ class LessonFollower:
         if experiment:
             button = create_button(translate("lesson.reopen", self._lang), reopen, icon="code-fork", tip=experiment)
             parts.append(button.add_class("hasim-reopen-experiment"))
-        static_copy = StaticCopy()
+        if self._notice is not None:  # Earlier experiments remain in the History panel.
+            self._notice[0].layout.display = "none"
+            self._notice[1].update("")
+        box, static_copy = widgets.HBox(parts, layout={"flex_flow": "row wrap", "align_items": "center"}), StaticCopy()
         static_copy.update(html)
-        static_copy.display(widgets.HBox(parts, layout={"flex_flow": "row wrap", "align_items": "center"}))
+        static_copy.display(box)
+        self._notice = box, static_copy
 
     def define_names(self, index: int) -> None:
         """Run the skipped cells that define variables for a cell, if they change no cluster."""
@@ -380,7 +406,15 @@ class LessonFollower:
 
     def compute_checkpoint(self) -> bool:
         """Compute one more state of the lesson, and return False if all of them are known."""
-        return any(self._get_checkpoints(index).advance() for index, cell in enumerate(self._cells) if cell.header)
+        return any(
+            self._get_progress(index).compute_checkpoint() for index, cell in enumerate(self._cells) if cell.header
+        )
+
+
+def _activate(view: BoardView | None, _: str) -> bool:
+    if view is not None:
+        DOCK.activate(view)
+    return True
 
 
 def _describe_difference(session: Session, recorded: Session, lang: str) -> str:

@@ -12,6 +12,7 @@ from hasim.cib import Unsupported
 from hasim.course import ExerciseError, Task
 from hasim.course.checkpoints import is_read_only, summarize_state
 from hasim.course.notebooks import language
+from hasim.course.progress import Credit, Keep
 from hasim.course.record import STEP_PREFIX
 from hasim.course.registry import list_ids, load_step
 from hasim.course.task import list_observations
@@ -22,15 +23,15 @@ from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.follower import LessonFollower, keep_experiment
 from hasim.lab.lesson.task_card import TaskCard, format_inputs, list_attempts
-from hasim.lab.magics.predict import PREDICT_ENV_VAR
 from hasim.lab.magics.shell import on
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_write_action
-from hasim.lab.notebook import CELL, display_markdown
+from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_markdown
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
     CardStatus,
+    format_position,
     render_checklist,
     render_hint,
     render_instruction,
@@ -85,12 +86,13 @@ def your_turn(name: str) -> None:
     except KeyError:
         raise KeyError(translate("step.unknown", lang, name=name, names=", ".join(list_ids("step")))) from None
     if os.environ.get(PREDICT_ENV_VAR) != "off":
-        StepPanel(step, view, lesson).display()
+        if not lesson.show_deferral():
+            StepPanel(step, view, lesson).display()
         return
     text = step.text.render(lang)
     display_markdown(translate("step.heading", lang, text=text))
     if lesson.is_project:  # Without a learner, there is no work to keep.
-        lesson.bind_cell()()
+        lesson.bind_question().prepare("")
     since = len(controller.session.history)
     for data in step.list_inputs(controller.session, controller.tools):
         if data.keys() == {"at", "run"}:
@@ -146,7 +148,12 @@ class StepPanel:
         self._last_trial: tuple[Step, bool] | None = None
         """The attempt after which the solution was last tried, and whether it no longer worked."""
         self._is_watching = False
-        self._start = view.controller.session.fork()
+        entry = lesson.entry
+        self._start = (entry.before if isinstance(entry, Keep | Credit) else view.controller.session).fork()
+        self._result = entry.after if isinstance(entry, Credit) else None
+        """The state in which the learner met the goals, if that was before the step opened."""
+        self._position = format_position(lesson.locate_card(), view.controller.lang)
+        self._was_shown = False
         if (position := lesson.find_step_start(view.controller.session)) is not None:
             self._start.seek(position)
             self._start = self._start.fork()
@@ -207,7 +214,7 @@ class StepPanel:
         """Return to the learner's attempt or, if the step was skipped, to its start."""
         self._lesson.add_step(self._index, self)
         self._watch(False)
-        start = self._start
+        start, self._was_shown = self._start, False
         if self._paused_at is None:
             self.restart()
         elif not self._lesson.is_project:
@@ -259,7 +266,9 @@ class StepPanel:
                 _apply_input(data | metadata, self._controller)
         finally:
             self._is_solving = False
+        self._was_shown = not self._lesson.is_project  # The gradebook reports a shown solution of a project.
         self._on_refresh(None)
+        self._was_shown = self._was_shown and self.status == "done"
 
     def _on_refresh(self, _: object) -> None:
         if self._is_solving:
@@ -279,30 +288,37 @@ class StepPanel:
 
     def _check(self) -> None:
         session, lang, since = self._controller.session, self._controller.lang, self._count_earlier_inputs()
-        result, attempts = self._step.evaluate_since(session, since), list_attempts(session.history[since:])
+        if self._result is not None and not self._step.evaluate_since(self._result, since).done:
+            self._result = None
+        result = self._step.evaluate_since(self._result or session, since)
+        attempts = list_attempts(session.history[since:])
         self._cancel_trial()
         if result.done:
             self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
-            if self._is_watching:  # Otherwise, it is being skipped.
+            if self._was_shown:
+                self._verdict = render_note(translate("step.shown", lang))
+            elif self._is_watching:  # Otherwise, it is being skipped.
                 RECORD.keep_answer(STEP_PREFIX + self._step.name, True)
-            self._accept(session)
+            self._accept(self._result or session)
             self._mark(session, None)
             self._lesson.leave_steps(self._index)
         elif attempts and not self._has_only_inspected(attempts[-1], since):
             observations = list_observations(self._step, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
-            self._feedback = render_checklist(result.goals, observations, lang)
+            has_failed = False
             text = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
             if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
-                text = translate("step.failed", lang, node=action.node, status=status)
+                text, has_failed = translate("step.failed", lang, node=action.node, status=status), True
             if self._last_trial and self._last_trial[0] is attempts[-1]:
-                text = translate("step.stuck", lang) if self._last_trial[1] else text
+                text, has_failed = (translate("step.stuck", lang), True) if self._last_trial[1] else (text, has_failed)
             elif not self._lesson.is_project:
                 with suppress(RuntimeError):  # There is no event loop.
                     loop = asyncio.get_running_loop()
                     self._timer = loop.call_later(TRIAL_DELAY_SECONDS, self._run_trial, attempts[-1])
-            self._verdict = render_note(text)
+            # A goal that is merely not reached yet is neutral.
+            goals = [(goal, is_met or (False if has_failed else None)) for goal, is_met in result.goals]
+            self._feedback, self._verdict = render_checklist(goals, observations, lang), render_note(text)
         else:
             goals = [(text, is_met or None) for text, is_met in result.goals]
             self._feedback, self._verdict = render_checklist(goals, (), lang), ""
@@ -362,10 +378,11 @@ class StepPanel:
     def _render(self) -> None:
         session, lang = self._controller.session, self._controller.lang
         hints = self._step.list_hints(lang)
-        instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang))
+        instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang), self._position)
         if self.status != "open":
-            transcript = self.card.render_transcript(session.history[self._count_earlier_inputs() :])
-            actions = [CardAction("restart", translate("step.reopen", lang), self._resume)] * (self.status == "skipped")
+            transcript = self.card.render_transcript((self._result or session).history[self._count_earlier_inputs() :])
+            can_retry = self.status == "skipped" or self._was_shown
+            actions = [CardAction("restart", translate("step.reopen", lang), self._resume)] * can_retry
             self.card.show(self.status, instruction, details=transcript, verdict=self._verdict, actions=actions)
             return
         if self._paused_at is not None:

@@ -19,17 +19,20 @@ from hasim.course import quiz
 from hasim.course.errors import TableError
 from hasim.course.feedback import explain_answer
 from hasim.course.predictions import GradedPrediction, Prediction
-from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, is_correct, list_choices
+from hasim.course.progress import Credit
+from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
 from hasim.course.record import PREDICTION_PREFIX
 from hasim.i18n import join_sentences, translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import hash_text
 from hasim.lab.magics.cell_output import mirror_results
-from hasim.lab.notebook import CELL, display_output, get_cell_id
+from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     Card,
     CardAction,
+    format_position,
+    render_credit,
     render_instruction,
     render_note,
 )
@@ -37,8 +40,6 @@ from hasim.session import Session
 from hasim.views.palette import THEME
 
 USAGE = "%%predict " + " | ".join(f"{name.replace('_', '-')} {kind.arguments}".strip() for name, kind in KINDS.items())
-PREDICT_ENV_VAR = "HASIM_PREDICT"
-"""The environment variable that, if set to ``off``, runs the cell immediately and prints the answer."""
 _NEXT_TEXT = ":is({0}, {0} + .jp-CodeCell) + .jp-MarkdownCell"
 _FIRST_TEXT = _NEXT_TEXT.format(".jp-Cell:has(.hasim-answered)")
 _EXPLANATION = f":is({_FIRST_TEXT} .hasim-explanation, {_NEXT_TEXT.format(f'{_FIRST_TEXT} + *')} .hasim-follow-up)"
@@ -105,8 +106,8 @@ def predict(line: str, cell: str) -> None:
         print(format_question(question, session.lang), describe_truth(question, truth, session.lang))
         display_output({"text/plain": "", "text/html": SHOW_EXPLANATION})
         return
-    _pending.append(PredictionPrompt(question, cell))
-    _pending[-1].display()
+    if not (kernel.CURRENT.lesson and kernel.CURRENT.lesson.show_deferral()):
+        PredictionPrompt(question, cell).display()
 
 
 _pending: list[PredictionPrompt] = []
@@ -120,6 +121,7 @@ def run_pending_cell(next_cell: object = None) -> None:
         return
     while _pending:
         prompt = _pending.pop()
+        prompt.stop_watching()
         if not prompt.cell_id or prompt.cell_id != get_cell_id():
             prompt.submit("")
 
@@ -159,25 +161,21 @@ def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
         raise UsageError(translate("predict.not_primitive", session.lang, resource=resource, names=names))
 
 
-def list_correct_choices(question: ClusterQuestion, before: Session, after: Session) -> list[str]:
-    """Return the offered answers that are correct for a change of the cluster."""
-    truth = question.solve(after, before)
-    return [answer for answer in list_choices(question, before, "en") if is_correct(answer, truth)]
-
-
 class PredictionPrompt:
     """The question, answer buttons and result for one ``%%predict`` cell."""
 
     def __init__(self, question: ClusterQuestion, cell: str) -> None:
         self._question, self._cell = question, cell
-        self._prepare_cluster = kernel.bind_cell()
-        view = kernel.CURRENT.view
+        view, lesson = kernel.CURRENT.view, kernel.CURRENT.lesson
+        self._lesson = lesson.bind_question() if lesson else kernel.QuestionHooks()
         assert view is not None
         controller = view.controller
         self._view, self._controller, self._lang = view, controller, controller.lang
         self._choices = list_choices(question, controller.session, self._lang)
         self._result_id, self._verdict = uuid4().hex, ""
-        self._note = ""
+        self._position = format_position(lesson.locate_card() if lesson else None, self._lang)
+        self._note = render_note(translate("predict.about_cell", self._lang))
+        self._is_watching = self._is_observation = False
         self._answer: str | None = None
         self.cell_id = get_cell_id()
         """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
@@ -189,9 +187,46 @@ class PredictionPrompt:
 
     def display(self) -> None:
         """Display the prompt, its static copy, and an output for the figure that the cell will produce."""
+        if credit := kernel.get_credit():
+            self._show_observation(credit)
+        else:
+            _pending.append(self)
+            self._is_watching = True
+            self._controller.observe(self._on_refresh, "revision")
         self.card.display(widgets.VBox([self.card, self._out]).add_class("hasim-prediction"))
         display_output({"text/plain": ""}, display_id=self._result_id)
         RECORD.attach(self._key)
+
+    def stop_watching(self) -> None:
+        """Stop looking for the learner to do what the cell does."""
+        if self._is_watching:
+            self._is_watching = False
+            self._controller.unobserve(self._on_refresh, "revision")
+
+    def _on_refresh(self, _: object) -> None:
+        if (
+            self in _pending
+            and self._answer is None
+            and not CELL.is_running
+            and (credit := self._lesson.claim_credit())
+        ):
+            self.stop_watching()
+            _pending.remove(self)
+            self._show_observation(credit)
+
+    def _show_observation(self, credit: Credit) -> None:
+        """State the result instead of asking for it, because the learner has seen it. Nothing is recorded."""
+        lang = self._lang
+        fact = describe_truth(self._question, self._question.solve(credit.after, credit.before), lang)
+        html = render_credit(credit.steps, lang) + escape(translate("predict.observed", lang, fact=fact))
+        self._answer, self._is_observation, self._verdict = "", True, self._hold_back(html) + SHOW_EXPLANATION
+        self._render()
+
+    def _hold_back(self, html: str, style: str = "") -> str:
+        """Wrap a result, which the page then hides until the diagram has shown it."""
+        shown = self._view.cluster_widget.view_data
+        animation = shown["animation_id"] if shown else ""
+        return f'<div class="hasim-result" data-hasim-animation="{animation}" role="status" {style}>{html}</div>'
 
     def _render(self) -> None:
         lang, chosen = self._lang, self._answer
@@ -202,8 +237,8 @@ class PredictionPrompt:
             saved = render_note(chosen and translate("predict.answer", lang, answer=self._choices.get(chosen, chosen)))
             saved += f"<pre>{printed}</pre>" if printed else ""
         self.card.show(
-            "open" if not self._verdict else "done" if chosen else "skipped",
-            render_instruction(translate("predict.title", lang), format_question(self._question, lang)),
+            "open" if not self._verdict else "done" if chosen or self._is_observation else "skipped",
+            render_instruction(translate("predict.title", lang), format_question(self._question, lang), self._position),
             feedback=self._verdict or self._note,
             actions=[
                 CardAction(
@@ -213,6 +248,7 @@ class PredictionPrompt:
                     answer == chosen,
                 )
                 for answer, label in self._choices.items()
+                if not self._is_observation
             ],
             saved=saved,
         )
@@ -231,13 +267,14 @@ class PredictionPrompt:
         self._render()
         controller, log = self._controller, self._controller.prediction_log
         controller.clock_running = False  # The verdict needs the cluster to settle.
-        was_reset = None
+        is_valid = True
         with self._out:
-            was_reset = self._prepare_cluster()
-        if was_reset and answer:  # The answer is about a cluster that is no longer there.
+            is_valid = self._lesson.prepare(answer)
+        if not is_valid:  # The answer is about a cluster that is no longer there.
             self._answer, self._note = None, render_note(translate("predict.ask_again", self._lang))
             self._render()
             return
+        self.stop_watching()
         if self in _pending:
             _pending.remove(self)
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
@@ -245,6 +282,7 @@ class PredictionPrompt:
             log.add(prediction)
         with self._out, mirror_results(self._result_id):
             _run(self._cell)
+        self._lesson.finish()
         if answer:
             log.reveal(controller.session)
         text, edge = self._describe_verdict(prediction.grade(controller.session))
@@ -254,11 +292,7 @@ class PredictionPrompt:
             texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}
             RECORD.keep_answer(self._key, {**texts, "answer": answer, "correct": edge == RIGHT})
         style = f'style="border-left:3px solid {edge};padding-left:8px"'
-        shown = self._view.cluster_widget.view_data
-        animation = shown["animation_id"] if shown else ""
-        attributes = f'class="hasim-result" data-hasim-animation="{animation}" role="status"'
-        verdict = f"<div {attributes} {style}>{escape(text)}{self._render_first_answer()}</div>"
-        self._verdict = verdict + SHOW_EXPLANATION
+        self._verdict = self._hold_back(escape(text) + self._render_first_answer(), style) + SHOW_EXPLANATION
         self._render()
 
     def _describe_verdict(self, result: GradedPrediction) -> tuple[str, str]:

@@ -12,7 +12,8 @@ from hasim.i18n.notices import translate_notices
 from hasim.lab import kernel
 from hasim.lab.magics import cell_output, completion
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.lab.notebook import CELL
+from hasim.lab.notebook import CELL, display_output
+from hasim.lab.widgets.card import render_credit
 from hasim.linux.programs.registry import lookup
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.terminal.shell_input import format_prompt, split_commands
@@ -122,6 +123,10 @@ def on(line: str, cell: str) -> None:
     """
     session = kernel.get_session()
     nodes = _validate_nodes(session, line.split(), ON_USAGE)
+    if credit := kernel.get_credit():
+        html = render_credit(credit.steps, session.lang)
+        display_output({"text/plain": translate("lesson.credited", session.lang), "text/html": html})
+        return
     with session.undo_group():
         _pause()
         for node in nodes:

@@ -9,12 +9,15 @@ import ipywidgets as widgets
 
 from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.i18n import translate
+from hasim.i18n.notices import translate_notices
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.replay.steps import Step
 from hasim.views.palette import THEME
 
 CardStatus = Literal["open", "done", "skipped"]
 _MARKS: Final = {True: ("✔", THEME.ok), False: ("✘", THEME.error), None: ("○", THEME.muted)}
+_POSITION_STYLE: Final = f"float:right;margin-left:8px;color:{THEME.muted}"
 _COPY_STYLE: Final = f"border:1px solid {THEME.divider};border-radius:8px;padding:8px 12px"
 
 
@@ -107,9 +110,23 @@ class Card(FrontendWidget):
         self.copy.update(f'<div class="hasim-card mathjax_ignore tex2jax_ignore" {attributes}>{self.html}{saved}</div>')
 
 
-def render_instruction(title: str, text: str = "") -> str:
-    """Render a plain title and the Markdown that follows it."""
-    return f'<div><b class="hasim-card-title">{escape(title)}</b> {render_markdown(text) if text else ""}</div>'
+def render_instruction(title: str, text: str = "", position: str = "") -> str:
+    """Render a plain title and the Markdown that follows it, with the card's position in the lesson beside them."""
+    corner = f'<small class="hasim-card-position" style="{_POSITION_STYLE}">{position}</small>' if position else ""
+    return f'<div>{corner}<b class="hasim-card-title">{escape(title)}</b> {render_markdown(text) if text else ""}</div>'
+
+
+def format_position(position: tuple[int, int] | None, lang: str) -> str:
+    """Return the number of a card among the steps and questions of its lesson, or "" if it has none."""
+    return translate("lesson.position", lang, number=position[0], total=position[1]) if position else ""
+
+
+def render_credit(steps: Iterable[Step], lang: str) -> str:
+    """Render the note for a cell that the learner has anticipated, and what its commands would have printed."""
+    printed = translate_notices("".join(step.result.stdout + step.result.stderr for step in steps), lang)
+    output = render_note(translate("lesson.credited.output", lang)) + f"<pre>{escape(printed)}</pre>"
+    note = render_verdict(translate("lesson.credited", lang), True)
+    return f'<div class="hasim-credit" role="status" lang="{escape(lang)}">{note}{output if printed else ""}</div>'
 
 
 def render_note(text: str) -> str:

@@ -17,6 +17,10 @@ ENABLE_AUTORUN = """document.addEventListener("readystatechange", () => {
 }, {once: true})"""
 """A script that sets the page option that `hasim lab` sets."""
 
+STOP_IS_IN_VIEW = """() => {
+  const box = document.querySelector(".hasim-stop[data-hasim-cell=step]")?.getBoundingClientRect();
+  return box && box.height > 0 && box.top < innerHeight - 40 && box.bottom > 120;
+}"""
 SOURCES = "[...window.jupyterapp.shell.currentWidget.model.cells].map((cell) => cell.sharedModel.getSource())"
 
 
@@ -68,6 +72,59 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     press("Shift+Enter")
     result.wait_for()
     page.locator(".jp-OutputArea", has_text="Connection refused").first.wait_for()
+
+
+@pytest.mark.parametrize(("clicks_before_run", "waits"), [(3, False), (0, False), (1, True)])
+def test_learner_who_clicks_kill_keeps_their_failover(lab_page: LabPage, clicks_before_run: int, waits: bool) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    page.emulate_media(reduced_motion="no-preference")
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    page.get_by_role("button", name="Start", exact=True).click()
+    lab_page.wait_for_board()
+    for number in range(4):
+        if number == clicks_before_run:
+            page.get_by_role("button", name="Run", exact=True).click()
+            page.wait_for_selector("[data-hasim-cell=shell][data-hasim-state=finished]")
+        elif number < 3 or clicks_before_run:
+            if waits and number > clicks_before_run:  # The click comes while a card is open.
+                page.wait_for_selector(f".hasim-stop[data-hasim-cell={('step', 'question')[number - 2]}] .hasim-live")
+            browser.click(page, ".hasim-action-kill", skip=not waits)
+    page.get_by_text("This is called a failover").wait_for()
+    lab_page.save_screenshot(f"credit-{clicks_before_run}")
+    page.locator(".hasim-live .hasim-card", has_text="Result: httpd runs on node2.").wait_for()
+    state = "(session.failcounts().fail_count.tolist(), session.running()['httpd'], board.controller.branches.names)"
+    assert browser.evaluate_in_kernel(page, state) == ([1, 2, 3], ["node2"], ("main",))
+    assert page.locator(".hasim-checkpoint, .hasim-deferral").count() == 0
+
+
+def test_experiment_is_replaced_only_on_request(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    page.get_by_role("button", name="Start", exact=True).click()
+    lab_page.wait_for_board()
+    page.get_by_role("button", name="Run", exact=True).click()
+    page.wait_for_selector(".hasim-stop[data-hasim-cell=step] .hasim-live")
+    page.click(".hasim-action-kill")
+    page.locator("[data-hasim-cell=question] .hasim-live").get_by_role("button", name="node2", exact=True).click()
+    page.get_by_text("This is called a failover").wait_for()
+    lab_page.choose("node:node2", "standby")
+    page.locator(".hasim-stop[data-hasim-cell=step]").scroll_into_view_if_needed()
+    reset = page.get_by_role("button", name="Reset the cluster and continue")
+    reset.wait_for()
+    lab_page.save_screenshot("deferred")
+    assert browser.evaluate_in_kernel(page, "session.view().nodes['node2']") == "standby"
+    reset.click()
+    page.wait_for_selector(".hasim-stop[data-hasim-cell=step] .hasim-live .hasim-card")
+    lab_page.save_screenshot("deferred-reset")
+    assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == ["node2"]
+    assert page.locator(".hasim-checkpoint:visible").count() == 1
+
+    browser.run_lab_command(page, "docmanager:save")
+    page.wait_for_function("!window.jupyterapp.shell.currentWidget.context.model.dirty")
+    page.reload()
+    page.wait_for_function(STOP_IS_IN_VIEW)
 
 
 @pytest.mark.exhaustive

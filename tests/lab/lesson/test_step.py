@@ -13,6 +13,7 @@ from hasim.course import ExerciseError
 from hasim.course.record import STEP_PREFIX
 from hasim.course.registry import load_step
 from hasim.lab import Board, kernel, your_turn
+from hasim.lab.lesson import follower
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.magics import predict
 from hasim.lab.page import skip_card
@@ -183,13 +184,15 @@ def test_lookup_is_not_a_failed_attempt(lesson: LessonKernel) -> None:
     type_commands(lesson.board, "node2", "crm ra info apache", "crm_mon -1")
     assert "✘" not in panel.card.html
     type_commands(lesson.board, "node2", "pkill -9 httpd", "crm_mon -1")
-    assert "✘" in panel.card.html
+    assert "Not yet" in panel.card.html
+    assert "✘" not in panel.card.html
 
 
 def test_command_without_effect_is_a_failed_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     type_commands(lesson.board, "node2", "crm node online node2")
-    assert "✘" in panel.card.html
+    assert "Not yet" in panel.card.html
+    assert "✘" not in panel.card.html
 
 
 def test_terminal_opens_on_the_node_of_the_step(lesson: LessonKernel) -> None:
@@ -204,7 +207,8 @@ def test_lookup_is_an_attempt_if_step_asks_for_one(lesson: LessonKernel) -> None
     lesson.cells["added"] = "your_turn(step)"
     panel, _ = open_step(lesson, "added")
     type_commands(lesson.board, "node1", "uname")
-    assert "✘" in panel.card.html
+    assert "Not yet" in panel.card.html
+    assert "✘" not in panel.card.html
 
 
 def test_later_cell_closes_paused_step(lesson: LessonKernel) -> None:
@@ -319,7 +323,7 @@ def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None
     panel, _ = open_step(lesson, "kill-2")
     lesson.board.standby("node1")
     panel.show_solution()
-    assert "Done" in panel.card.html
+    assert (panel.status, "sample solution" in panel.card.html) == ("done", True)
     assert "node1# pkill -9 httpd" in panel.card.html
     assert NOTICE not in lesson.run("kill-3")
 
@@ -442,3 +446,79 @@ def test_solution_can_write_files_inject_faults_and_wait(
     assert "(save /etc/motd on node2)\nHi\n(power off node2)\n(wait 900 s)\n" in capsys.readouterr().out
     assert lesson.session.run("node1", "cat /etc/motd").stdout == "Hi"
     assert not lesson.session.world.machines["node2"].on
+
+
+def open_question(lesson: LessonKernel, cell_id: str) -> tuple[predict.PredictionPrompt, str]:
+    spy = patch.object(predict.PredictionPrompt, "display", autospec=True, side_effect=predict.PredictionPrompt.display)
+    with patch.dict(os.environ, HASIM_PREDICT="on"), spy as display:
+        output = lesson.run(cell_id)
+    return display.call_args.args[0], output
+
+
+@pytest.mark.parametrize("kills", [3, 4])
+def test_kills_before_first_cell_are_credited(kills: int) -> None:
+    with open_kernel(read_code_cells("en", "01-failover")) as lesson, patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run("start")
+        for _ in range(kills):
+            lesson.board.kill("httpd")
+        world = lesson.session.world
+        assert "You have already done this" in lesson.run("kill-1")
+        step, _ = open_step(lesson, "kill-2")
+        assert (step.status, step.card.html.count("pkill"), "1 of 12" in step.card.html) == ("done", 1, True)
+        question, _ = open_question(lesson, "kill-3")
+        assert "Result: httpd runs on node2." in question.card.html
+        assert (question.card.actions, lesson.board.controller.prediction_log.graded) == ({}, [])
+        step, _ = open_step(lesson, "kill-node2-2")
+        assert (step.status, lesson.session.world is world) == ("open", True)
+        for _ in range(5 - kills):
+            lesson.board.kill("httpd")
+        assert step.status == "done"
+        assert lesson.board.controller.branches.names == ("main",)
+
+
+def test_open_question_becomes_observation_when_learner_does_it(lesson: LessonKernel) -> None:
+    lesson.run("kill-2")
+    question, _ = open_question(lesson, "kill-3")
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.board.kill("httpd")
+    assert "Result: httpd runs on node2." in question.card.html
+    assert NOTICE not in open_step(lesson, "kill-node2-2")[1]
+
+
+@pytest.mark.parametrize(("answer", "verdict"), [("node2", "Correct"), ("node1", "answer again")])
+def test_correct_answer_survives_experiment(lesson: LessonKernel, answer: str, verdict: str) -> None:
+    lesson.run("kill-2")
+    question, _ = open_question(lesson, "kill-3")
+    lesson.board.standby("node2")
+    question.submit(answer)
+    assert verdict in question.card.html
+    assert len(lesson.board.controller.branches.names) == 2
+    predict._pending.clear()
+
+
+@pytest.mark.parametrize("cell_id", ["kill-2", "kill-3"])
+def test_card_that_opens_by_itself_leaves_experiment_alone(lesson: LessonKernel, cell_id: str) -> None:
+    lesson.board.standby("node1")
+    world = lesson.session.world
+    with patch.dict(os.environ, HASIM_PREDICT="on"), patch.object(follower, "is_unrequested", return_value=True):
+        output = lesson.run(cell_id)
+    assert ('data-hasim-card="deferred"' in output, "hasim-card-title" in output) == (True, False)
+    assert lesson.session.world is world
+    assert NOTICE in lesson.run(cell_id)
+
+
+def test_shown_solution_is_recorded_only_after_own_attempt(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    with patch.object(type(RECORD), "keep_answer") as keep_answer:
+        panel.card.click("show")
+        keep_answer.assert_not_called()
+        panel.card.click("restart")
+        assert panel.status == "open"
+        lesson.board.kill("httpd")
+    keep_answer.assert_called_once_with(f"{STEP_PREFIX}failover/kill", True)
+
+
+def test_failed_command_marks_goal(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    type_commands(lesson.board, "node1", "pkill -9 htpd")
+    assert "✘" in panel.card.html

@@ -555,6 +555,8 @@
 [data-hasim-cell]:not([data-hasim-cell="shell"], [data-hasim-cell="python"]):has(.hasim-live:not(.jupyter-widgets-disconnected)) .hasim-run,
 .hasim-connected [data-hasim-cell="setup"][data-hasim-state="new"] .hasim-run,
 .hasim-docked [data-hasim-cell="setup"][data-hasim-state="finished"] .hasim-run { display: none; }
+.hasim-lesson .hasim-next a:any-link { display: inline-block; padding: 5px 14px; border-radius: 6px; color: var(--hasim-background);
+  background: var(--hasim-accent); font-weight: 600; text-decoration: none; }
 .hasim-continues { display: none; margin-top: 4px; color: var(--hasim-muted); }
 .hasim-stop:is([data-hasim-state="open"], [data-hasim-cell="shell"], [data-hasim-cell="python"], .hasim-waiting[data-hasim-state="new"]) .hasim-continues { display: block; }
 .hasim-stop.hasim-waiting[data-hasim-state="new"] :is(.hasim-run, .jp-Cell-inputWrapper) { display: none; }
