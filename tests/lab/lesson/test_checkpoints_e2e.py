@@ -33,7 +33,7 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     # A step offers hints and its solution, also after a wrong attempt.
     output = lab_page.run_cell("kill-node2-2")
     lab_page.click(".hasim-action-cleanup")
-    output.locator(".hasim-step[data-hasim-card=open]:visible", has_text="✘").wait_for()
+    output.locator(".hasim-step[data-hasim-card=open]:visible .hasim-card-verdict .hasim-card-note").wait_for()
     output.locator(".hasim-step-hint").click()
     output.locator(".hasim-step[data-hasim-card=open]:visible", has_text="root@node2").wait_for()
     lab_page.save_screenshot("step-hint")
@@ -42,11 +42,11 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     lab_page.wait_for_resource("httpd", "node2", "2")
     lab_page.save_screenshot("step-done")
 
-    # A typed command while a question is open resets the cluster before the answer counts.
+    # A typed command while a question is open resets the cluster before a wrong answer counts.
     output = lab_page.run_cell("kill-3")
     lab_page.open_tab("terminal")
     PaneDriver(page).run("crm resource cleanup httpd")
-    output.get_by_role("button", name="node2", exact=True).click()
+    output.get_by_role("button", name="node1", exact=True).click()
     output.get_by_text(translate("predict.ask_again", lang)).first.wait_for()
     output.get_by_role("button", name="node2", exact=True).click()
     page.locator(".hasim-predict [role=status]", has_text="✔").wait_for()
