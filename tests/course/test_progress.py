@@ -39,6 +39,10 @@ class Learner(RuleBasedStateMachine):
         self.progress = ClusterProgress(CELLS, 0, self.session)
         self.next_cell, self.kills, self.accounted = 1, 0, 0
         self.has_strayed = self.has_restarted = False
+        self.will_tweak = self.is_tweaked = False
+        """Whether the learner adds a harmless setting to their solution of a step."""
+        self.accepted: set[int] = set()
+        """The cells that may start with that setting."""
         self.own: list[str] = []
         """The actions that Undo may revert."""
 
@@ -79,8 +83,11 @@ class Learner(RuleBasedStateMachine):
         self.own, self.accounted, self.has_restarted = [], self.kills, self.has_strayed
 
     @precondition(lambda self: self.next_cell < len(CELLS))
-    @rule(is_attended=st.sampled_from([True, True, True, False]))
-    def run_next_cell(self, is_attended: bool) -> None:
+    @rule(is_attended=st.booleans(), kills=st.integers(0, 2), tweaks=st.booleans())
+    def run_next_cell(self, is_attended: bool, kills: int, tweaks: bool) -> None:
+        if not self.has_strayed:
+            self.click_kill(kills)
+        self.will_tweak = tweaks
         self.run_cell(self.next_cell, is_attended)
 
     @rule(index=st.integers(1, len(CELLS) - 1))
@@ -90,10 +97,12 @@ class Learner(RuleBasedStateMachine):
     def run_cell(self, index: int, is_attended: bool) -> None:
         session, history = self.session, self.session.history
         first, last = KILLS_BEFORE[index], KILLS_BEFORE[index + 1]
-        entry = self.progress.decide_entry(index, session, is_attended=is_attended, may_ask=True)
+        entry = self.progress.decide_entry(index, session, is_attended=is_attended, may_ask=False)
         assert session.history == history
-        is_ahead = is_attended and not self.has_strayed and self.accounted == first < self.kills
-        if self.kills == first and not self.has_strayed:
+        is_ahead = is_attended and self.accounted == first < self.kills
+        is_configured = not self.has_strayed and (index in self.accepted or not self.is_tweaked)
+        is_ahead = is_ahead and is_configured
+        if self.kills == first and is_configured:
             assert isinstance(entry, Keep), "the cluster was replaced without need"
         elif is_ahead and self.kills >= last:
             assert isinstance(entry, Credit), "the learner got no credit"
@@ -107,14 +116,21 @@ class Learner(RuleBasedStateMachine):
             assert entry.is_in_use == (has_worked or entry.follows_solution)
             assert self.progress.has_own_work(session) or "kill" not in self.own, "work would be lost"
             session.restore(entry.checkpoint)
-            self.kills, self.has_strayed, self.has_restarted = first, False, False
+            self.kills, self.has_strayed, self.has_restarted, self.is_tweaked = first, False, False, False
         self.progress.enter(index, session, entry)
         if not isinstance(entry, Credit):
             self.finish_cell(index, last)
+        if self.is_tweaked:
+            self.accepted.add(index + 1)
+        elif CELLS[index].kind == "step" or isinstance(entry, Credit) or (isinstance(entry, Keep) and entry.trial):
+            self.accepted.discard(index + 1)
         self.next_cell, self.accounted, self.own = index + 1, last, []
 
     def finish_cell(self, index: int, kills: int) -> None:
         if CELLS[index].kind == "step":
+            if self.will_tweak:
+                self.session.run("node1", "crm configure property batch-limit=5")
+                self.is_tweaked = True
             for _ in range(kills - self.kills):
                 self.session.kill("httpd")
             self.progress.accept(index, self.session, self.session)
@@ -127,7 +143,7 @@ class Learner(RuleBasedStateMachine):
 
 
 def test_lesson_follows_learner() -> None:
-    run_state_machine_as_test(Learner, settings=settings(make_settings(120), stateful_step_count=10))
+    run_state_machine_as_test(Learner, settings=settings(make_settings(400), stateful_step_count=10))
 
 
 @pytest.mark.parametrize(
@@ -171,3 +187,33 @@ def test_undone_cell_is_not_redone_without_request() -> None:
     entry = progress.decide_entry(2, session, is_attended=True)
     assert isinstance(entry, Reset)
     assert entry.is_in_use
+
+
+@pytest.mark.parametrize(("kills", "expected"), [(0, Keep), (1, Reset)])
+def test_step_opens_on_own_configuration_unless_it_has_extra_failures(kills: int, expected: type) -> None:
+    session = Session.from_header(CELLS[0].header)
+    progress = ClusterProgress(CELLS, 0, session)
+    session.run("node1", "crm configure rsc_defaults migration-threshold=2")  # The sample solution would fail over.
+    session.kill("httpd")
+    progress.accept(1, session, session)
+    for _ in range(kills):
+        session.kill("vip")
+    assert isinstance(progress.decide_entry(2, session, is_attended=True, may_ask=True), expected)
+    assert isinstance(progress.decide_entry(2, session, is_attended=True), Reset)
+    assert isinstance(progress.decide_entry(2, session, is_attended=False, may_ask=True), Reset)
+
+
+@pytest.mark.parametrize("is_anticipated", [False, True])
+def test_question_is_not_judged_on_cluster_with_another_answer(is_anticipated: bool) -> None:
+    inputs = [{"at": "node1", "run": "pkill -9 httpd"}, {"settle": True}]
+    session = Session.from_header(CELLS[0].header)
+    progress = ClusterProgress([CELLS[0], RecordedCell("ask", "%%predict downtime\n...", inputs)], 0, session)
+    if is_anticipated:
+        session.wait(3)  # The next monitor is closer, so the outage is shorter.
+        session.kill("httpd")
+    else:
+        session.run("node1", "crm configure set httpd.monitor.interval 100s")
+        session.settle()
+        session.wait(5)
+        progress.accept(0, session, session)
+    assert isinstance(progress.decide_entry(1, session, is_attended=True), Reset)
