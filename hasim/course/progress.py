@@ -121,7 +121,7 @@ class ClusterProgress:
             return keep
         start = self._count_reached(session)
         before = _rewind(session, start)
-        has_worked = start < len(session.history) and summarize_state(before.world) != summarize_state(session.world)
+        has_worked = summarize_state(before.world) != summarize_state(session.world)
         if has_worked and is_attended and self._try_keeping(index, before, may_ask=False):
             if entry := self._follow(index, session, start):
                 return entry

@@ -161,6 +161,12 @@ def test_correct_answer_is_kept_unless_it_changes_next_result(setting: str, is_k
     assert (
         isinstance(entry, Keep) if is_kept else entry == Reset(entry.checkpoint, follows_solution=True, is_in_use=True)
     )
+    if is_kept:  # The result of the cell is accepted only when it runs.
+        assert entry.trial is None
+        assert progress.decide_entry(3, session, is_attended=True).trial.running()["httpd"] == ["node2"]
+    session.kill("vip")
+    session.cleanup("httpd")
+    assert not progress.decide_entry(3, session, is_attended=True).follows_solution
 
 
 def test_cell_that_also_edits_file_is_not_credited() -> None:
@@ -216,4 +222,14 @@ def test_question_is_not_judged_on_cluster_with_another_answer(is_anticipated: b
         session.settle()
         session.wait(5)
         progress.accept(0, session, session)
+    assert isinstance(progress.decide_entry(1, session, is_attended=True), Reset)
+
+
+@pytest.mark.parametrize("following", [[], [RecordedCell("look", "%%on node1\nls", [{"at": "node1", "run": "ls"}])]])
+def test_credit_does_not_reach_past_last_cell_or_one_that_only_reads(following: list[RecordedCell]) -> None:
+    session = Session.from_header(CELLS[0].header)
+    progress = ClusterProgress([*CELLS[:2], *following, *CELLS[2:3] * len(following)], 0, session)
+    session.kill("httpd")
+    session.run("node1", "ls")
+    session.kill("httpd")
     assert isinstance(progress.decide_entry(1, session, is_attended=True), Reset)
