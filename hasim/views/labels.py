@@ -2,7 +2,16 @@
 
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, translate
-from hasim.views.cluster import ABSENT_STATES, CONNECTION, ClientView, ClusterView, InstanceView, NodeView, ResourceView
+from hasim.views.cluster import (
+    ABSENT_STATES,
+    CONNECTION,
+    FENCE,
+    ClientView,
+    ClusterView,
+    InstanceView,
+    NodeView,
+    ResourceView,
+)
 
 _STATE_MESSAGES = {
     "untracked": "caption.untracked",
@@ -82,6 +91,22 @@ def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str
         elif count:
             labels[resource.id] = resource.id, _label_failures(resource, count, lang)
     return list(labels.values())
+
+
+def list_bans(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
+    """Return an (ID, label) pair for each constraint that bans a resource from `node`.
+
+    Fence devices are left out, because they are routinely banned from the node that they fence.
+    """
+    lineages: dict[str, list[tuple[str, ...]]] = {}
+    for resource in view.resources:
+        if node in resource.banned and resource.kind != FENCE:
+            lineages.setdefault(resource.banned[node], []).append((*resource.parents, resource.id))
+    bans = []
+    for constraint, (first, *others) in lineages.items():
+        shared = [name for name in first if all(name in other for other in others)]
+        bans.append((shared[-1], translate("caption.banned", lang, constraint=constraint)))
+    return bans
 
 
 def _label_failures(resource: ResourceView, count: int, lang: str) -> str:

@@ -19,7 +19,7 @@ def get_items(board: Board) -> dict[str, dict[str, str]]:
 
 
 def get_restrictions(board: Board) -> dict[str, list[str]]:
-    """Return {node: ["resource: note"]} for failed resources in the last frame."""
+    """Return {node: ["resource: note"]} for failed and banned resources in the last frame."""
     nodes = board.view.cluster_widget.view_data["frames"][-1]["nodes"]
     return {
         node["name"]: [f"{item['id']}: {item['note']}" for item in node["restrictions"]]

@@ -62,12 +62,17 @@ def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
 
 
 @pytest.mark.parametrize("resource", ["web", "httpd"])
-def test_move_constraints_are_not_drawn_and_are_cleared_from_the_menu(board: Board, resource: str) -> None:
+def test_ban_is_drawn_and_is_cleared_from_its_menu(board: Board, resource: str) -> None:
     board.move(resource, "node2", force=True)
-    assert "cli-ban" in board.session.run("node1", "cibadmin -Q").stdout
+    assert get_restrictions(board) == {"node1": [f"{resource}: banned by cli-ban-{resource}-on-node1"]}
+    board.view.run_menu_item(f"resource:{resource}@node1", "unmove")
     assert get_restrictions(board) == {}
-    board.view.run_menu_item("resource:httpd@node2", "unmove")
     assert "cli-" not in board.session.run("node1", "cibadmin -Q").stdout
+
+
+def test_ban_of_a_fence_device_is_not_drawn() -> None:
+    text = "primitive st stonith:fence_ipmilan params ip=10.0.0.9 pcmk_host_list=a\nlocation not-a st -inf: a"
+    assert get_restrictions(Board(Session.from_config(text, nodes=["a", "b"]))) == {}
 
 
 def test_move_button_names_an_online_node_without_the_resource() -> None:

@@ -25,6 +25,7 @@ from hasim.views.labels import (
     label_node,
     label_role,
     label_unmanaged,
+    list_bans,
     list_node_labels,
     list_restrictions,
 )
@@ -133,16 +134,18 @@ def _serialize_node(
 
 
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
-    """Serialize a node's rows for the resources that have failed there."""
+    """Serialize a node's rows for the resources that have failed there or are banned from it."""
     allowed = {item.id for item in view.resources if node in item.fail_counts and not item.has_reached_threshold(node)}
+    rows = [(name, note, name in allowed) for name, note in list_restrictions(view, node, lang)]
+    rows += [(name, note, False) for name, note in list_bans(view, node, lang)]
     return [
         {
             "id": name,
             "note": note,
-            "allowed": name in allowed,
+            "allowed": is_allowed,
             "selection": str(cluster.Selection("resource", (name, node))),
         }
-        for name, note in list_restrictions(view, node, lang)
+        for name, note, is_allowed in rows
     ]
 
 
