@@ -4,19 +4,23 @@ import re
 
 import pytest
 
+from hasim import Session
+from hasim.course.checkpoints import get_builtin_path, parse_cells
 from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 LESSON = "11-centos7-walkthrough.ipynb"
 STATES = {
-    "healthy": ("Started node1", "Started node1", {}),
-    "status-once": ("Started node1", "Started node1", {"node1": "1"}),
-    "status-failed-over": ("Started node2", "Started node2", {"node1": "3"}),
-    "status-stopped": ("Started node2", "Stopped", {"node1": "3", "node2": "3"}),
-    "status-recovered": ("Started node2", "Started node2", {"node1": "3"}),
-    "status-moved": ("Started node1", "Started node1", {}),
-    "cleanup-group": ("Started node2", "Started node2", {"node1": "3"}),
+    "configure": ("Started node1", "Started node1", {}),
+    "kill-once": ("Started node1", "Started node1", {"node1": "1"}),
+    "fail-over": ("Started node2", "Started node2", {"node1": "3"}),
+    "kill-node2": ("Started node2", "Stopped", {"node1": "3", "node2": "3"}),
+    "cleanup-node2": ("Started node2", "Started node2", {"node1": "3"}),
+    "move-force": ("Started node1", "Started node1", {}),
+    "kill-again": ("Started node1", "Stopped", {"node1": "3"}),
+    "unmove": ("Started node2", "Started node2", {"node1": "3"}),
+    "erase": ({},),
 }
-"""The state of vip, the state of httpd, and the fail counts that the article reports at each stage."""
+"""The state of vip, the state of httpd, and the fail counts that the article reports after each cell."""
 
 
 def parse_status(output: str) -> tuple[object, ...]:
@@ -30,10 +34,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert get_cell_output(notebook, "exclude").count(":exclude=") == 4
     assert get_cell_output(notebook, "install").count("Complete!") == 4
     assert get_cell_output(notebook, "fail-fast").count("softdog\n") == 2
-    assert "httpd runs on node1" in get_cell_output(notebook, "configure-httpd")
-    assert "vip runs on node2" in get_cell_output(notebook, "configure-vip")
-    assert "? httpd was stopped or restarted" in get_cell_output(notebook, "configure-group")
-    assert "httpd moved to node2" in get_check_output(notebook, "configure-group")
+    assert "httpd runs on node1" in get_cell_output(notebook, "configure")
     healthy = get_cell_output(notebook, "healthy")
     assert healthy.count(": 1000") == 2
     assert "This is node1." in healthy
@@ -43,14 +44,27 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("tools", ["crm", "pcs"])
+def test_states_match_article(tools: str) -> None:
+    cells = parse_cells(get_builtin_path(LESSON.removesuffix(".ipynb"), tools).read_text(encoding="utf-8"))
+    session, states = Session.from_header(cells[0].header), {}
+    for cell in cells:
+        for data in cell.inputs:
+            session.apply(data)
+        if cell.id in STATES:
+            status = session.fork().run("node1", "crm_mon -Af1").stdout
+            assert "Online: [ node1 node2 ]" in status
+            assert "cli-" not in status
+            states[cell.id] = parse_status(status)
+    assert states == STATES
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
-def test_states_match_article(edition: str, lessons: LessonRunner) -> None:
+def test_forced_move_leaves_two_constraints(edition: str, lessons: LessonRunner) -> None:
     notebook = lessons.run(edition, LESSON)
-    assert {cell: parse_status(get_cell_output(notebook, cell)) for cell in STATES} == STATES
     assert "last node in the cluster" in get_cell_output(notebook, "move-force")
     assert set(re.findall(r"cli-[\w-]+", get_cell_output(notebook, "show"))) == {
         "cli-ban-web-on-node2",
         "cli-prefer-web",
     }
-    for cell in ("first-status", "status-erased"):
-        assert "0 resources configured\n\nOnline: [ node1 node2 ]" in get_cell_output(notebook, cell)
