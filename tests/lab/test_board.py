@@ -84,6 +84,15 @@ def test_move_button_names_an_online_node_without_the_resource() -> None:
     assert board.view.toolbar._move.description == "Move to c"
 
 
+def test_move_button_skips_the_node_of_a_partly_running_group(board: Board) -> None:
+    board.session.run("node1", "crm resource stop httpd")
+    board.session.settle()
+    board.controller.selected = "httpd"
+    board.view.toolbar.refresh()
+    assert (where(board, "vip"), where(board, "httpd")) == (["node1"], [])
+    assert board.view.toolbar._move.description == "Move to node2"
+
+
 def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
     board.auto = False
     board.kill("httpd", "node1")

@@ -88,10 +88,13 @@ class Toolbar(ObservingView):
             self._controller.kill, self._selected, find_kill_node(self._controller.session, self._selected)
         )
 
-    def _on_move(self) -> None:
+    def _find_moved_resource(self) -> str:
+        """Return the group or clone of the selected resource, or else the resource itself."""
         cib = self._controller.session.cib()
-        resource = find_top_level_id(cib, self._selected) if cib is not None else self._selected
-        node = self._target
+        return find_top_level_id(cib, self._selected) if cib is not None else self._selected
+
+    def _on_move(self) -> None:
+        resource, node = self._find_moved_resource(), self._target
         self._controller.call_from_widget(self._controller.move, resource, node, self._needs_force(resource, node))
 
     def _needs_force(self, name: str, node: str) -> bool:
@@ -151,7 +154,7 @@ class Toolbar(ObservingView):
             controller.selected = choose_resource(session, self._selected) or ""
         set_options(self._resource, resources)
         update_traits(self._resource, value=self._selected or None)
-        self._target = choose_move_target(session, self._selected)
+        self._target = choose_move_target(session, self._find_moved_resource())
         update_traits(self._move, description=translate("toolbar.move", controller.lang, node=self._target))
 
 
