@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { runViCommand, type ViState } from "../src/widgets/terminal/vi";
+import { findMatch, runViCommand, VI_PATTERN, type ViState } from "../src/widgets/terminal/vi";
 
 /** Run commands on a text in which "|" marks the cursor. In the result, "^" marks the cursor of insert mode. */
 function edit(marked: string, commands: string): string {
@@ -36,3 +36,20 @@ for (const [before, commands, after] of [
     assert.equal(edit(before, commands), after));
 
 test("an unknown command is rejected", () => assert.equal(runViCommand("dw", { text: "a b", cursor: 0 }), null));
+
+test("a search finds the nearest match and wraps around", () => {
+  const text = "a+b x\na+b y\n";
+  assert.equal(findMatch("a+b", true, { text, cursor: 0 }), 6);
+  assert.equal(findMatch("a+b", true, { text, cursor: 6 }), 0);
+  assert.equal(findMatch("b .$", false, { text, cursor: 8 }), 2);
+  assert.equal(findMatch("^a", false, { text, cursor: 0 }), 6);
+  assert.equal(findMatch("z", true, { text, cursor: 0 }), -1);
+});
+
+test("only simple search patterns are accepted", () => {
+  const patterns = ["^group web$", "10.0", "", "a*", "[a", "a\\|b"];
+  assert.deepEqual(
+    patterns.filter((pattern) => VI_PATTERN.test(pattern)),
+    ["^group web$", "10.0"],
+  );
+});

@@ -96,7 +96,11 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
     page = lab_page.page
     pane.run("crm configure edit")
     pane.wait_for_mode("editor")
-    page.keyboard.type("Gononsense")
+    page.keyboard.type("/missing\n")
+    pane.root.locator(".hasim-editor-hint", has_text="Pattern not found: missing").wait_for()
+    page.keyboard.type("/stickiness\nx")
+    assert "resource-tickiness" in pane.root.evaluate(READ_EDITOR)
+    page.keyboard.type("uGononsense")
     press(page, "Control+s")
     pane.root.locator(".hasim-editor-error", has_text="nonsense").wait_for()
     pane.type_editor_command(":q")

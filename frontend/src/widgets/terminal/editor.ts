@@ -5,7 +5,7 @@ import type { TerminalInput } from "./input";
 import { consume, getKeyName } from "./keys";
 import { stripControls } from "./text";
 import type { CreateTextField, EditedText, TextField } from "./text_field";
-import { runViCommand, VI_ALIASES, VI_PREFIXES } from "./vi";
+import { findMatch, runViCommand, VI_ALIASES, VI_PATTERN, VI_PREFIXES } from "./vi";
 
 type Mode = "normal" | "insert" | "command";
 
@@ -27,6 +27,7 @@ export class Editor {
   private mode: Mode = "normal";
   private pendingKeys = "";
   private register: string[] = [];
+  private lastSearch = { pattern: "", isForward: true };
 
   constructor(
     parent: HTMLElement,
@@ -83,7 +84,7 @@ export class Editor {
     this.pendingKeys = "";
     this.hint.textContent = hint ?? this.labels[`editor_${this.initial.is_modal ? mode : "keys"}`] ?? "";
     if (mode !== "command" && document.activeElement === this.command) this.focus();
-    Object.assign(this.command, { hidden: mode !== "command", value: ":" });
+    Object.assign(this.command, { hidden: mode !== "command", value: "" });
     if (mode === "command") this.command.focus({ preventScroll: true });
   }
 
@@ -95,7 +96,7 @@ export class Editor {
     const isShortcut = event.metaKey || (event.ctrlKey && !event.altKey); // AltGr is reported as Ctrl+Alt
     if (["Ctrl+s", "Meta+s", "Ctrl+o"].includes(key)) this.save();
     else if (key === "Escape") this.escape();
-    else if (event.target === this.command && key === "Enter") this.runCommand(this.command.value.trim());
+    else if (event.target === this.command && key === "Enter") this.runCommand(this.command.value);
     else if (isInText && this.mode === "normal" && viKey.length === 1 && !isShortcut) this.pressNormalKey(viKey);
     else return;
     consume(event);
@@ -112,9 +113,10 @@ export class Editor {
   private pressNormalKey(key: string): void {
     const keys = this.pendingKeys + key;
     const before = this.field.read();
-    this.setMode(key === ":" ? "command" : "normal");
-    if (key === ":") return;
-    if (VI_PREFIXES.test(keys)) this.pendingKeys = keys;
+    this.setMode(":/?".includes(key) ? "command" : "normal");
+    if (this.mode === "command") this.command.value = key;
+    else if (keys === "n" || keys === "N") this.search(keys === "N");
+    else if (VI_PREFIXES.test(keys)) this.pendingKeys = keys;
     else if (keys === "ZZ") this.save();
     else if (keys === "u") this.field.write(this.undoStack.pop() ?? before);
     else this.applyViCommand(keys, before);
@@ -133,9 +135,22 @@ export class Editor {
     if (after.isInserting) this.setMode("insert");
   }
 
-  private runCommand(command: string): void {
+  private search(isReversed: boolean): void {
+    const { pattern, isForward } = this.lastSearch;
+    const edited = this.field.read();
+    const cursor = VI_PATTERN.test(pattern) ? findMatch(pattern, isForward !== isReversed, edited) : null;
+    if (cursor === null) this.setMode("normal", this.labels.editor_unknown);
+    else if (cursor < 0) this.setMode("normal", `E486: Pattern not found: ${pattern}`);
+    else this.field.write({ ...edited, cursor });
+  }
+
+  private runCommand(line: string): void {
+    const command = line.trim();
     this.setMode("normal");
-    if (/^:(wq?|x)!?$/.test(command)) this.save();
+    if (/^[/?]/.test(line)) {
+      this.lastSearch = { pattern: line.slice(1) || this.lastSearch.pattern, isForward: line[0] === "/" };
+      this.search(false);
+    } else if (/^:(wq?|x)!?$/.test(command)) this.save();
     else if (command === ":q!" || (command === ":q" && this.text === this.initial.text)) this.cancel();
     else if (/^:[1-9]\d*$/.test(command)) this.applyViCommand(`${command.slice(1)}G`, this.field.read());
     else if (command.length > 1)

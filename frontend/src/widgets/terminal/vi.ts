@@ -23,6 +23,9 @@ export const VI_ALIASES: Record<string, string> = {
   Delete: "x",
 };
 
+/** Matches the search patterns that are simulated: text in which only ".", a leading "^" and a final "$" are special. */
+export const VI_PATTERN = /^\^?[^\\/?[*~^$]+\$?$/;
+
 const clamp = (value: number, max: number): number => Math.max(0, Math.min(value, max));
 
 /** Apply a command such as "3dd". Return the changed fields, or null if the command is unknown. */
@@ -73,4 +76,11 @@ export function runViCommand(keys: string, { text, cursor, register = [] }: ViSt
     P: () => (register.length ? go(splice(row, 0, ...register)) : {}),
   };
   return Object.hasOwn(commands, command) ? commands[command]() : null;
+}
+
+/** Return the position of the nearest match after or before the cursor, or -1. The search wraps around. */
+export function findMatch(pattern: string, isForward: boolean, { text, cursor }: ViState): number {
+  const starts = [...text.matchAll(new RegExp(pattern.replace(/[+(){}|]/g, "\\$&"), "gm"))].map(({ index }) => index);
+  const nearest = isForward ? starts.find((start) => start > cursor) : starts.findLast((start) => start < cursor);
+  return nearest ?? starts.at(isForward ? 0 : -1) ?? -1;
 }
