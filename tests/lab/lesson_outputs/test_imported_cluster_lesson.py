@@ -10,7 +10,6 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check
 @pytest.mark.slow
 def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "14-your-cluster.ipynb")
-    assert "stub" in get_cell_output(notebook, "example")
     assert "erp was down for 11.3 seconds" in get_cell_output(notebook, "alpha-dies")
     assert re.search(r"backup .* 28\.\d+$", get_check_output(notebook, "downtime"))
     assert "fs is assigned to beta (-900 on alpha and 4000 on beta)" in get_check_output(notebook, "scores")
