@@ -26,20 +26,17 @@ export class DockPanel {
   ) {
     this.sidebar.addClass("hasim-dock");
     this.sidebar.hide();
-    const box = panel.layout as BoxLayout;
-    box.insertWidget(box.widgets.indexOf(panel.content), this.split);
-    BoxLayout.setStretch(this.split, 1);
     this.split.handleMoved.connect(() => {
       this.hasUserSize = true;
     });
     this.split.addClass("hasim-dock-split");
-    this.notebook.addWidget(panel.content);
-    BoxLayout.setStretch(panel.content, 1);
     for (const widget of [this.notebook, this.sidebar]) this.split.addWidget(widget);
+    if (panel.content.mode !== "edit") this.moveNotebook(); // it would interrupt the typing
     const observer = new ResizeObserver(() => this.updateOrientation());
     observer.observe(panel.node);
     panel.disposed.connect(() => {
       observer.disconnect();
+      this.split.dispose();
       this.setFullscreen(false);
     });
   }
@@ -49,9 +46,23 @@ export class DockPanel {
     this.panel.addClass("hasim-docked");
     if (this.panel.isVisible && this.panel.node.clientWidth < MIN_FILE_BROWSER_WIDTH_PX)
       (this.app.shell as Partial<Pick<ILabShell, "collapseLeft">>).collapseLeft?.();
+    if (!this.split.parent) this.moveNotebook();
     this.notebook.insertWidget(0, this.panel.toolbar); // the Board gets the full height
     this.sidebar.show();
     this.updateOrientation();
+  }
+
+  /** Move the notebook into the split panel. The browser resets the focus and the scroll position of a moved element. */
+  private moveNotebook(): void {
+    const { content, layout } = this.panel;
+    const [focused, { scrollTop }] = [document.activeElement, content.outerNode];
+    const box = layout as BoxLayout;
+    box.insertWidget(box.widgets.indexOf(content), this.split);
+    this.notebook.addWidget(content);
+    for (const widget of [this.split, content]) BoxLayout.setStretch(widget, 1);
+    for (const widget of [this.panel, this.split, this.notebook]) widget.processMessage(Widget.Msg.FitRequest);
+    if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
+    content.outerNode.scrollTop = scrollTop;
   }
 
   /** Enter or leave fullscreen mode, in which the notebook receives no keys or clicks. */
@@ -71,7 +82,7 @@ export class DockPanel {
 
   /** Place the Boards beside the text, or above it if the notebook is narrow. */
   private updateOrientation(): void {
-    if (!this.panel.node.clientWidth || this.isFullscreen) return;
+    if (!this.split.parent || !this.panel.node.clientWidth || this.isFullscreen) return;
     this.layout = computeDockLayout(this.panel.node.clientWidth);
     const { orientation, dockIndex, sizes } = this.layout;
     this.sidebar.toggleClass("hasim-dock-top", orientation === "vertical");

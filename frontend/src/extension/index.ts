@@ -11,17 +11,21 @@ import { attachInlineCode } from "./inline_code";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
 import { attachNotebookState } from "./notebook_state";
-import { getLanguage, usesHasim } from "./notebooks";
+import { getLanguage, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { attachRecord } from "./record";
+import { usesHasim } from "./usage";
 import { disconnectWidgets, widgetsPlugin } from "./widgets";
 
-/** Resolve once a cell mentions hasim, or shows a Board that an imported module has created. */
-async function waitForHasim({ context }: NotebookPanel): Promise<void> {
+/** Resolve once a cell uses hasim, or shows a Board that an imported module has created. */
+async function waitForHasim({ content: notebook, context }: NotebookPanel): Promise<void> {
   await context.ready;
   await new Promise<void>((resolve) => {
     const check = () => {
-      if (!usesHasim(context.model) && !listPlaceholders(context.model).length) return;
+      const edited = notebook.mode === "edit" ? notebook.activeCell?.model : undefined;
+      const cells = [...context.model.cells].filter(isCodeCell);
+      const isUsed = cells.some((cell) => usesHasim(cell.sharedModel.getSource(), cell === edited));
+      if (!isUsed && !listPlaceholders(context.model).length) return;
       context.model.contentChanged.disconnect(check);
       resolve();
     };
@@ -31,9 +35,7 @@ async function waitForHasim({ context }: NotebookPanel): Promise<void> {
 }
 
 async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promise<void> {
-  // These precede the first rendering of the cells.
-  registerPlaceholder(panel.content.rendermime);
-  const layout = new DockPanel(app, panel);
+  registerPlaceholder(panel.content.rendermime); // before the first rendering of the cells
   await waitForHasim(panel);
   if (panel.isDisposed) return;
   panel.addClass("hasim-notebook");
@@ -41,7 +43,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   const connection = new Connection(panel, app.serviceManager.contents);
   connection.kernelEnded.connect(() => disconnectWidgets(panel.context));
   const flow = new LessonFlow(panel, connection);
-  const dock = new Dock(app, panel, layout, connection, () => flow.resume());
+  const dock = new Dock(app, panel, new DockPanel(app, panel), connection, () => flow.resume());
   attachRecord(panel.context.model, connection);
   attachNotebookState(app, panel, connection);
   attachLessonKeys(app, panel, flow);

@@ -10,10 +10,6 @@ export const isCodeCell = (cell: ICellModel): cell is ICodeCellModel => cell.typ
 
 export const isRunning = (cell: Cell): boolean => !!cell.inputArea?.promptNode?.textContent?.includes("*");
 
-export function usesHasim(model: INotebookModel): boolean {
-  return [...model.cells].some((cell) => /hasim|^%%(on|write) /.test(cell.sharedModel.getSource()));
-}
-
 /** Return the language of the notebook or its folder (`ja`, `ja-pcs`), or else that of the page. */
 export function getLanguage(panel: NotebookPanel): Language {
   const declared = String(panel.context.model.getMetadata("hasim_language")); // set in an instructor's lesson
