@@ -1,6 +1,6 @@
 """Communication with the JupyterLab extension, which docks this kernel's Boards beside the notebook.
 
-Front ends without the extension show each Board in the output of its cell.
+Front ends without the extension show each Board in the output of a cell; see `hasim.lab.inline_board`.
 """
 
 from __future__ import annotations

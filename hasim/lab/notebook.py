@@ -23,6 +23,8 @@ class CellState:
 
     is_running: bool = False
     impersonated_id: str = ""
+    has_board: bool = False
+    """Whether the cell has displayed a Board."""
 
 
 @dataclass(slots=True)

@@ -79,11 +79,11 @@ class LabPage:
         shutil.copy(NOTEBOOKS / lang / name, self.path)
         browser.open_notebook(self.page, server, str(self.path.relative_to(server.folder)))
 
-    def remove_extension(self) -> None:
-        """Replace the extension with one that has no plugins, as on a server where only the kernel has hasim."""
-        empty = "(window._JUPYTERLAB ??= {}).hasim = {init() {}, get: async () => () => []};"
+    def remove_extension(self, name: str = "hasim") -> None:
+        """Replace an extension with one that has no plugins, as on a server where only the kernel has hasim."""
+        empty = f"(window._JUPYTERLAB ??= {{}}).{name} = {{init() {{}}, get: async () => () => []}};"
         self.page.route(
-            "**/extensions/hasim/static/remoteEntry*",
+            f"**/extensions/{name}/static/remoteEntry*",
             lambda route: route.fulfill(body=empty, content_type="text/javascript"),
         )
 

@@ -39,7 +39,13 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
   /** Let Shift+Enter continue after an answer in a notebook without the extension. */
   function focusNextCell(): void {
     const next = el.closest(".jp-Notebook .jp-Cell")?.nextElementSibling;
-    if (next instanceof HTMLElement && !el.closest(".hasim-notebook")) next.focus({ preventScroll: true });
+    if (!(next instanceof HTMLElement) || el.closest(".hasim-notebook")) return;
+    next.focus({ preventScroll: true });
+    // JupyterLab holds that cell in place, so the output of the command would push the verdict out of view.
+    const growth = new ResizeObserver(() => requestAnimationFrame(() => el.scrollIntoView({ block: "nearest" })));
+    growth.observe(el.closest(".jp-OutputArea") ?? el);
+    for (const type of ["wheel", "pointerdown", "keydown"])
+      window.addEventListener(type, () => growth.disconnect(), { capture: true, once: true, signal });
   }
 
   function showTerminal(isShown: boolean): void {

@@ -76,9 +76,19 @@ function observeBoard(root: HTMLElement, { model, signal }: ViewContext<InputLis
   });
 }
 
+/** Scroll to a Board that has moved to this cell. If the cell does not fit, its first output, such as a card, has priority. */
+function revealInlineBoard(root: HTMLElement): void {
+  if (!root.closest(".hasim-inline-board")) return;
+  const cell = root.closest(".jp-Cell, .cell"); // JupyterLab or nbclassic
+  const input = cell?.querySelector(".jp-InputArea, .input");
+  const output = cell?.querySelector(".jp-OutputArea-child, .output_area");
+  for (const part of [input, root, output]) part?.scrollIntoView({ block: "nearest" });
+}
+
 export function render(context: ViewContext<InputListenerState>): void {
   const root = context.el.parentElement;
   if (!root) return;
+  revealInlineBoard(root);
   observeBoard(root, context);
   listen(root, context);
 }

@@ -16,9 +16,11 @@ from typing import Any, Final
 from uuid import uuid4
 
 from hasim.lab import kernel
+from hasim.lab.inline_board import is_board_inline, move_board
 from hasim.lab.libraries import call_when_loaded, get_plot_status
-from hasim.lab.notebook import display_output
+from hasim.lab.notebook import CELL, display_output
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ShownAnimation
+from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.plotting.rendering import render_overview
 from hasim.session import Session
 from hasim.views.animation.serialize import serialize_view
@@ -33,13 +35,15 @@ _boardless_animators: dict[str, ClusterAnimator] = {}
 _mirror_ids: list[str] = []
 
 
-def display_results() -> None:
+def display_results(source: str) -> None:
     """Display the result for each session that the last cell changed, then preload modules for the next steps."""
-    displayed = _pop_displayed_state()
+    displayed, has_changed = _pop_displayed_state(), False
     for session, animator in _iter_sessions():
         change = animator.finish()
         if change is not None and _is_visible_change(change, session):
             _display_result(change, session, animator.lang, with_plot=displayed is not session.world)
+            has_changed |= session is kernel.CURRENT.session
+    _display_inline_board(source, has_changed=has_changed)
     for module in PRELOADED:
         if module not in sys.modules:
             with suppress(RuntimeError):  # There is no event loop.
@@ -54,6 +58,15 @@ def mirror_results(display_id: str) -> Iterator[None]:
         yield
     finally:
         _mirror_ids.pop()
+
+
+def _display_inline_board(source: str, *, has_changed: bool) -> None:
+    """Without the extension, move the Board below a cell that has used it or belongs to a lesson."""
+    view = kernel.CURRENT.view
+    if view is None or CELL.has_board or _mirror_ids or not is_board_inline():  # A prediction already has the Board.
+        return
+    if has_changed or kernel.CURRENT.lesson or source.lstrip().startswith(("%%on ", "%%write ", "%%predict ")):
+        StaticCopy().display(move_board(view, replay=has_changed))
 
 
 def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:

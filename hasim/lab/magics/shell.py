@@ -72,11 +72,11 @@ def post_run_cell(result: Any = None) -> None:
     """Refresh the Boards whose session the cell changed, and display the result."""
     try:
         kernel.refresh_stale_boards()
-        cell_output.display_results()
+        cell_output.display_results(result.info.raw_cell if result and result.info else "")
         if result is not None:
             _suggest_on_magic(result)
     finally:
-        CELL.is_running = False
+        CELL.is_running = CELL.has_board = False
 
 
 def _suggest_on_magic(result: Any) -> None:

@@ -27,7 +27,8 @@ class StaticCopy:
 
     def display(self, widget: widgets.Widget) -> None:
         """Display `widget` without its repr, followed by the copy."""
-        style = f"<style>.{self._name}, .jp-OutputArea-child:has(> * > .{self._name}) {{ display: none; }}</style>"
+        output = f":is(.jp-OutputArea-child, .output_area):has(> * > .{self._name})"  # JupyterLab or nbclassic
+        style = f"<style>.{self._name}, {output} {{ display: none; }}</style>"
         box = widgets.VBox([widget, widgets.HTML(style, layout={"display": "none"})]).add_class("hasim-live")
         LIVE_WIDGETS.add(widget)
         model = {"version_major": 2, "version_minor": 0, "model_id": box.model_id}

@@ -249,7 +249,13 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     if (position !== null) {
       showEvent(position);
       if (queued) seek(queued);
-    } else if (isFirst || isSkipped || data.skip_animation || prefersReducedMotion()) showResult();
+    } else if (
+      (isFirst && !root.closest(".hasim-replay")) ||
+      isSkipped ||
+      data.skip_animation ||
+      prefersReducedMotion()
+    )
+      showResult();
     else if (isContinuation) {
       markPlaying();
       drawFrame(Math.min(current, data.frames.length - 1), null);

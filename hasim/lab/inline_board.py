@@ -1,0 +1,39 @@
+"""The placement of a Board in a page without the extension, where it moves to the cell that used it last."""
+
+from html import escape
+from typing import Final
+from weakref import WeakValueDictionary
+
+import ipywidgets as widgets
+
+from hasim.i18n import translate
+from hasim.lab.board_view import BoardView
+from hasim.lab.notebook import PAGE, get_parent_message
+from hasim.lab.widgets.base import ALERT_STYLE
+
+_ERROR: Final = ".jupyter-widgets-error-widget"
+# These rules are not in the style sheet, which a page without anywidget cannot load.
+_STYLE: Final = f"""<style>
+@media screen {{ .hasim-result[data-hasim-on-board] > img {{ display: none; }} }}
+.hasim-inline-board > .hasim-install-note, .hasim-inline-board > :has({_ERROR}), .hasim-live {_ERROR}
+{{ display: none !important; }}
+.hasim-inline-board > :has({_ERROR}) + .hasim-install-note {{ display: block !important; }}</style>"""
+_containers: WeakValueDictionary[str, widgets.VBox] = WeakValueDictionary()
+"""The container that currently holds each Board, by the name of its view."""
+
+
+def is_board_inline() -> bool:
+    """Return whether a person runs the cell in a page without the extension. nbconvert and Voila accept no input."""
+    return not PAGE.has_extension and bool(get_parent_message().get("content", {}).get("allow_stdin"))
+
+
+def move_board(view: BoardView, *, replay: bool = False) -> widgets.VBox:
+    """Return a new container with the Board, and empty the previous one. `replay` plays the last animation again."""
+    if (previous := _containers.get(view.name)) is not None:
+        children, previous.children = previous.children, ()
+    else:
+        text = escape(translate("board.needs_anywidget", view.controller.lang))
+        note = widgets.HTML(f'{_STYLE}<div role="alert" style="{ALERT_STYLE}">{text}</div>')
+        children = (view.widget, note.add_class("hasim-install-note"))
+    container = _containers[view.name] = widgets.VBox(children).add_class("hasim-inline-board")
+    return container.add_class("hasim-replay") if replay else container
