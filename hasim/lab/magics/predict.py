@@ -39,8 +39,8 @@ from hasim.views.palette import THEME
 USAGE = "%%predict " + " | ".join(f"{name.replace('_', '-')} {kind.arguments}".strip() for name, kind in KINDS.items())
 PREDICT_ENV_VAR = "HASIM_PREDICT"
 """The environment variable that, if set to ``off``, runs the cell immediately and prints the answer."""
-_NEXT_TEXT = ":is({0}, {0} + .jp-CodeCell) + .jp-MarkdownCell"
-_FIRST_TEXT = _NEXT_TEXT.format(".jp-Cell:has(.hasim-answered)")
+_NEXT_TEXT = ":is({0}, {0} + :is(.jp-CodeCell, .code_cell)) + :is(.jp-MarkdownCell, .text_cell)"
+_FIRST_TEXT = _NEXT_TEXT.format(":is(.jp-Cell, .code_cell):has(.hasim-answered)")  # JupyterLab or nbclassic
 _EXPLANATION = f":is({_FIRST_TEXT} .hasim-explanation, {_NEXT_TEXT.format(f'{_FIRST_TEXT} + *')} .hasim-follow-up)"
 SHOW_EXPLANATION = f"""<style class="hasim-answered">@supports selector(::details-content) {{
 {_EXPLANATION}::details-content {{ content-visibility: visible; }}
