@@ -35,6 +35,13 @@
 .hasim-terminal-open > :where(.hasim-pictures):has(.hasim-terminal-full) { grid-template-rows: minmax(min(338px, 65%), 55fr) minmax(0, 45fr); }
 .hasim-dock-top:not(.hasim-fullscreen) .hasim-pictures { grid-template: "diagram plots" minmax(0, 1fr) / minmax(0, 42fr) minmax(0, 58fr); }
 .hasim-dock-top:not(.hasim-fullscreen) .hasim-clock { display: none; } /* It would overlap the title of the timeline. */
+/* Without the extension, the Board is below a card, and both must fit on a laptop's screen. */
+.hasim-inline-board { container: hasim-inline-board / inline-size; }
+@container hasim-inline-board (width >= 800px) {
+  .hasim-controls:not(.hasim-large) { height: clamp(320px, 100vh - 350px, 460px); }
+  .hasim-controls:not(.hasim-large) > .hasim-pictures { grid-template: "diagram plots" minmax(0, 1fr) / minmax(0, 42fr) minmax(0, 58fr); }
+  .hasim-controls:not(.hasim-large) .hasim-clock { display: none; }
+}
 .hasim-why-link { padding: 0; border: 0; color: var(--hasim-accent); background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 
 .hasim-controls > .hasim-toolbar { container-type: inline-size; flex-wrap: nowrap; padding: 4px 6px 2px; overflow: hidden; }
@@ -220,6 +227,10 @@
   & .hasim-terminal-body { flex: 1 1 auto; height: var(--hasim-screen-height); cursor: text; }
   & .hasim-terminal-screen { max-height: var(--hasim-screen-height); }
 }
+
+/* The folded text after a prediction. nbclassic removes the marker of a summary. */
+.rendered_html summary { display: list-item; }
+:is(.hasim-explanation, .hasim-follow-up) > summary { color: var(--hasim-accent); text-decoration: underline; cursor: pointer; }
 `,""]),i.d(a,{},{A:t})},21(e,a,i){var r=i(18),o=i.n(r),s=i(19),t=(i.n(s))()(o());t.push([e.id,`/* The cluster view. */
 .hasim-cluster-view {
   --hasim-view-background: var(--jp-layout-color1, var(--hasim-background)); --hasim-view-foreground: var(--jp-ui-font-color1, var(--hasim-text));
