@@ -45,7 +45,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   const flow = new LessonFlow(panel, connection);
   const dock = new Dock(app, panel, new DockPanel(app, panel), connection, () => flow.resume());
   attachRecord(panel.context.model, connection);
-  attachNotebookState(app, panel, connection);
+  attachNotebookState(app, panel, connection, () => flow.scrollToStop());
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   const autorun = attachAutorun(

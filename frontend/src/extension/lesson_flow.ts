@@ -79,11 +79,10 @@ export class LessonFlow {
       panel.node.addEventListener(type, (event) => this.onInput(event), { capture: true, passive: true });
     panel.disposed.connect(() => this.sizeObserver?.disconnect());
     this.update();
-    void panel.revealed.then(() => this.scrollToStop());
   }
 
   /** Show a lesson that was saved halfway at the place where it waits. */
-  private scrollToStop(): void {
+  scrollToStop(): void {
     if (this.panel.isDisposed || this.hasUserActed) return;
     this.update();
     const hasBegun = this.cells.map(readProgress).some(({ kind, state }) => kind !== "setup" && state !== "new");

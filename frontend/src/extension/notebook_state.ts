@@ -106,7 +106,8 @@ function restorePosition(panel: NotebookPanel, { active, first, offset }: Scroll
   panel.disposed.connect(release);
 }
 
-async function keepPosition(panel: NotebookPanel): Promise<void> {
+/** Restore the position from before a reload, or else call `onOpened`. */
+async function keepPosition(panel: NotebookPanel, onOpened: () => void): Promise<void> {
   await panel.revealed;
   const getKey = () => `hasim:position:${panel.context.path}`;
   const position = sessionStorage.getItem(getKey());
@@ -114,10 +115,16 @@ async function keepPosition(panel: NotebookPanel): Promise<void> {
   const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(panel.content)));
   window.addEventListener("pagehide", store, { signal: createCloseSignal(panel) });
   if (position) restorePosition(panel, JSON.parse(position));
+  else onOpened();
 }
 
-export function attachNotebookState(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
+export function attachNotebookState(
+  app: JupyterFrontEnd,
+  panel: NotebookPanel,
+  connection: Connection,
+  onOpened: () => void,
+): void {
   saveOnChange(app, panel, connection);
   followDisplayUpdates(panel);
-  keepPosition(panel).catch(console.warn); // the browser may block its storage
+  keepPosition(panel, onOpened).catch(console.warn); // the browser may block its storage
 }

@@ -74,7 +74,7 @@ def work_until_failover(lab_page: LabPage) -> Any:
 def check_continued(lab_page: LabPage, state: Any) -> None:
     lab_page.wait_for_resource("httpd", "node2")
     assert browser.evaluate_in_kernel(lab_page.page, STATE) == state
-    lab_page.page.locator(".hasim-card:visible", has_text=translate("step.done", lab_page.lang)).wait_for()
+    lab_page.page.locator(".hasim-card:visible", has_text=translate("step.shown", lab_page.lang)).wait_for()
     lab_page.read_saved('"predict:kill-3:')
     lab_page.save_screenshot("backup-continued")
     assert not lab_page.page.is_visible(OPEN_BUTTON)

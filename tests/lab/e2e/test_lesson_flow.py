@@ -17,6 +17,7 @@ ENABLE_AUTORUN = """document.addEventListener("readystatechange", () => {
 }, {once: true})"""
 """A script that sets the page option that `hasim lab` sets."""
 
+RAISE_THRESHOLD = "crm configure rsc_defaults migration-threshold=9"
 STOP_IS_IN_VIEW = """() => {
   const box = document.querySelector(".hasim-stop[data-hasim-cell=step]")?.getBoundingClientRect();
   return box && box.height > 0 && box.top < innerHeight - 40 && box.bottom > 120;
@@ -106,23 +107,21 @@ def test_experiment_is_replaced_only_on_request(lab_page: LabPage) -> None:
     lab_page.wait_for_board()
     page.get_by_role("button", name="Run", exact=True).click()
     page.wait_for_selector(".hasim-stop[data-hasim-cell=step] .hasim-live")
-    page.click(".hasim-action-kill")
-    page.locator("[data-hasim-cell=question] .hasim-live").get_by_role("button", name="node2", exact=True).click()
-    page.get_by_text("This is called a failover").wait_for()
-    lab_page.choose("node:node2", "standby")
-    page.locator(".hasim-stop[data-hasim-cell=step]").scroll_into_view_if_needed()
+    browser.evaluate_in_kernel(page, f"session.run('node1', {RAISE_THRESHOLD!r}).exit")
+    page.click(".hasim-action-kill")  # This solves the step, but the next question would have another answer.
     reset = page.get_by_role("button", name="Reset the cluster and continue")
     reset.wait_for()
     lab_page.save_screenshot("deferred")
-    assert browser.evaluate_in_kernel(page, "session.view().nodes['node2']") == "standby"
+    assert browser.evaluate_in_kernel(page, f"{RAISE_THRESHOLD!r} in session.dumps()")
     reset.click()
-    page.wait_for_selector(".hasim-stop[data-hasim-cell=step] .hasim-live .hasim-card")
-    lab_page.save_screenshot("deferred-reset")
+    page.locator("[data-hasim-cell=question] .hasim-live").get_by_role("button", name="node2", exact=True).click()
+    page.get_by_text("This is called a failover").wait_for()
     assert browser.evaluate_in_kernel(page, "session.running()['httpd']") == ["node2"]
     assert page.locator(".hasim-checkpoint:visible").count() == 1
 
     browser.run_lab_command(page, "docmanager:save")
     page.wait_for_function("!window.jupyterapp.shell.currentWidget.context.model.dirty")
+    page.add_init_script("sessionStorage.clear()")  # A new tab does not know the scroll position.
     page.reload()
     page.wait_for_function(STOP_IS_IN_VIEW)
 

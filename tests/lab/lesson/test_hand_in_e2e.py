@@ -99,7 +99,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
         text = export.locator("body").inner_text()
         predictions, steps = (sum(s.startswith(start) for s in cells.values()) for start in ("%%predict", "your_turn("))
         assert text.count(translate("predict.answer", lang, answer="").strip()) >= predictions > 0
-        assert text.count(translate("step.done", lang)) == steps > 0
+        assert text.count(translate("step.shown", lang)) == steps > 0
         first_answer = translate("exercise.first_answer", lang, answer="node2")
         assert [expected for expected in (passed, *SOLUTION, first_answer) if expected not in text] == []
         assert export.locator("figure.hasim-result img:visible").count() >= predictions
