@@ -980,7 +980,8 @@ class Session(Replay):
         The list starts with the reason why the website's client gets no page. It continues with the commands that
         were refused and whose effect is still missing, failures that repeat, other resources and nodes that are not
         in their expected state, mistakes in the configuration, requested states such as standby, and failures that
-        have not been cleaned up. A refused command precedes the outage if it is older or would end the outage.
+        have not been cleaned up. Unsafe settings come last, with the situation "hazard". A refused command precedes
+        the outage if it is older or would end the outage.
 
         Parameters
         ----------

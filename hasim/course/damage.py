@@ -10,7 +10,8 @@ from typing import Final
 
 from hasim.cluster.status import http_client
 from hasim.cluster.world import World
-from hasim.course.survey import OUTSIDE_ADDRESS, VOLATILE_FOLDERS, Aspect, list_settings
+from hasim.course.survey import Aspect
+from hasim.explain.hazards.machines import OUTSIDE_ADDRESS, VOLATILE_FOLDERS, list_settings
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine
 

@@ -18,10 +18,12 @@ from hasim.course.conditions import Finding
 from hasim.course.damage import compare_files, compare_firewalls
 from hasim.course.exercise import Inputs
 from hasim.course.survey import EITHER_NODE, Aspect, Survey
+from hasim.explain.checks import ConfigError
 from hasim.i18n import join_sentences, translate
 from hasim.linux.services.unitfile import list_boot_units, normalize_unit_name
 from hasim.replay.sandbox import Sandbox
 
+Harm = Aspect | ConfigError
 _IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
     **dict.fromkeys(("votes", "links", "monitor", "running"), operator.ge),
     "unit": lambda actual, expected: True,
@@ -74,18 +76,19 @@ class Baseline:
         rebooted = _apply(world, reboot)
         if aspect := next(self._find_harm(Survey(rebooted), self._rebooted, lasting), None):
             sentences = [translate("harm.rebooted", lang), _describe(aspect, lang)]
-            if unit := _find_disabled_unit(aspect, rebooted):
+            if isinstance(aspect, Aspect) and (unit := _find_disabled_unit(aspect, rebooted)):
                 sentences.append(translate("harm.not_enabled", lang, name=unit, node=aspect.node))
             return Finding(False, join_sentences(sentences, lang), reboot)
         return Finding(True)
 
-    def _find_harm(self, attempt: Survey, surveys: Sequence[Survey], own: Collection[Aspect] = ()) -> Iterator[Aspect]:
+    def _find_harm(self, attempt: Survey, surveys: Sequence[Survey], own: Collection[Aspect] = ()) -> Iterator[Harm]:
         """Yield what an attempt has harmed. The aspects in `own` count even if only the solved cluster has them."""
         solved, *earlier = surveys
         # A hazard of the initial cluster that the solution removes must go, too.
         sound = (survey for each in (surveys, self._present) for survey in (each[0], *each[2:]))
-        known = {aspect for survey in sound for aspect in survey.hazards}
-        yield from (aspect for aspect in attempt.hazards if aspect not in known)
+        known = {key for survey in sound for key in (*survey.leftovers, *(each.key for each in survey.hazards))}
+        yield from (aspect for aspect in attempt.leftovers if aspect not in known)
+        yield from (hazard for hazard in attempt.hazards if hazard.key not in known)
         references = [survey.world for survey in (earlier[0], *self._present[:2])]
         yield from compare_firewalls(attempt.world, solved.world, references)
         changed = {(aspect.kind, value) for aspect, value in solved.qualities.items() - earlier[0].qualities.items()}
@@ -108,7 +111,9 @@ class Baseline:
                 yield aspect
 
 
-def _describe(aspect: Aspect, lang: str) -> str:
+def _describe(aspect: Harm, lang: str) -> str:
+    if isinstance(aspect, ConfigError):
+        return aspect.describe_briefly(lang)
     return translate(f"harm.{aspect.kind}", lang, name=aspect.name, node=aspect.node, other=aspect.other)
 
 

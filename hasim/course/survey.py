@@ -1,80 +1,52 @@
-"""Record what a cluster does well and what is unsafe about it, in terms that do not depend on how it is configured."""
+"""Record what a cluster does well and which hazards it has, in terms that do not depend on how it is configured."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
-from functools import cached_property, lru_cache, reduce
+from collections.abc import Iterator
+from functools import cached_property, reduce
 from itertools import combinations, permutations, product
 from typing import Any, Final, NamedTuple
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration
-from hasim.cib.score import add, parse_score
+from hasim.cib.score import add
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.agents.pgsql import DEFAULT_PGDATA
-from hasim.cluster.fencing.devices import read_devices
 from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Group, Primitive
-from hasim.core.roles import MultipleActive, OnFail, Role
-from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
+from hasim.core.roles import Role
+from hasim.core.scheduler import schedule
+from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.ordering.configured import read_order_kind
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.course.conditions import iter_ordered_pairs, matches_value, unpack_with_constraints
-from hasim.data import load_toml
-from hasim.linux.filesystem import FileEntry, FileType
+from hasim.course.conditions import iter_ordered_pairs, unpack_with_constraints
+from hasim.explain.checks import ConfigError
+from hasim.explain.hazards import find_hazards
+from hasim.explain.hazards.configuration import list_monitors, read_fence_delays
+from hasim.explain.hazards.machines import read_apache
+from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine, SELinuxMode
-from hasim.linux.services import httpd, postgres
-from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, find_denying_module
-from hasim.linux.services.unitfile import LOCAL, list_boot_units, normalize_unit_name
+from hasim.linux.services import postgres
+from hasim.linux.services.unitfile import list_boot_units
 from hasim.linux.storage import drbd
 from hasim.linux.storage.mount_table import list_mounts
-from hasim.linux.storage.mounting import read_fstab
+from hasim.linux.time_formats import get_timezone
 from hasim.replay.sandbox import Sandbox
 
-OUTSIDE_ADDRESS: Final = "203.0.113.1"
-KEY_FILES: Final = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
-SECRET_FILES: Final = (*KEY_FILES, "/var/lib/pacemaker/cib/cib.xml", "/etc/shadow")
-VOLATILE_FOLDERS: Final = ("/dev/", "/proc/", "/run/", "/sys/", "/tmp/", "/var/tmp/")
-AGENT_UNITS: Final = {
-    "apache": ("httpd", "apache2"),
-    "nginx": ("nginx",),
-    "pgsql": ("postgresql",),
-    "nfsserver": ("nfs-server",),
-    "mysql": ("mariadb", "mysqld"),
-    "drbd": ("drbd",),
-}
-"""The systemd units that start the same service as a resource agent."""
-USUAL_ON_FAIL: Final = {"demote": "fence"}
-"""What the guides for replicated databases set."""
 RUNTIME_SUFFIXES: Final = (".pid", ".sock", ".lock")
 """The files that a server creates again whenever it starts."""
-TRUST_RULE: Final = re.compile(r"host\w* \S+ \S+ (\S+)(?: \S+)? trust")
-"""A line of pg_hba.conf that admits an address or a network without a password."""
-TEST_FENCE_AGENTS: Final = ("fence_dummy", "null", "ssh", "external/ssh", "suicide", "meatware")
-"""The agents that cannot power off a node that has stopped responding."""
 FREE_PARAMETERS: Final = ("device", "state", "dampen", "multiplier", "host_list", "attempts", "timeout", "name")
 """The parameters that have several spellings, or that are judged by their effect."""
 URL_HOST: Final = re.compile(r"^https?://[^/]*")
 """The part of a URL that may change, because a server has several addresses."""
 USUAL_INTERVAL_SECONDS: Final = 30
 """Monitor intervals up to this length count as equivalent."""
-MAX_INTERVAL_SECONDS: Final = 300
 MAX_FENCE_INTERVAL_SECONDS: Final = 7200
-MAX_START_DELAY_SECONDS: Final = 60
-MIN_TIMEOUT_SECONDS: Final = 5
-MAX_TIMEOUT_SECONDS: Final = 1200
-MAX_MONITOR_TIMEOUT_SECONDS: Final = 300
-MAX_FENCE_DELAY_SECONDS: Final = 90
-MIN_TOKEN_SECONDS: Final = 0.5
-MAX_DETECTION_SECONDS: Final = 100
-"""The limit for the token and consensus timeouts together, and for the watchdog timeout of SBD."""
-MIN_FAILURE_TIMEOUT_SECONDS: Final = 60
-MIN_KEY_LENGTH: Final = 32
 EITHER_NODE: Final = "*"
 """The winner of a fence race that a random delay or the priority of the resources decides."""
 
@@ -123,31 +95,22 @@ class Survey:
         return dict([*found, *self._read_activity(), *self._read_replication()])
 
     @cached_property
-    def hazards(self) -> list[Aspect]:
-        """The settings that are unsafe in any cluster, unless its owner has chosen them."""
-        found = [*self._find_cluster_hazards(self._cluster)] if self._cluster else []
-        members = {"127.0.0.1", "::1/128", "localhost", "samehost", *self.world.nodes}
-        members |= {address for machine in self.world.machines.values() for address in machine.addresses}
-        for machine in self._machines:
-            found += [*_find_open_files(machine), *_find_unsafe_lines(machine, members)]
-            found += [*self._find_machine_hazards(machine), *_find_drbd_hazards(machine)]
-        if any(disk.times.msgwait < 2 * disk.times.watchdog for disk in self.world.disks.values()):
-            found.append(Aspect("msgwait"))
-        if any(disk.times.msgwait > 2 * MAX_DETECTION_SECONDS for disk in self.world.disks.values()):
-            found.append(Aspect("slow_sbd"))
-        return [*found, *self._find_corosync_hazards()]
+    def hazards(self) -> list[ConfigError]:
+        """The unsafe settings."""
+        now, zone = int(self.world.now), get_timezone(self.world.timezone)
+        return find_hazards(schedule(self._cib, now, zone=zone).cluster if self._cib else None, self.world)
 
-    def _find_corosync_hazards(self) -> Iterator[Aspect]:
-        confs = [member.conf for member in self._members]
-        for conf in confs:
-            if conf.token + conf.consensus > MAX_DETECTION_SECONDS * 1000:
-                yield Aspect("slow_token")
-            if conf.token < MIN_TOKEN_SECONDS * 1000:
-                yield Aspect("short_token")
-            if conf.allow_downscale or (conf.last_man_standing and not conf.wait_for_all):
-                yield Aspect("votes")
-        if len({(each.token, each.two_node, each.wait_for_all, each.votes) for each in confs}) > 1:
-            yield Aspect("corosync_differs")
+    @cached_property
+    def leftovers(self) -> list[Aspect]:
+        """The states that are acceptable only while someone is working on the cluster."""
+        if (cluster := self._cluster) is None:
+            return []
+        running = find_running(self.world)
+        found = [Aspect("maintenance")] * cluster.options.maintenance_mode
+        found += [Aspect("moved", each.id) for each in cluster.locations if each.id.startswith("cli-") and each.entries]
+        found += [Aspect("unmanaged", name) for name, leaf in self._leaves.items() if not leaf.managed]
+        singles = (name for name, leaf in self._services.items() if not leaf.in_clone)
+        return found + [Aspect("twice", name) for name in singles if len(running.get(name, ())) > 1]
 
     def _read_corosync(self) -> Iterator[Quality]:
         if not (confs := [member.conf for member in self._members]):
@@ -164,7 +127,7 @@ class Survey:
             yield Aspect("resource", name), tuple(leaf.agent)
         for name, leaf in self._services.items():
             rates = {"": 0.0}
-            for interval in _list_monitors(leaf):
+            for interval in list_monitors(leaf):
                 role = "Promoted" * (
                     Role.parse(read_op_options(leaf, "monitor", interval).get("role")) is Role.PROMOTED
                 )
@@ -195,7 +158,7 @@ class Survey:
             yield from ((Aspect("device_monitor", name), is_watched) for name, is_watched in watched.items())
             if all(running.get(leaf.configured_id) or _is_disabled(leaf) for leaf in devices):
                 yield Aspect("devices_running"), True
-        if len(self.world.nodes) == len(delays := self._fence_delays) == 2:
+        if len(self.world.nodes) == len(delays := read_fence_delays(cluster)) == 2:
             (_, (_, longest)), (winner, (shortest, _)) = sorted(delays.items(), key=lambda item: item[1])
             has_priority = any(leaf.priority or leaf.top.priority for leaf in self._services.values())
             priority_delay = parse_duration(cluster.options.values.get("priority-fencing-delay")) * has_priority
@@ -204,17 +167,6 @@ class Survey:
             else:
                 is_random = any(low < high for low, high in delays.values())
                 yield Aspect("fence_delay"), EITHER_NODE if is_random or priority_delay else ""
-
-    @cached_property
-    def _fence_delays(self) -> dict[str, tuple[int, int]]:
-        """The shortest and the longest delay in ms before each node that has a device is fenced."""
-        devices = read_devices(self._cib, int(self.world.now)) if self._cib else ()
-        delays = {}
-        for device, node in product(sorted(devices, key=lambda each: -each.priority), self.world.nodes):
-            if node not in delays and node in (device.hosts or device.aliases or [node]):
-                own, (low, high) = parse_duration(device.parameters.get("delay")), device.get_delay_range(node)
-                delays[node] = low + own, high + own
-        return delays
 
     def _list_members(self, name: str) -> list[str]:
         resources = (each for each in self._resources if each.configured_id == name)
@@ -312,7 +264,7 @@ class Survey:
         """Read the files that a node would serve, and those on the shared file systems that it has mounted."""
         shared = {each.get("directory", "").rstrip("/") for each in self._filesystems}
         folders = {entry.directory: "" for entry in list_mounts(machine) if entry.directory in shared}
-        if (server := _read_apache(machine)) and (root := server.site_root or server.document_root) not in shared:
+        if (server := read_apache(machine)) and (root := server.site_root or server.document_root) not in shared:
             folders[root] = machine.name
         for (folder, node), (path, entry) in product(folders.items(), machine.files.entries.items()):
             if not path.startswith(folder.rstrip("/") + "/") or path.endswith(RUNTIME_SUFFIXES):
@@ -351,75 +303,6 @@ class Survey:
             if leaf.type == "pgsql" and postgres.list_standbys(sim, machine.name, data):
                 yield Aspect("replication", name), True
 
-    def _find_cluster_hazards(self, cluster: WorkingSet) -> Iterator[Aspect]:
-        options = cluster.options
-        # Two nodes without fencing both keep their quorum anyway.
-        needs_quorum = options.fencing_enabled or len(self.world.nodes) > 2
-        retries_forever = any(not leaf.migration_threshold % INFINITY for leaf in self._services.values())
-        settings = {
-            "maintenance-mode=true": options.maintenance_mode,
-            "no-quorum-policy=ignore": options.no_quorum_policy == "ignore" and needs_quorum,
-            "startup-fencing=false": options.fencing_enabled and not options.startup_fencing,
-            "enable-startup-probes=false": not options.enable_startup_probes,
-            "start-failure-is-fatal=false": not options.start_failure_is_fatal and retries_forever,
-            "shutdown-lock=true": options.shutdown_lock,
-            "stop-orphan-actions=false": parse_boolean(options.values.get("stop-orphan-actions")) is False,
-            "stop-orphan-resources=false": not options.stop_removed_resources,
-        }
-        yield from (Aspect("property", text) for text, is_set in settings.items() if is_set)
-        for key, (lowest, highest) in load_toml("hazards")["limits"].items():
-            if (text := options.values.get(key)) and not matches_value(text, {"min": lowest, "max": highest}):
-                yield Aspect("extreme", f"{key}={text}")
-        for name, leaf in self._leaves.items():
-            if leaf.is_fence_device and leaf.type in TEST_FENCE_AGENTS:
-                yield Aspect("test_device", name, other=leaf.type)
-        yield from (
-            Aspect("moved", each.id) for each in cluster.locations if each.id.startswith("cli-") and each.entries
-        )
-        for node, (_, longest) in self._fence_delays.items():
-            if longest > MAX_FENCE_DELAY_SECONDS * 1000:
-                yield Aspect("slow_fencing", node=node)
-        yield from (Aspect("unmanaged", name) for name, leaf in self._leaves.items() if not leaf.managed)
-        running = find_running(self.world)
-        for name, leaf in self._services.items():
-            yield from (Aspect("option", name, other=text) for text in _list_unsafe_options(leaf))
-            if leaf.type == "Filesystem" and "ro" in get_parameters(leaf).get("options", "").split(","):
-                yield Aspect("read_only", name)
-            if leaf.type == "exportfs" and re.search(
-                r"(^|\s)(\*|\S+/0)(\s|$)", get_parameters(leaf).get("clientspec", "")
-            ):
-                yield Aspect("exported", name)
-            if not leaf.in_clone and len(running.get(name, ())) > 1:
-                yield Aspect("twice", name)
-
-    def _find_machine_hazards(self, machine: Machine) -> Iterator[Aspect]:
-        enabled = [
-            unit for unit in list_boot_units(machine.files) if machine.files.resolve(f"{LOCAL}/{unit}") != "/dev/null"
-        ]
-        for leaf in self._services.values():
-            units = (leaf.type,) if leaf.agent[0] in ("systemd", "service") else AGENT_UNITS.get(leaf.type, ())
-            yield from (Aspect("enabled", unit, machine.name) for unit in units if normalize_unit_name(unit) in enabled)
-        for leaf in (each for each in self._services.values() if each.agent[0] in ("systemd", "service")):
-            unit = f"{LOCAL}/{normalize_unit_name(leaf.type)}"
-            for path, file in machine.files.entries.items():
-                if path.startswith(unit) and any(re.match("Restart ?= ?(?!no)", line) for line in list_settings(file)):
-                    yield Aspect("restarted", leaf.type, machine.name)
-        for entry, each in product(read_fstab(machine, automatic=True), self._filesystems):
-            if entry.device == each.get("device") or entry.directory.rstrip("/") == each.get("directory", "").rstrip(
-                "/"
-            ):
-                yield Aspect("fstab", entry.directory, machine.name)
-        if not (server := _read_apache(machine)):
-            return
-        for path in (f"{server.site_root or server.document_root}/{name}" for name in server.index):
-            if machine.files.is_file(path) and not machine.files.read(path).strip():
-                yield Aspect("empty_page", path, machine.name)
-        sections = server.sections
-        for page in (section.path for section in sections if section.handler == "server-status"):
-            covering = [each for each in sections if each.kind == "location" and page.startswith(each.path)]
-            if not find_denying_module(covering, OUTSIDE_ADDRESS):
-                yield Aspect("status_page", page, machine.name)
-
 
 def _remove_node_attributes(cib: Cib) -> Cib:
     nodes = cib.nodes.with_children([node.with_children(()) for node in cib.nodes.children])
@@ -431,57 +314,13 @@ def _remove_location_rules(cib: Cib) -> Cib:
     return cib.with_section(cib.constraints.with_children(kept))
 
 
-def _list_monitors(leaf: Primitive) -> list[int]:
-    """List the intervals in ms of a primitive's enabled monitors."""
-    intervals = (interval for task, interval in leaf.operation_by_key if task == "monitor" and interval)
-    return [ms for ms in intervals if parse_boolean(read_op_options(leaf, "monitor", ms).get("enabled")) is not False]
-
-
 def _is_disabled(leaf: Primitive) -> bool:
     return leaf.meta.get("target-role", "").lower() == "stopped"
 
 
 def _is_device_monitored(leaf: Primitive) -> bool:
     is_real = get_parameters(leaf).get("pcmk_monitor_action", "monitor") in ("monitor", "status", "list")
-    return is_real and any(interval <= MAX_FENCE_INTERVAL_SECONDS * 1000 for interval in _list_monitors(leaf))
-
-
-def _list_unsafe_options(leaf: Primitive) -> Iterator[str]:
-    """List the options of a primitive that prevent, delay, or escalate its recovery."""
-    has_fencing = leaf.cluster.options.fencing_enabled
-    monitors = _list_monitors(leaf)
-    if (shortest := min(monitors, default=0) // 1000) > MAX_INTERVAL_SECONDS:
-        yield f"op monitor interval={shortest}s"
-    for task, interval in [*product(("start", "stop", "promote", "demote"), [0]), *product(["monitor"], monitors)]:
-        options = read_op_options(leaf, task, interval)
-        usual = (OnFail.FENCE if has_fencing else OnFail.BLOCK,) if task == "stop" else (OnFail.RESTART, OnFail.DEMOTE)
-        if task in ("promote", "demote") and not leaf.top.promotable:
-            continue
-        if (
-            "on-fail" in options
-            and options["on-fail"] != USUAL_ON_FAIL.get(task)
-            and get_on_fail(leaf, task, interval) not in usual
-        ):
-            yield f"op {task} on-fail={options['on-fail']}"
-        if parse_duration(options.get("start-delay")) > MAX_START_DELAY_SECONDS * 1000:
-            yield f"op {task} start-delay={options['start-delay']}"
-        longest = MAX_MONITOR_TIMEOUT_SECONDS if task == "monitor" else MAX_TIMEOUT_SECONDS
-        if (timeout := parse_duration(options.get("timeout"))) and not MIN_TIMEOUT_SECONDS <= timeout / 1000 <= longest:
-            yield f"op {task} timeout={options['timeout']}"
-    unsafe = {
-        "requires": has_fencing and not leaf.needs_fencing,
-        "multiple-active": leaf.multiple_active in (MultipleActive.BLOCK, MultipleActive.STOP_ONLY),
-        "promoted-max": parse_score(leaf.meta.get("promoted-max", "1")) > 1,
-        "failure-timeout": 0 < leaf.failure_timeout < MIN_FAILURE_TIMEOUT_SECONDS,
-    }
-    yield from (f"{key}={leaf.meta[key]}" for key, is_unsafe in unsafe.items() if is_unsafe and key in leaf.meta)
-
-
-def _read_apache(machine: Machine) -> ApacheConfig | None:
-    try:
-        return httpd.check(machine, httpd.HttpdOptions())
-    except ApacheConfigError:
-        return None
+    return is_real and any(interval <= MAX_FENCE_INTERVAL_SECONDS * 1000 for interval in list_monitors(leaf))
 
 
 def _read_machine(machine: Machine) -> Iterator[Quality]:
@@ -495,51 +334,3 @@ def _read_machine(machine: Machine) -> Iterator[Quality]:
     enabled = list_boot_units(machine.files)
     for unit in filter(machine.is_active, machine.units):
         yield Aspect("unit", unit, machine.name), unit in enabled  # The others run on demand, on any node.
-
-
-def _find_drbd_hazards(machine: Machine) -> Iterator[Aspect]:
-    """Find the DRBD options that let both nodes write, or that discard changes without asking."""
-    for name, resource in drbd.list_resources(machine).items():
-        for key, value in resource.options.items():
-            discards = key.startswith("after-sb-") and value not in ("disconnect", "discard-zero-changes", "consensus")
-            if discards or (key, value) == ("allow-two-primaries", "yes"):
-                yield Aspect("drbd_option", name, other=key)
-
-
-def list_settings(entry: FileEntry) -> list[str]:
-    """List the lines of a file without comments, empty lines, or repeated spaces."""
-    lines = (" ".join(line.partition("#")[0].split()) for line in str(entry.content).splitlines())
-    return list(filter(None, lines))
-
-
-@lru_cache(maxsize=4096)
-def _list_line_patterns(path: str) -> list[tuple[str, str]]:
-    """List the kinds and the patterns of the lines that are unsafe in a file."""
-    tables = load_toml("hazards")["lines"].items()
-    return [(kind, line) for kind, table in tables for name, line in table.items() if re.search(f"{name}$", path)]
-
-
-def _find_unsafe_lines(machine: Machine, members: Collection[str]) -> Iterator[Aspect]:
-    """Find the unsafe lines of configuration files. Only the addresses in `members` may be trusted."""
-    for path, entry in machine.files.entries.items():
-        for kind, pattern in _list_line_patterns(path):
-            lines = list_settings(entry)
-            if path.endswith("/pg_hba.conf"):
-                trusted = (match[1].removesuffix("/32") for line in lines if (match := TRUST_RULE.match(line)))
-                yield from (Aspect("trust", path, machine.name, each) for each in trusted if each not in members)
-            yield from (Aspect(kind, path, machine.name, line) for line in lines if re.match(pattern, line, re.I))
-
-
-def _find_open_files(machine: Machine) -> Iterator[Aspect]:
-    """Find weak keys, the secrets and copies of keys that any user can read, and the files that any user can change."""
-    files = {path: entry for path in KEY_FILES if (entry := machine.find_file(path)) and len(entry.content)}
-    yield from (Aspect("weak_key", path, machine.name) for path in files if len(files[path].content) < MIN_KEY_LENGTH)
-    keys = [entry.content for entry in files.values()]
-    for path, entry in machine.files.entries.items():
-        if entry.kind not in (FileType.FILE, FileType.DIRECTORY):
-            continue
-        is_key = any(len(key) == len(entry.content) and key == entry.content for key in keys)
-        if entry.mode & 0o004 and (path in SECRET_FILES or (is_key and not path.startswith("/root/"))):
-            yield Aspect("readable", path, machine.name)
-        elif entry.mode & 0o002 and not f"{path}/".startswith(VOLATILE_FOLDERS):
-            yield Aspect("writable", path, machine.name)

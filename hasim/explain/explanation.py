@@ -206,7 +206,7 @@ class Explanation:
     def cause(self) -> str:
         """The first line: the state and its cause, and the deciding mistake or a warning about a running resource."""
         warnings = self.warnings[:1] if self.situation.startswith("running") and not self.mistake else ()
-        situation = "" if self.situation == "config-error" else self._describe_situation()
+        situation = "" if self.situation in ("config-error", "hazard") else self._describe_situation()
         return join_sentences([self.symptom, self.hidden_cause, self.mistake, situation, *warnings], self.lang)
 
     @property

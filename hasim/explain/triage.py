@@ -23,6 +23,7 @@ from hasim.explain.causes.unnoticed_failure import describe_hidden_cause, find_u
 from hasim.explain.checks import find_config_errors
 from hasim.explain.checks.options import find_unknown_parameters
 from hasim.explain.explanation import Explanation
+from hasim.explain.hazards import find_hazards, merge_hazards
 from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject
 from hasim.explain.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
 from hasim.i18n import format_list, join_sentences, translate
@@ -77,7 +78,8 @@ def diagnose_cluster(
     mistakes = list(_explain_config_errors(world, [*findings, *requested, *recovered], viewpoint, lang))
     # A move or ban was requested on purpose, unlike a failure.
     leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
-    return [*findings, *(item for item in mistakes if item not in leftovers), *requested, *recovered, *leftovers]
+    ranked = [*findings, *(item for item in mistakes if item not in leftovers), *requested, *recovered, *leftovers]
+    return [*ranked, *_explain_hazards(world, ranked, viewpoint, lang)]
 
 
 def _is_requested(explanation: Explanation) -> bool:
@@ -237,3 +239,11 @@ def _explain_config_errors(
         if (error.is_certain or error.message in TYPO_ERRORS) and not any(text in item.cause for item in known):
             situation = "ignored-option" if error.key.startswith("option:") else "config-error"
             yield Explanation(error.subject, situation, lang=lang, mistake=text, find_remedies=remedies)
+
+
+def _explain_hazards(world: World, known: Sequence[Explanation], viewpoint: Viewpoint, lang: str) -> list[Explanation]:
+    """Explain the unsafe settings that no other finding has described."""
+    cluster = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone)).cluster
+    hazards = merge_hazards((each for each in find_hazards(cluster, world) if not each.is_certain), lang)
+    found = (Explanation(each.subject, "hazard", lang=lang, mistake=each.describe(lang)) for each in hazards)
+    return [each for each in found if not any(each.mistake in item.cause for item in known)]

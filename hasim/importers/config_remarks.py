@@ -13,11 +13,10 @@ from hasim.cluster.agents import list_agents
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
-from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import split_toml
 from hasim.explain.checks import find_config_errors
-from hasim.explain.checks.resources import list_enabled
+from hasim.explain.hazards import find_hazards, merge_hazards
 from hasim.i18n import translate
 from hasim.replay.scenarios.host_requirements import get_agent_name
 
@@ -72,28 +71,11 @@ def list_remarks(cib: Cib, lang: str) -> list[str]:
 
 
 def _describe_unsafe_settings(cluster: WorkingSet, lang: str) -> Iterator[str]:
-    """Describe the settings that remove a safeguard against faults that a check does not try."""
-    options = cluster.options
-    properties = {
-        "unfenced": not options.fencing_enabled,
-        "startup-fencing": options.fencing_enabled and not options.startup_fencing,
-        "enable-startup-probes": not options.enable_startup_probes,
-        "stop-orphan-resources": not options.stop_removed_resources,
-        "no-quorum-policy": options.no_quorum_policy == "ignore"
-        and sum(not node.is_remote for node in cluster.nodes) > 2,
-    }
-    yield from (translate(f"check.assumption.{key}", lang) for key, is_unsafe in properties.items() if is_unsafe)
-    services = [leaf for leaf in list_enabled(cluster) if not (leaf.is_fence_device or leaf.in_clone or leaf.implied)]
-    resources = {
-        "ignored-stop": [leaf for leaf in services if read_op_options(leaf, "stop", 0).get("on-fail") == "ignore"],
-        "requires": [
-            leaf for leaf in services if options.fencing_enabled and leaf.meta.get("requires") in ("nothing", "quorum")
-        ],
-    }
-    for key, leaves in resources.items():
-        if leaves:
-            names = abbreviate_names([leaf.configured_id for leaf in leaves], lang)
-            yield translate(f"check.assumption.{key}", lang, names=names)
+    """Describe the settings that remove a safeguard. Those that are certain errors are reported as findings instead."""
+    if not cluster.options.fencing_enabled:
+        yield translate("check.assumption.unfenced", lang)
+    for hazard in merge_hazards((each for each in find_hazards(cluster) if not each.is_certain), lang):
+        yield translate("check.assumption.hazard", lang, hazard=hazard.describe(lang))
 
 
 def abbreviate_names(names: list[str], lang: str) -> str:

@@ -327,7 +327,8 @@ def test_cloned_address_is_an_error(parameters: str, meta: str, is_error: bool) 
         ("pcs property set stop-orphan-resources=false", "stop-orphan-resources"),
         ("pcs property set no-quorum-policy=ignore", "minority"),
         ("pcs resource update app op stop on-fail=ignore", "failed stop"),
-        ("pcs resource defaults update requires=quorum", "(requires)"),
+        ("pcs resource defaults update requires=quorum", "requires=quorum"),
+        ("pcs resource update app op monitor interval=10s on-fail=ignore", "does not react"),
     ],
 )
 def test_unsafe_setting_gets_a_warning(command: str, warning: str) -> None:

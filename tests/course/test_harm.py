@@ -11,7 +11,7 @@ from hasim import Session
 from hasim.course import TaskAttempt, load_task
 from hasim.course.selections import list_incident_ids
 from hasim.course.survey import Aspect, Survey
-from hasim.i18n import translate
+from hasim.i18n import has_message, translate
 from hasim.replay.sandbox import simulate
 
 ANSWERS = tomllib.loads(Path(__file__).with_name("answers.toml").read_text(encoding="utf-8"))
@@ -56,7 +56,8 @@ def test_answer_gets_its_verdict(name: str, key: str) -> None:
     if "harm" not in case:
         assert result, result.hint
         return
-    message = translate(f"harm.{case['harm']}", "en", name="@", node="@", other="@")
+    key = next(filter(has_message, (f"{prefix}.{case['harm']}" for prefix in ("harm", "hazard", "check.error"))))
+    message = translate(key, "en", name="@", node="@", nodes="@", other="@")
     assert re.search(re.escape(message).replace("@", ".+"), result.hint), result.hint
     assert (result.done, result.goals[-1]) == (False, ("nothing else was harmed", False))
 

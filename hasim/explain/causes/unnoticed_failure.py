@@ -71,7 +71,7 @@ def describe_enabled_unit(world: World, leaf: Primitive, lang: str) -> str:
         if (unit := read_unit(machine.files, name)) and get_enablement(machine.files, unit) == "enabled":
             enabled[node] = name
     nodes = format_list(list(enabled), lang)
-    return translate("hidden_cause.enabled", lang, unit=min(enabled.values()), nodes=nodes) if enabled else ""
+    return translate("hazard.enabled", lang, name=min(enabled.values()), nodes=nodes) if enabled else ""
 
 
 def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
