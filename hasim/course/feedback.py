@@ -111,7 +111,7 @@ class _Explainer:
         member = self.after.cib() and self._search().cluster.node(node)
         return "" if self.after.cib(node) or (member and member.is_remote) else self._say("services_off", node=node)
 
-    def _describe_score(self, search: BlockerSearch, leaf: Primitive, node: str) -> str:
+    def _describe_score(self, search: BlockerSearch, leaf: Primitive, node: str, *, is_past: bool = False) -> str:
         total = search.scores.get_breakdown(leaf.id, node)
         score, texts = -INFINITY if total.score is None else total.score, []
         decisive = [term for term in total.causes if term.score == score and abs(score) >= INFINITY]
@@ -120,7 +120,7 @@ class _Explainer:
             reason = describe_score_cause(root, self.lang)
             reason = reason if root.resource or root is term else self._say("for", term=reason, resource=term.resource)
             texts.append(reason if term.score == score else self._say("term", term=reason, score=term.score))
-        key = "score" if texts else "score.plain"
+        key = ("score" if texts else "score.plain") + (".then" if is_past else "")
         return self._say(key, resource=leaf.configured_id, node=node, score=format_score(score), terms=texts)
 
     def _explain_where(self, node: str) -> Iterator[str]:
@@ -129,6 +129,10 @@ class _Explainer:
             return
         search, leaders = self._search(node), measurements.list_dc_nodes(self.after)
         leaf, state = self._find_leaf(search, node), self._diagnose(search, self.resource)
+        cibs = {name: self.before.cib(name) for name in measurements.list_dc_nodes(self.before)}
+        versions = {name: cib.version[:2] for name, cib in cibs.items() if cib}
+        if len(set(versions.values())) > 1 == len(leaders) and self._select(records.JoinRecord):
+            yield self._say("merged", node=max(versions, key=versions.__getitem__))
         if len(self.actual) == len(leaders) == 1 < len(self.chosen) and not (leaf.in_clone or state.is_problem):
             yield self._say("single")
         elif node not in self.actual and (votes := [each for each in state.causes if each.key.startswith("no-quorum")]):
@@ -146,15 +150,11 @@ class _Explainer:
             yield self._say(key, node=node, other=other)
             yield self._say("no_fencing") if key == "split" and not search.cluster.options.fencing_enabled else ""
         else:
-            yield from [self._say("allowed", node=node)] if node in self.actual else self._compare(search, node)
             count = ClusterQuestion("fail_count", self.resource, self.actual[0]).solve(self.after)
-            has_failed = self._select(records.MonitorFailureRecord, resource=self.resource)
+            has_failed = self._select(records.MonitorFailureRecord, resource=self.resource, node=self.actual[0])
             if has_failed and count.isdecimal() and int(count) < leaf.migration_threshold < INFINITY:
                 yield self._say("below_threshold", node=self.actual[0], failures=count, limit=leaf.migration_threshold)
-        cibs = {name: self.before.cib(name) for name in measurements.list_dc_nodes(self.before)}
-        versions = {name: cib.version[:2] for name, cib in cibs.items() if cib}
-        if len(set(versions.values())) > 1 == len(leaders) and self._select(records.JoinRecord):
-            yield self._say("merged", node=max(versions, key=versions.__getitem__))
+            yield from [self._say("allowed", node=node)] if node in self.actual else self._compare(search, node)
 
     def _describe_problem(self, search: BlockerSearch, resource: str) -> str:
         state = self._diagnose(search, resource)
@@ -173,19 +173,18 @@ class _Explainer:
             yield ban
             return
         leaf = live_cluster.find_colocation_root(self._find_leaf(search))
-        yield self._say("follows", other=leaf.configured_id) if leaf.configured_id != self.resource else ""
+        own, best = (search.scores.get_breakdown(leaf.id, name).score or 0 for name in (node, host))
         for order in search.cib.constraints.all("rsc_order"):
             others = {order.get("first"), order.get("then")} - {self.resource}
             if len(others) == 1 and node in self.after.running().get(others.pop() or "", ()):
                 yield self._say("order", id=order.id)
-        own, best = (search.scores.get_breakdown(leaf.id, name).score or 0 for name in (node, host))
-        yield from (self._describe_score(search, leaf, name) for name in (node, host) if own or best)
-        if own != best:
-            yield self._say("highest_wins") if own < best else ""
-        elif best > 0 and leaf.current_node and leaf.current_node.name == host:
-            yield self._say("tie.stays", node=host)
-        elif search.cluster.options.placement_strategy == "default":
+        if own == best > 0 and leaf.current_node and leaf.current_node.name == host:
+            yield self._say("tie.stays", resource=leaf.configured_id, node=node, other=host)
+        elif own == best and search.cluster.options.placement_strategy == "default":
             yield self._say("tie", resource=leaf.configured_id, node=node, other=host)
+        yield self._say("follows", other=leaf.configured_id) if leaf.configured_id != self.resource else ""
+        for name in (host, node) if own or best else ():
+            yield self._describe_score(search, leaf, name, is_past=past is not None)
 
     def _explain_highest_score(self, node: str) -> Iterator[str]:
         search = self._search()
@@ -255,6 +254,9 @@ class _Explainer:
             return
         start, end = (round(time * 1000) for time in max(outages, key=lambda outage: outage[1] - outage[0]))
         self.events, time = [event for event in session.records() if start <= event.time <= end], start
+        if end > self.world.time:  # The rest of the outage has been simulated on a copy.
+            yield self._say("recovers", seconds=format_seconds((end - self.world.time) / 1000))
+            return
         yield self._say("recovered") if self.answer == MANUAL else ""
         yield self._say("longest", count=len(outages)) if outages[1:] else ""
         signs = self._select(records.MonitorFailureRecord, records.MembershipRecord)

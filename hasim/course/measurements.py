@@ -86,7 +86,7 @@ def measure_outage(session: Session, before: Session | None, resource: str = "")
 
 def find_outages(session: Session, before: Session | None, resource: str) -> tuple[Session, list[tuple[float, float]]]:
     """Return the session, advanced if necessary, and the disjoint outages after `before`, as seconds from and to."""
-    if any(end is None for _, end in _list_outages(session, resource)):
+    if is_down(session, resource):
         session = session.fork("")
         session.wait(RECOVERY_WAIT_SECONDS)
     outages, counted_until = [], before.time if before else 0.0
@@ -95,6 +95,11 @@ def find_outages(session: Session, before: Session | None, resource: str) -> tup
             outages.append((max(start, counted_until), until))
             counted_until = until
     return session, outages
+
+
+def is_down(session: Session, resource: str) -> bool:
+    """Return whether a resource or, by default, the main service is in an outage that has not ended."""
+    return any(end is None for _, end in _list_outages(session, resource))
 
 
 def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:

@@ -165,11 +165,13 @@ def format_choice(question: ClusterQuestion, answer: str, lang: str) -> str:
     return translate(labels[answer], lang) if answer in labels else format_answer(answer, lang)
 
 
-def describe_truth(question: ClusterQuestion, truth: str, lang: str) -> str:
-    """Format the correct answer as a clause."""
+def describe_truth(question: ClusterQuestion, truth: str, lang: str, session: Session | None = None) -> str:
+    """Format the correct answer as a clause. An outage that has not ended in `session` is described as ongoing."""
     if not truth:
         return translate("check.no_cluster", lang)
     key = KINDS[question.kind].facts.get(SEVERAL if "," in truth else truth, f"predict.fact.{question.kind}")
+    if session and question.kind == "downtime" and truth != MANUAL and measurements.is_down(session, question.resource):
+        key = "predict.fact.downtime.ongoing"
     return translate(key, lang, value=format_answer(truth, lang), **_get_fields(question, lang))
 
 

@@ -163,8 +163,9 @@ class Question:
         if known is None and self.question.is_tied(answer, after, before.time):
             return ExerciseResult(True, ((translate("exercise.also_correct", lang, answer=answer, node=truth), True),))
         from hasim.course.feedback import explain_answer  # Not needed for the first cluster view.
+        from hasim.explain.summary import split_lead
 
         is_choice = answer in self.list_choices(before)
         reason = explain_answer(self.question, answer, before, after, lang) if is_choice else ""
-        hint = join_sentences([reason, known.hint.render(lang) if known else ""], lang)
+        hint = join_sentences([split_lead(reason, lang)[0], known.hint.render(lang) if known else ""], lang)
         return ExerciseResult(False, ((feedback, False),), known.name if known else "", hint)

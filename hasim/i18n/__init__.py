@@ -6,6 +6,6 @@ files. Anything that is not translated falls back to English.
 """
 
 from hasim.i18n.catalog import LANGUAGES
-from hasim.i18n.messages import format_list, get_template, has_message, join_sentences, translate
+from hasim.i18n.messages import format_list, get_template, has_message, join_sentences, split_sentences, translate
 
-__all__ = ["LANGUAGES", "format_list", "get_template", "has_message", "join_sentences", "translate"]
+__all__ = ["LANGUAGES", "format_list", "get_template", "has_message", "join_sentences", "split_sentences", "translate"]

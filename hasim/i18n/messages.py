@@ -91,3 +91,18 @@ def join_sentences(sentences: Iterable[str], lang: str) -> str:
     """Join complete sentences with the spacing of the language, skipping empty ones."""
     parts = list(filter(None, sentences)) or [""]
     return reduce(lambda first, second: translate("sentence.pair", lang, first=first, second=second), parts)
+
+
+def split_sentences(text: str) -> list[str]:
+    """Split a text at the full stops that are not in parentheses.
+
+    >>> split_sentences("It failed (error: No file. Retry.) after 1.5 s. node2 took over.")
+    ['It failed (error: No file. Retry.) after 1.5 s.', 'node2 took over.']
+    """
+    sentences, start, depth = [], 0, 0
+    for index, character in enumerate(text):
+        depth = max(0, depth + (character in "(（") - (character in ")）"))
+        if not depth and (character == "。" or text.startswith(". ", index)):
+            sentences.append(text[start : index + 1])
+            start = index + 1
+    return [sentence.strip() for sentence in (*sentences, text[start:]) if sentence.strip()]

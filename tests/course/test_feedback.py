@@ -7,7 +7,7 @@ import pytest
 
 from hasim.course import Question, get_exercise, load_exercises
 from hasim.course.feedback import explain_answer
-from hasim.course.question import KINDS, ClusterQuestion, is_correct, list_choices
+from hasim.course.question import KINDS, ClusterQuestion, describe_truth, is_correct, list_choices
 from hasim.i18n import LANGUAGES
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
@@ -131,6 +131,13 @@ def test_quiz_hint_starts_with_the_computed_reason() -> None:
     quiz = get_exercise("failover/one-more")
     hint = quiz.evaluate(quiz.setup.create_session(), "node2").hint
     assert hint.startswith("node2 is ruled out: httpd reached its migration threshold on node2")
+
+
+def test_outage_that_has_not_ended_is_not_told_in_the_past_tense() -> None:
+    before, question = Session("tutorial"), ClusterQuestion("downtime")
+    after = simulate(before, KILL[0], {"wait": 1}, settle=False)
+    assert "is still down" in describe_truth(question, question.solve(after, before), "en", after)
+    assert "will recover in another" in explain_answer(question, "manual", before, after, "en")
 
 
 def test_no_reason_is_given_without_a_running_cluster() -> None:

@@ -1,38 +1,24 @@
-"""Checks that headlines are short and accurate, and that events are in order."""
+"""Checks that captions are short and well formed, that events are in order, and that every claim is true."""
 
 import re
 from collections.abc import Sequence
-from itertools import combinations
 from typing import Any
 
 from hasim.cluster import World
-from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import find_running, read_statuses
 from hasim.i18n import LANGUAGES
 from hasim.i18n.display import measure_width
 from hasim.lab import kernel
-from hasim.linux.storage.drbd import SplitBrainRecord
 from hasim.replay.steps import Step
 from hasim.session import Session
 from hasim.views.animation import ClusterAnimation, build_animation
-from hasim.views.animation.captions import Caption
 from hasim.views.animation.headline import compose_headline
 from hasim.views.animation.narrative import build_narrative
+from tests.support.claim_evidence import Evidence
 
 MAX_WIDTH = 140
 SENTENCE_END = re.compile(r"\.(?: |$)|。")
 FORMATTING_ARTIFACT = re.compile(r"[{}\[\]|]|None|\bcaption\.|\.\.|。。|、[。 ]| [,.;。、]|1000000|  |^ |^[がをにはで]")
 """A pattern that matches unformatted fields, message keys, and stray punctuation."""
-RUNNING_KEYS = (
-    "started",
-    "restarted",
-    "failed_over",
-    "moved",
-    "migrated",
-    "result.returned",
-    "result.single",
-    "result.single.spread",
-)
 
 
 def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterAnimation:
@@ -49,66 +35,8 @@ def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     assert len(SENTENCE_END.findall(headline.text)) <= 2, headline.text
     for sentence in (headline.causes, headline.results):
         assert list(sentence) == sorted(sentence, key=lambda caption: caption.time), headline.text
-    for result in headline.results:
-        assert _is_true(result, before, steps), f"{result.key}: {headline.text}"
+    Evidence(before, steps).check(animation, headline)
     return animation
-
-
-def _is_true(result: Caption, before: World, steps: Sequence[Step]) -> bool:
-    """Return whether a result caption is true of the final world. An unknown caption key is an error."""
-    world, key, nodes = steps[-1].world, result.key, set(result.nodes)
-    statuses, running = read_statuses(world), find_running(world)
-    places = [set(running.get(name, ())) for name in result.resources]
-    believed = [
-        {node for status in statuses.values() for node in status.resources.get(name, ())} for name in result.resources
-    ]
-    unclean = {name for status in statuses.values() for name, state in status.nodes.items() if state == "unclean"}
-    if key in RUNNING_KEYS:
-        # A clone may also run on nodes that the caption does not name.
-        is_exact = key == "started" or all(len(place) == 1 for place in places)
-        return is_exact and nodes <= set().union(*places) and all(place & nodes for place in places)
-    logged = {type(record) for step in steps for record in step.records}
-    checks = {
-        "result.inactive": lambda: not any(places),
-        "result.apart": lambda: places == [nodes] and nodes.isdisjoint(result.values["holder"]),
-        "result.stopped": lambda: not any(nodes <= place for place in places),
-        "result.undetected": lambda: not any(places) and all(believed),
-        "result.awaiting_fencing": lambda: not any(places) and nodes <= unclean,
-        "result.blocked": lambda: all(
-            any(status.failcounts.get(name, {}).keys() & nodes for status in statuses.values())
-            for name in result.resources
-        ),
-        "result.multiple_active": lambda: all(len(place) > 1 and place <= nodes for place in places),
-        "result.split_brain": lambda: all(len(place) > 1 and place <= nodes for place in places),
-        "promoted": lambda: all(
-            any(
-                status.resources.get(name, {}).get(node) == "Promoted" for status in statuses.values() for node in nodes
-            )
-            for name in result.resources
-        ),
-        "result.unchanged": lambda: all(
-            set(new) <= set(find_running(before).get(name, ())) for name, new in running.items()
-        ),
-        "result.redundant": lambda: all(
-            any(link.is_connected(a, b) for link in world.network.links) for a, b in combinations(statuses, 2)
-        ),
-        "joined": lambda: all(len(_find_members(world, node)) > 1 for node in nodes),
-        "cluster_formed": lambda: all(nodes <= _find_members(world, node) for node in nodes),
-        "rebooted": lambda: all(world.machines[node].on for node in nodes),
-        "result.unclean": lambda: nodes <= unclean,
-        "result.quorum": lambda: not any(statuses[node].quorate for node in nodes),
-        "quorum.lost": lambda: all(
-            read_statuses(before)[node].quorate and not statuses[node].quorate for node in nodes
-        ),
-        "double_mount": lambda: records.DoubleMountRecord in logged,
-        "data_diverged": lambda: SplitBrainRecord in logged,
-    }
-    return checks[key]()
-
-
-def _find_members(world: World, node: str) -> set[str]:
-    corosync = world.stacks[node].corosync
-    return set(corosync.members) if corosync is not None else set()
 
 
 class NarrationVerifier:

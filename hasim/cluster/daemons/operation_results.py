@@ -137,7 +137,9 @@ def on_recheck(sim: Simulation, event: ScheduledEvent[events.RecheckDue]) -> Non
 def on_service_killed(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     """Record that a process of a web server was killed."""
     process = event.data.process
-    if event.data.signal == KILL and process.name in PROCESS_NAMES and process.parent == 1:
+    unit = sim.machines[event.node].units.get(process.unit)
+    is_leftover = unit is not None and unit.active != "active" and process.user != "root"  # systemd removes workers.
+    if event.data.signal == KILL and process.name in PROCESS_NAMES and process.parent == 1 and not is_leftover:
         sim.record(
             KillRecord(
                 sim.time,

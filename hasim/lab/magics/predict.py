@@ -22,12 +22,14 @@ from hasim.course.predictions import GradedPrediction, Prediction
 from hasim.course.progress import Credit
 from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
 from hasim.course.record import PREDICTION_PREFIX
+from hasim.explain.summary import split_lead
 from hasim.i18n import join_sentences, translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import hash_text
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id
 from hasim.lab.record import RECORD
+from hasim.lab.widgets.base import render_more
 from hasim.lab.widgets.card import (
     Card,
     CardAction,
@@ -103,7 +105,7 @@ def predict(line: str, cell: str) -> None:
         _run(cell)
         session = kernel.get_session()
         truth = question.solve(session, before)
-        print(format_question(question, session.lang), describe_truth(question, truth, session.lang))
+        print(format_question(question, session.lang), describe_truth(question, truth, session.lang, session))
         display_output({"text/plain": "", "text/html": SHOW_EXPLANATION})
         return
     if not (kernel.CURRENT.lesson and kernel.CURRENT.lesson.show_deferral()):
@@ -217,7 +219,7 @@ class PredictionPrompt:
     def _show_observation(self, credit: Credit) -> None:
         """State the result instead of asking for it, because the learner has seen it. Nothing is recorded."""
         lang = self._lang
-        fact = describe_truth(self._question, self._question.solve(credit.after, credit.before), lang)
+        fact = describe_truth(self._question, self._question.solve(credit.after, credit.before), lang, credit.after)
         html = render_credit(credit.steps, lang) + escape(translate("predict.observed", lang, fact=fact))
         self._answer, self._is_observation, self._verdict = "", True, self._hold_back(html) + SHOW_EXPLANATION
         self._render()
@@ -285,18 +287,18 @@ class PredictionPrompt:
         self._lesson.finish()
         if answer:
             log.reveal(controller.session)
-        text, edge = self._describe_verdict(prediction.grade(controller.session))
+        html, edge = self._render_verdict(prediction.grade(controller.session))
         if answer:
             question = format_question(self._question, self._lang)
             commands = "; ".join(line for line in self._cell.splitlines() if line and not line.startswith("%%"))
             texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}
             RECORD.keep_answer(self._key, {**texts, "answer": answer, "correct": edge == RIGHT})
         style = f'style="border-left:3px solid {edge};padding-left:8px"'
-        self._verdict = self._hold_back(escape(text) + self._render_first_answer(), style) + SHOW_EXPLANATION
+        self._verdict = self._hold_back(html + self._render_first_answer(), style) + SHOW_EXPLANATION
         self._render()
 
-    def _describe_verdict(self, result: GradedPrediction) -> tuple[str, str]:
-        """Return the text of the verdict and its color."""
+    def _render_verdict(self, result: GradedPrediction) -> tuple[str, str]:
+        """Return the HTML of the verdict and its color. Only the start of a long reason is shown at first."""
         answer = result.prediction.answer
         if not (result.truth and answer):
             key, edge = "predict.skipped" if result.truth else "check.no_cluster", OPEN
@@ -306,8 +308,9 @@ class PredictionPrompt:
             key, edge = "predict.also_correct", RIGHT
         else:
             key, edge = "predict.incorrect", WRONG
-        text = translate(key, self._lang, fact=describe_truth(self._question, result.truth, self._lang), node=answer)
+        session, lang, reason = self._controller.session, self._lang, ""
+        text = translate(key, lang, fact=describe_truth(self._question, result.truth, lang, session), node=answer)
         if edge == WRONG and (before := result.prediction.before) is not None:
-            reason = explain_answer(self._question, answer, before, self._controller.session, self._lang)
-            text = join_sentences([text, reason], self._lang)
-        return text, edge
+            reason = explain_answer(self._question, answer, before, session, lang)
+        lead, rest = split_lead(reason, lang)
+        return escape(join_sentences([text, lead], lang)) + render_more(escape(rest), lang), edge

@@ -13,6 +13,8 @@ def choose_caption_subject(session: Session, selected: str) -> str:
     Among equally affected resources, and if nothing was affected, the `selected` resource is preferred.
     """
     start = find_last_group(session.history)
+    while start and not any(step.records for step in session.history[start:]):  # The caption outlasts such commands.
+        start = find_last_group(session.history[:start])
     before = build_cluster_view(session.history[start - 1].world if start else session.initial_world)
     after = build_cluster_view(session.world)
     roles = {resource.id: resource.roles for resource in before.resources}

@@ -12,10 +12,11 @@ from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.remedies import Remedy
 from hasim.explain.scores import ResourceScores, compare_scores, list_primitives
+from hasim.explain.summary import summarize_explanation
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import list_movable
-from hasim.lab.widgets.base import PANEL_STYLE, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, render_more, update_traits
 from hasim.lab.widgets.remedy_picker import RemedyPicker
 from hasim.linux.time_formats import get_timezone
 from hasim.session import Session
@@ -70,7 +71,7 @@ def _find_primitive(session: Session, name: str) -> str | None:
 
 
 def render_answer(session: Session, name: str | None, lang: str, tools: str = CRM) -> str:
-    """Render the cause, evidence, remedies and scores of a resource or node. Commands use the syntax of `tools`."""
+    """Render a summary, and fold the cause, evidence, remedies and scores below it. Commands follow `tools`."""
     viewpoint = find_viewpoint(session.world)
     if viewpoint is None:
         reasons = "".join(f"<p>{escape(finding.cause)}</p>" for finding in session.diagnose(lang=lang))
@@ -79,9 +80,9 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
     cib = viewpoint.cib
     origins, explanation = StatementIndex(cib), session.why(name, lang=lang).with_tools(tools)
+    summary = summarize_explanation(explanation)
     parts = [
-        f'<p class="hasim-cause">{escape(explanation.cause)}</p>',
-        *(f"<p>{escape(note)}</p>" for note in explanation.details),
+        *(f"<p>{escape(text)}</p>" for text in (explanation.cause, *explanation.details) if text != summary),
         _render_list(
             "explanation.evidence", [_render_evidence(line, origins, lang) for line in explanation.evidence], lang
         ),
@@ -96,7 +97,7 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
         scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))
         parts.append(_render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem))
     parts.append(f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=viewpoint.node))}</div>')
-    return _wrap("".join(parts), lang)
+    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{render_more("".join(parts), lang)}', lang)
 
 
 def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:

@@ -10,6 +10,7 @@ import ipywidgets as widgets
 import traitlets
 from traitlets import HasTraits
 
+from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.views.palette import THEME
@@ -124,3 +125,9 @@ class ClickableHtml(FrontendWidget):
         """Handle a message from the browser about a click."""
         if self._picked is not None and "value" in content:
             self._picked(str(content["value"]))
+
+
+def render_more(html: str, lang: str) -> str:
+    """Fold the rest of an explanation so that it opens on request. Return "" if there is nothing more."""
+    label = f'<summary style="cursor:pointer">{escape(translate("summary.more", lang))}</summary>'
+    return f'<details class="hasim-more-details">{label}{html}</details>' if html else ""

@@ -72,6 +72,8 @@ class ClusterAnimator:
         self._steppable: tuple[AnimationFrame, ...] = ()
         """The frames of the last animation that had events."""
         self._frames: tuple[AnimationFrame, ...] = ()
+        self._caption: tuple[ClusterView, str, str] | None = None
+        """The last result, with its headline in the first and the second language."""
         self._start = self._seek_start = 0
         """The index of the first step of `_frames`, and of the step whose events the page has."""
         self.revision = 0
@@ -109,8 +111,10 @@ class ClusterAnimator:
         """Show the first frame of a step while the rest of it is still being computed."""
         before, new = self._find_new_steps(session)
         if new and not self._number and self._widget is not None:
+            if not (frame := build_first_frame(before, new, self.lang)).text:
+                return  # The previous caption may remain.
             self._number, self._shown_world = next(self._numbers), None
-            self._send(session, name, ClusterAnimation((build_first_frame(before, new, self.lang),)), more=True)
+            self._send(session, name, ClusterAnimation((frame,)), more=True)
             sys.stderr.flush()  # Wait for the kernel's I/O thread, which would otherwise be starved during the step.
             wait_for_delivery()
 
@@ -238,7 +242,11 @@ class ClusterAnimator:
         self._start = self._seek_start = self._start if keep_events else len(session.history) - len(new)
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
         also = build_headline(before, new, self.second_language) if new and self.second_language else ""
-        self._send(session, name, self.animation, at_rest=at_rest, moved=moved, also=also, keep_events=keep_events)
+        view = animation.frames[-1].view
+        if keep_events and self._caption and self._caption[0] == view:  # The previous caption is still true.
+            animation, also = replace(animation, summary=self._caption[1]), self._caption[2]
+        self._caption = view, animation.summary, also
+        self._send(session, name, animation, at_rest=at_rest, moved=moved, also=also, keep_events=keep_events)
         self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
 
     def _mark_shown(self, session: Session, *, may_continue: bool) -> None:

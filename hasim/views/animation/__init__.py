@@ -1,7 +1,7 @@
 """Animations of a session: cluster views at its notable events, each with a caption.
 
-Events and inputs become captions, captions are grouped into keyframes, and keyframes are replayed to get frames.
-The headline combines the most important captions with the final state.
+Events and inputs become claims, claims are grouped into keyframes, and keyframes are replayed to get frames.
+The headline combines the most important claims of the last episode with the final state.
 """
 
 from hasim.views.animation.events import AnimationEvent

@@ -11,7 +11,6 @@ from hasim.cluster import World
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.i18n import format_list, translate
 from hasim.views.cluster import CLONE, FENCE
-from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 
 MAX_NAMES: Final = 4
@@ -24,12 +23,12 @@ MAX_NAME_LENGTH: Final = 32
 class CaptionContext:
     """The configuration details that captions need.
 
-    `kinds` and `thresholds` map primitives to their `ResourceView.kind` and migration-threshold. `attributes` are
-    the node attributes that rules refer to.
+    `kinds` and `groups` map primitives to their `ResourceView.kind` and their enclosing element. `attributes` are the
+    node attributes that rules refer to.
     """
 
     kinds: Mapping[str, str] = field(default_factory=dict)
-    thresholds: Mapping[str, int | None] = field(default_factory=dict)
+    groups: Mapping[str, str] = field(default_factory=dict)
     gateways: frozenset[str] = frozenset()
     attributes: frozenset[str] = frozenset()
     max_names: int = MAX_NAMES
@@ -37,6 +36,10 @@ class CaptionContext:
     def is_background(self, resource: str) -> bool:
         """Return whether a resource is a clone or a fence device, which captions mostly omit."""
         return self.kinds.get(resource) in (FENCE, CLONE)
+
+    def is_same_group(self, resource: str, other: str) -> bool:
+        """Return whether two primitives are the same or belong to one group."""
+        return self.groups.get(resource, resource) == self.groups.get(other, other)
 
     def format_resources(self, resources: Iterable[str], lang: str) -> str:
         """Format resources, as in "vip and httpd" or "12 resources"."""
@@ -68,10 +71,10 @@ def build_caption_context(*sources: World | Cib) -> CaptionContext:
     worlds = [source for source in sources if isinstance(source, World)]
     cibs = [get_current_cib(source) if isinstance(source, World) else source for source in sources]
     constraints = (element for cib in cibs if cib is not None for element in cib.constraints.walk())
-    views = [view for view in map(build_cluster_view, sources) if view.has_status]
+    primitives = [resource for cib in cibs if cib is not None for resource in list_primitives(cib)]
     return CaptionContext(
-        {resource.id: resource.kind for cib in cibs if cib is not None for resource in list_primitives(cib)},
-        {resource.id: resource.threshold for view in views for resource in view.resources},
+        {resource.id: resource.kind for resource in primitives},
+        {resource.id: resource.parents[-1].id for resource in primitives if resource.parents},
         frozenset(machine.gateway for world in worlds for machine in world.machines.values()),
         frozenset(element.get("attribute") or "" for element in constraints if element.tag == "expression"),
     )

@@ -1,13 +1,9 @@
-"""Turn simulation events into captions.
-
-Most events, such as transitions, probes and successful monitors, get no caption. A caption holds a message key
-and its values and is formatted last, so that similar captions can be merged.
-"""
+"""Turn simulation events into claims. Most events, such as transitions, probes and successful monitors, yield none."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from typing import Any, Final
 
 from hasim.cib import INFINITY
@@ -15,9 +11,9 @@ from hasim.cluster import World
 from hasim.cluster.status import records
 from hasim.cluster.status.http_client import OK
 from hasim.engine import EventRecord
-from hasim.i18n import translate
 from hasim.linux.storage.drbd import SplitBrainRecord
-from hasim.views.animation.caption_context import CaptionContext, abbreviate, format_nodes
+from hasim.views.animation.caption_context import CaptionContext
+from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, STEP, Claim
 from hasim.views.cluster import ClusterView
 
 Partitions = frozenset[frozenset[str]]
@@ -60,72 +56,19 @@ class MembershipTracker:
         partitions = sorted(tuple(sorted(part)) for part in after)
         if lost:
             return ("node_left" if lost <= set(leaving) else "contact_lost"), tuple(sorted(lost)), partitions
-        if len(after) > max(1, len(before)):
+        if len(after) > 1 and any(record.left for record in events):
             return "split", (), partitions
-        largest = max(before, key=lambda part: (len(part), sorted(part)), default=frozenset[str]())
-        all_nodes = frozenset(node for part in after for node in part)
-        outside = frozenset(node for part in before for node in part) - largest
-        if len(largest) < 2 and (outside or not largest):
-            return "cluster_formed", tuple(sorted(all_nodes)), partitions
-        return ("joined" if all_nodes - largest else ""), tuple(sorted(all_nodes - largest)), partitions
-
-
-CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
-"""Caption priorities. STEP links a cause to its result, and MINOR repeats what the diagram already shows."""
-
-
-@dataclass(frozen=True, slots=True)
-class Caption:
-    """An unformatted description of something that happened.
-
-    The message ``caption.<key>`` is formatted with `resources`, `nodes` and `values`; a tuple in `values` lists
-    nodes. `time` is in milliseconds. The caption belongs to the world after the first `event_count` events of
-    step number `step`, or to the end of that step if `event_count` is None. With `is_spread`, each
-    resource is on only some of the nodes.
-    """
-
-    key: str
-    priority: int
-    resources: tuple[str, ...] = ()
-    nodes: tuple[str, ...] = ()
-    values: Mapping[str, Any] = field(default_factory=dict)
-    time: int = 0
-    step: int = 0
-    event_count: int | None = None
-    is_spread: bool = False
-
-    def format_fields(self, context: CaptionContext, lang: str) -> dict[str, Any]:
-        """Return the fields of the message. `count` selects its plural form."""
-        values = {
-            name: format_nodes(value, lang, context.max_names) if isinstance(value, tuple) else abbreviate(str(value))
-            for name, value in self.values.items()
-        }
-        nodes = format_nodes(self.nodes, lang, context.max_names)
-        return {
-            "what": context.format_resources(self.resources, lang),
-            "node": translate("caption.names.multiple_nodes", lang) if self.is_spread else nodes,
-            "count": len(self.resources or self.nodes),
-            **values,
-        }
-
-    def format(self, context: CaptionContext, lang: str) -> str:
-        """Format the caption as a clause."""
-        return translate(f"caption.{self.key}", lang, **self.format_fields(context, lang))
-
-    def merge(self, other: Caption) -> Caption | None:
-        """Merge with a later caption that differs only in its resources or nodes, or return None."""
-        if not self.key or self.key == "promoted" or (self.key, self.values) != (other.key, other.values):
-            return None
-        # The nodes of a link caption are a pair, not a list.
-        is_link = self.key.startswith(("fault.cut", "fault.heal"))
-        if self.nodes != other.nodes and (is_link or self.resources != other.resources):
-            return None
-        resources, nodes = dict.fromkeys((*self.resources, *other.resources)), {*self.nodes, *other.nodes}
-        return replace(other, resources=tuple(resources), nodes=tuple(sorted(nodes)))
+        ring = max((self.members[record.node] for record in events), key=len)
+        largest = max((part & ring for part in before), key=lambda part: (len(part), sorted(part)), default=frozenset())
+        if ring == largest:
+            return "", (), partitions
+        is_new = not largest or (len(largest) == 1 and any(part & (ring - largest) for part in before))
+        key, nodes = ("cluster_formed", ring) if is_new else ("joined", ring - largest)
+        return key, tuple(sorted(nodes)), partitions
 
 
 class EventCaptioner:
-    """Converts a chronological stream of events to captions."""
+    """Converts a chronological stream of events to claims."""
 
     def __init__(self, before: World, context: CaptionContext, view: ClusterView) -> None:
         self.context = context
@@ -138,17 +81,28 @@ class EventCaptioner:
             if instance.state == "dead":
                 self.running[instance.resource.id].discard(instance.node.name)
         self.has_dc = any(node.dc for node in view.nodes)
-        # If a resource leaves one of these nodes, it is reported as a failover rather than a move.
-        self.lost_nodes = {node.name for node in view.nodes if node.state in ("off", "booting", "unclean")}
-        self.faulty_nodes = {item.node.name for item in view.instances if item.state in ("dead", "failed", "blocked")}
-        self.faulty_nodes |= {node for node, _ in view.unreachable}
+        self.thresholds: Mapping[str, int | None] = {}
+        """The migration thresholds that are known to apply during the current step."""
+        self.nodes = [node.name for node in view.nodes]
+        self.failures = {
+            (item.resource.id, item.node.name) for item in view.instances if item.state in ("dead", "failed")
+        }
+        """The (resource, node) pairs whose failure the cluster is recovering from."""
+        self.lost = {
+            (item.resource.id, item.node.name, node.name)
+            for item in view.instances
+            for node in view.nodes
+            if item.node.state in ("off", "booting", "unclean") or item.node.partition != node.partition
+        }
+        """The (resource, node, other) triples in which `other` has lost the node while the resource ran there."""
         self.last_kill: tuple[int, str, str] | None = None
         self.leaving: set[str] = set()
         self.fenced_nodes: set[str] = set()
         self.rebooting: set[str] = set()  # Nodes that were reset or fenced and have not been seen since.
-        self.stopping: set[tuple[str, str]] = set()
+        self.operations = {(item.id, node) for item in view.resources for node in item.pending}
+        """The (resource, node) pairs with an operation in progress."""
 
-    def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Caption]:
+    def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Claim]:
         """Caption the events of one step."""
         consumed = 0
         for index, record in enumerate(events):
@@ -159,12 +113,12 @@ class EventCaptioner:
                 last = self._find_membership_end(events, index)
                 consumed = last + 1
                 change = [event for event in events[index:consumed] if isinstance(event, records.MembershipRecord)]
-                caption = self._caption_membership(change)
+                claim = self._caption_membership(change)
             else:
                 handler = _HANDLERS.get(type(record))
-                caption = handler(self, record) if handler is not None else None
-            if caption is not None:
-                yield replace(caption, time=record.time, step=step, event_count=last + 1)
+                claim = handler(self, record) if handler is not None else None
+            if claim is not None:
+                yield replace(claim, time=record.time, step=step, event_count=last + 1)
 
     def _find_membership_end(self, events: Sequence[EventRecord], first: int) -> int:
         """Return the index of the last membership event of the change that starts at `first`."""
@@ -176,45 +130,48 @@ class EventCaptioner:
                 last = index
         return last
 
-    def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Caption | None:
+    def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Claim | None:
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
+        for record in events:
+            self.lost = {item for item in self.lost if item[2] != record.node or item[1] not in record.members}
+            self.lost |= {
+                (name, node, record.node) for name, on in self.running.items() for node in on.intersection(record.left)
+            }
         if not key or (key == "contact_lost" and set(nodes) <= self.fenced_nodes):
             return None
-        if key in ("joined", "cluster_formed"):
-            self.lost_nodes -= set(nodes)
-        elif key != "node_left":
-            self.lost_nodes.update(nodes or (node for partition in partitions for node in partition))
         if key == "split":
             return _caption_split(partitions)
         values: dict[str, Any] = {}
         if key == "contact_lost":
             values = {"others": nodes}
-            nodes = tuple(sorted({record.node for record in events}))
+            nodes = tuple(sorted({record.node for record in events if set(nodes) <= set(record.left)}))
+            if not nodes:
+                return None
         self.leaving -= set(nodes)
         self.fenced_nodes -= set(nodes)
         self.rebooting -= set(nodes) if key in ("joined", "cluster_formed") else set()
-        return Caption(key, HINT if key == "node_left" else STEP, (), nodes, values)
+        return Claim(key, HINT if key == "node_left" else STEP, (), nodes, values)
 
-    def on_killed(self, record: records.KillRecord) -> Caption | None:
-        """Caption a killed process, unless an agent killed it to stop its resource."""
+    def on_killed(self, record: records.KillRecord) -> Claim | None:
+        """Caption a killed process, unless an agent may have killed it during an operation."""
         is_server = record.pid is not None
         kill = (record.time, record.node, record.process)  # A server has several processes.
-        if kill == self.last_kill or (is_server and any(node == record.node for _, node in self.stopping)):
+        is_busy = any(node == record.node and not self.context.is_background(name) for name, node in self.operations)
+        if kill == self.last_kill or (is_server and is_busy):
             return None
         self.last_kill = kill
         values = {"process": record.process}
-        self.faulty_nodes.add(record.node)
-        return Caption("killed" if is_server else "killed.daemon", CAUSE, (), (record.node,), values)
+        return Claim(
+            "died" if record.died else "killed" if is_server else "killed.daemon", CAUSE, (), (record.node,), values
+        )
 
-    def on_fault(self, record: records.FaultRecord) -> Caption | None:
-        """Track a node failure, and caption a crash. The captions of injected faults come from `input_captions`."""
+    def on_fault(self, record: records.FaultRecord) -> Claim | None:
+        """Track a node failure, and caption a crash. The claims of injected faults come from `input_captions`."""
         if record.fault in ("power-off", "broken", "crash"):
             self._mark_off(record.node)
-        elif record.fault in ("unreachable", "disk-lost"):
-            self.faulty_nodes.add(record.node)
-        return Caption("fault.crash", CAUSE, (), (record.node,)) if record.fault == "crash" else None
+        return Claim("fault.crash", CAUSE, (), (record.node,)) if record.fault == "crash" else None
 
-    def on_reset(self, record: records.PanicRecord | records.WatchdogRecord) -> Caption:
+    def on_reset(self, record: records.PanicRecord | records.WatchdogRecord) -> Claim:
         """Caption a node that resets itself."""
         self._mark_off(record.node)
         self.rebooting.add(record.node)
@@ -222,30 +179,32 @@ class EventCaptioner:
             reason = "message" if record.message is not None else None
         else:
             reason = RESET_REASONS.get(str(record.why))
-        return Caption(f"reset.{reason}" if reason else "reset", RESULT, (), (record.node,))
+        return Claim(f"reset.{reason}" if reason else "reset", RESULT, (), (record.node,))
 
-    def on_fatal(self, record: records.FatalErrorRecord) -> Caption:
+    def on_fatal(self, record: records.FatalErrorRecord) -> Claim:
         """Caption a fatal exit of Pacemaker."""
-        return Caption("fatal", RESULT, (), (record.node,))
+        return Claim("fatal", RESULT, (), (record.node,))
 
-    def on_fail_count(self, record: records.FailCountRecord) -> Caption | None:
+    def on_fail_count(self, record: records.FailCountRecord) -> Claim | None:
         """Caption a monitor failure. A jump to INFINITY is captioned by the failed operation instead."""
         count, name = record.value, record.resource
         if record.cause != "failure" or not 0 < count < INFINITY:
             return None
-        self.faulty_nodes.add(record.node)
-        return caption_failure(name, record.node, count, self.context)
+        self.failures.add((name, record.node))
+        limit = self.thresholds.get(name)
+        key = "detected.no_threshold" if not limit else "detected" if count < limit else "detected.threshold"
+        return Claim(key, RESULT, (name,), (record.node,), {"failures": count, "limit": limit})
 
-    def on_attribute(self, record: records.AttributeRecord) -> Caption | None:
+    def on_attribute(self, record: records.AttributeRecord) -> Claim | None:
         """Caption a changed node attribute if a rule refers to it."""
         name, value = record.name, record.value
         if name == "shutdown" and value is not None:
             self.leaving.add(record.node)
         if value is None or name not in self.context.attributes:
             return None
-        return Caption("attribute", HINT, (), (record.node,), {"name": name, "value": value})
+        return Claim("attribute", HINT, (), (record.node,), {"name": name, "value": value})
 
-    def on_dc_elected(self, record: records.DcElectionRecord) -> Caption | None:
+    def on_dc_elected(self, record: records.DcElectionRecord) -> Claim | None:
         """Caption a DC election. Elections after the first are omitted while a node is leaving.
 
         A rebooting node that is elected before it has seen another node is reported as up again.
@@ -253,127 +212,132 @@ class EventCaptioner:
         is_first, self.has_dc = not self.has_dc, True
         if record.node in self.rebooting:
             self.rebooting.remove(record.node)
-            return Caption("rebooted", STEP, (), (record.node,))
+            return Claim("rebooted", STEP, (), (record.node,))
         if self.leaving and not is_first:
             return None
-        return Caption("dc_elected", STEP if is_first else HINT, (), (record.node,))
+        return Claim("dc_elected", STEP if is_first else HINT, (), (record.node,))
 
-    def on_fencing(self, record: records.FenceRequestRecord) -> Caption:
+    def on_fencing(self, record: records.FenceRequestRecord) -> Claim:
         """Caption the start of fencing."""
-        return Caption("fencing", STEP, (), (record.target,), {"by": record.asker})
+        return Claim("fencing", STEP, (), (record.target,), {"by": record.asker})
 
-    def on_fenced(self, record: records.FenceSuccessRecord | records.FenceFailureRecord) -> Caption | None:
+    def on_fenced(self, record: records.FenceSuccessRecord | records.FenceFailureRecord) -> Claim | None:
         """Caption successful or failed fencing."""
         target = record.target
         if not isinstance(record, records.FenceSuccessRecord):
             # An attempt that was in progress during a manual confirmation still fails, but no longer matters.
-            return None if target in self.fenced_nodes else Caption("fencing.failed", RESULT, (), (target,))
+            return None if target in self.fenced_nodes else Claim("fencing.failed", RESULT, (), (target,))
         self.fenced_nodes.add(target)
         self._mark_off(target)
         if not record.devices:
-            return Caption("fenced.confirmed", RESULT, (), (target,))
+            return Claim("fenced.confirmed", RESULT, (), (target,))
         self.rebooting.add(target)
-        return Caption("fenced", RESULT, (), (target,))
+        return Claim("fenced", RESULT, (), (target,))
 
-    def on_fenced_alive(self, record: records.FencedAliveRecord) -> Caption:
+    def on_fenced_alive(self, record: records.FencedAliveRecord) -> Claim:
         """Caption a running node that is notified of its own fencing."""
-        return Caption("fenced.alive", RESULT, (), (record.node,))
+        return Claim("fenced.alive", RESULT, (), (record.node,))
 
-    def on_client(self, record: records.ClientRecord) -> Caption | None:
-        """Add a caption without text, so that a frame is shown when a client request fails."""
-        return Caption("", MINOR) if record.seen != OK else None
+    def on_client(self, record: records.ClientRecord) -> Claim | None:
+        """Add a claim without text, so that a frame is shown when a client request fails."""
+        return Claim("", MINOR) if record.seen != OK else None
 
-    def on_operation_begin(self, record: records.OperationStartRecord) -> Caption | None:
+    def on_operation_begin(self, record: records.OperationStartRecord) -> Claim | None:
         """Caption the beginning of a stop. Starts are captioned when they succeed."""
         name, task = record.resource, record.operation
-        if task != "stop":
+        self.operations.add((name, record.node))
+        if task != "stop" or self.context.is_background(name):
             return None
-        self.stopping.add((name, record.node))
-        return None if self.context.is_background(name) else Caption("stops", MINOR, (name,), (record.node,))
+        return Claim("stops", MINOR, (name,), (record.node,))
 
-    def on_operation_end(self, record: records.OperationRecord) -> Caption | None:
+    def on_operation_end(self, record: records.OperationRecord) -> Claim | None:
         """Caption a failed operation or a successful start, migration or promotion."""
         name, task = record.resource, record.operation
-        if task == "stop":
-            self.stopping.discard((name, record.node))
+        self.operations.discard((name, record.node))
+        if task == "stop" and not record.failed:
             self.running.get(name, set()).discard(record.node)
         if record.failed:
-            self.faulty_nodes.add(record.node)
+            self.failures.add((name, record.node))
             if task not in REPORTED_OPERATIONS:
                 return None
             has_own_message = task in ("start", "stop")
             key, values = (f"failed.{task}", {}) if has_own_message else ("failed.other", {"task": task})
-            return Caption(key, RESULT, (name,), (record.node,), values)
+            return Claim(key, RESULT, (name,), (record.node,), values)
         if task in ("start", "migrate_from"):
-            key = "migrated" if task == "migrate_from" else self._classify_start(name, record.node)
-            return Caption(key, HINT if self.context.is_background(name) else RESULT, (name,), (record.node,))
-        return Caption("promoted", RESULT, (name,), (record.node,)) if task == "promote" else None
+            key = self._classify_start(name, record.node)
+            key = "migrated" if task == "migrate_from" else key
+            return Claim(key, HINT if self.context.is_background(name) else RESULT, (name,), (record.node,))
+        return Claim("promoted", RESULT, (name,), (record.node,)) if task == "promote" else None
 
     def _classify_start(self, name: str, node: str) -> str:
-        """Track a start and return its message key."""
+        """Track a start and return its message key.
+
+        A move is a failover only if the previous node was lost, or if the resource or its group failed there.
+        """
         elsewhere = self.running.get(name, set()) - {node}
         before = self.last_nodes.get(name, frozenset())
         self.running.setdefault(name, set()).add(node)
         self.last_nodes[name] = frozenset((node,))
+        is_lost = any((name, old, node) in self.lost for old in before)
+        self.lost = {item for item in self.lost if item[0] != name}
+        self.failures.discard((name, node))
         if node in before:
             return "restarted"
         if not before or self.context.is_background(name):
             return "started"
         if elsewhere:
-            return "also_started"
-        return "moved" if before.isdisjoint(self.lost_nodes | self.faulty_nodes) else "failed_over"
+            return "also_started" if is_lost else "started"
+        has_failed = any(old in before and self.context.is_same_group(name, other) for other, old in self.failures)
+        return "failed_over" if is_lost or has_failed else "moved"
 
     def _mark_off(self, node: str) -> None:
         """Record that a node no longer runs any resources."""
         self.membership.remove(node)
-        self.lost_nodes.add(node)
-        for nodes in self.running.values():
+        self.operations = {item for item in self.operations if item[1] != node}
+        for name, nodes in self.running.items():
+            self.lost.update((name, node, other) for other in self.nodes if node in nodes)
             nodes.discard(node)
 
-    def on_cleanup(self, record: records.CleanupRecord) -> Caption:
+    def on_cleanup(self, record: records.CleanupRecord) -> Claim:
         """Caption a cleanup or a refresh, both of which delete the history of a resource."""
-        return Caption("cleanup", CAUSE, (record.resource,), (record.node,))
+        self.failures.discard((record.resource, record.node))
+        return Claim("cleanup", CAUSE, (record.resource,), (record.node,))
 
-    def on_double_mount(self, record: records.DoubleMountRecord) -> Caption:
+    def on_double_mount(self, record: records.DoubleMountRecord) -> Claim:
         """Caption a file system that is mounted on two nodes."""
-        return Caption("double_mount", RESULT, (), tuple(sorted(record.nodes)), {"device": record.device})
+        return Claim("double_mount", RESULT, (), tuple(sorted(record.nodes)), {"device": record.device})
 
-    def on_split_brain(self, record: SplitBrainRecord) -> Caption:
+    def on_split_brain(self, record: SplitBrainRecord) -> Claim:
         """Caption replicated data that has diverged."""
-        return Caption("data_diverged", RESULT, (record.resource,), tuple(sorted(record.nodes)))
+        return Claim("data_diverged", RESULT, (record.resource,), tuple(sorted(record.nodes)))
 
 
-def caption_failure(resource: str, node: str, failures: int, context: CaptionContext) -> Caption:
-    """Caption a failed monitor that raised the fail count to `failures`."""
-    limit = context.thresholds.get(resource)
-    if not limit:
-        key = "detected.no_threshold"
-    elif failures < limit:
-        key = "detected"
-    else:
-        key = "detected.threshold"
-    return Caption(key, RESULT, (resource,), (node,), {"failures": failures, "limit": limit})
+def drop_outdated_count(claim: Claim, view: ClusterView) -> Claim:
+    """Remove the fail count from the claim of a failure if the view next to it shows another count."""
+    if "failures" not in claim.values or claim.key.endswith(".threshold"):
+        return claim
+    counts = {
+        item.fail_counts.get(node) for item in view.resources if item.id in claim.resources for node in claim.nodes
+    }
+    return claim if counts == {claim.values["failures"]} else replace(claim, key="failure.no_count", values={})
 
 
-def caption_misplaced_server(view: ClusterView) -> Caption | None:
+def caption_misplaced_server(view: ClusterView) -> Claim | None:
     """Explain that the website is down because its address and its web server are on different nodes, if they are."""
     if view.client is None or not (name := view.client.misplaced):
         return None
     nodes = next(resource.running for resource in view.resources if resource.id == name)
-    return Caption("result.apart", CAUSE, (name,), nodes, {"holder": view.client.servers}, view.time)
+    return Claim("result.apart", CAUSE, (name,), nodes, {"holder": view.client.servers}, view.time)
 
 
-def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Caption:
+def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Claim:
     """Caption a split into partitions."""
     if len(partitions) > 2:
-        return Caption("split.multiple", STEP, values={"count": len(partitions)})
+        return Claim("split.multiple", STEP, values={"count": len(partitions)})
     first, second = partitions
-    return Caption("split", STEP, values={"one": first, "other": second})
+    return Claim("split", STEP, values={"one": first, "other": second})
 
 
-START_KEYS: Final = ("started", "restarted", "failed_over", "moved", "also_started", "migrated")
-SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
-"""The caption keys for events that cause a node to leave the cluster cleanly."""
 REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")
 """The operations whose failure is captioned. Failed probes and monitors appear as fail counts."""
 
@@ -384,7 +348,7 @@ RESET_REASONS: Final[Mapping[str, str]] = {
 }
 """Maps each reason for an sbd watchdog reset to its message key suffix."""
 
-_HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Caption | None]] = {
+_HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Claim | None]] = {
     records.KillRecord: EventCaptioner.on_killed,
     records.FaultRecord: EventCaptioner.on_fault,
     records.PanicRecord: EventCaptioner.on_reset,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import groupby
 from math import ceil
 from typing import Final
@@ -11,14 +11,14 @@ from typing import Final
 from hasim.cluster import Simulation, World
 from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
-from hasim.views.animation.captions import HINT, START_KEYS, STEP, Caption
+from hasim.views.animation.claims import HINT, START_KEYS, STEP, Claim
 from hasim.views.animation.narrative import Narrative
 from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster import ClusterView, InstanceView
 from hasim.views.diagram_data import EventData, MessageData, SceneEventData
 
 SAME_EVENT_MS: Final = 1000
-"""The simulated time within which consecutive similar captions form one event."""
+"""The simulated time within which consecutive similar claims form one event."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +54,8 @@ class AnimationEvent:
     messages : tuple of DrawnMessage
     stopped : tuple of InstanceView
         Instances that have stopped and are drawn grayed out.
+    claim : Claim or None
+        The statement that `text` was formatted from.
     """
 
     time: int
@@ -63,6 +65,7 @@ class AnimationEvent:
     view: ClusterView | None = None
     messages: tuple[DrawnMessage, ...] = ()
     stopped: tuple[InstanceView, ...] = ()
+    claim: Claim | None = field(default=None, repr=False)
 
     def to_json(self, lang: str) -> EventData | SceneEventData:
         """Serialize the event as the fields that differ from its frame, with labels in `lang`."""
@@ -78,25 +81,25 @@ class AnimationEvent:
         return SceneEventData({**serialize_view(self.view, lang, self.stopped), **event})
 
 
-def list_messages(captions: Iterable[Caption]) -> Iterator[DrawnMessage]:
-    """Yield the messages that explain the captions."""
-    for caption in captions:
-        if caption.key.startswith("detected"):
-            yield from (DrawnMessage("monitor", node, name) for node in caption.nodes for name in caption.resources)
-        elif caption.key == "token_lost":
-            yield from (DrawnMessage("token", node) for node in caption.nodes)
+def list_messages(claims: Iterable[Claim]) -> Iterator[DrawnMessage]:
+    """Yield the messages that explain the claims."""
+    for claim in claims:
+        if claim.key.startswith("detected"):
+            yield from (DrawnMessage("monitor", node, name) for node in claim.nodes for name in claim.resources)
+        elif claim.key == "token_lost":
+            yield from (DrawnMessage("token", node) for node in claim.nodes)
 
 
-def mention_fence_delay(caption: Caption, view: ClusterView | None) -> Caption:
-    """Add the delay, which decides a fence race, to the caption of a fencing request that has to wait."""
-    for fencing in view.mechanisms.fencing if view and caption.key == "fencing" else ():
-        if (fencing.target,) == caption.nodes and fencing.countdown and fencing.countdown.kind == "delay":
-            values = {**caption.values, "seconds": ceil(fencing.countdown.left / 1000)}
-            return replace(caption, key="fencing.delayed", values=values)
-    return caption
+def mention_fence_delay(claim: Claim, view: ClusterView | None) -> Claim:
+    """Add the delay, which decides a fence race, to the claim of a fencing request that has to wait."""
+    for fencing in view.mechanisms.fencing if view and claim.key == "fencing" else ():
+        if (fencing.target,) == claim.nodes and fencing.countdown and fencing.countdown.kind == "delay":
+            values = {**claim.values, "seconds": ceil(fencing.countdown.left / 1000)}
+            return replace(claim, key="fencing.delayed", values=values)
+    return claim
 
 
-def caption_client_records(narrative: Narrative) -> Iterator[Caption]:
+def caption_client_records(narrative: Narrative) -> Iterator[Claim]:
     """Caption each change in the response that the client gets."""
     # The last request may be older than the view.
     seen = narrative.first.client.result if narrative.first.client else ""
@@ -104,31 +107,31 @@ def caption_client_records(narrative: Narrative) -> Iterator[Caption]:
         for count, record in enumerate(step.records, 1):
             if isinstance(record, ClientRecord) and record.seen != seen:
                 seen = record.seen
-                yield Caption(f"availability.{seen}", HINT, time=record.time, step=number, event_count=count)
+                yield Claim(f"availability.{seen}", HINT, time=record.time, step=number, event_count=count)
 
 
-def merge_events(captions: Sequence[Caption]) -> Iterator[Caption]:
-    """Yield one caption per event in chronological order. Consecutive similar captions become the last one."""
-    ordered = sorted((caption for caption in captions if caption.key), key=lambda caption: caption.time)
-    for _, run in groupby(ordered, key=lambda caption: caption.key in START_KEYS or caption.key):
-        merged: list[Caption] = []
-        for caption in run:
-            recent = (other for other in merged if caption.time - other.time < SAME_EVENT_MS)
-            similar = next((other for other in recent if other.merge(caption)), None)
+def merge_events(claims: Sequence[Claim]) -> Iterator[Claim]:
+    """Yield one claim per event in chronological order. Consecutive similar claims become the last one."""
+    ordered = sorted((claim for claim in claims if claim.key), key=lambda claim: claim.time)
+    for _, run in groupby(ordered, key=lambda claim: claim.key in START_KEYS or claim.key):
+        merged: list[Claim] = []
+        for claim in run:
+            recent = (other for other in merged if claim.time - other.time < SAME_EVENT_MS)
+            similar = next((other for other in recent if other.merge(claim)), None)
             merged = [
                 *(other for other in merged if other is not similar),
-                (similar and similar.merge(caption)) or caption,
+                (similar and similar.merge(claim)) or claim,
             ]
         yield from merged
 
 
-def find_token_loss(world: World, view: ClusterView, end: int) -> tuple[Caption, World] | None:
-    """Return the caption and state of a token timeout that expires before `end`. The timeout leaves no record."""
+def find_token_loss(world: World, view: ClusterView, end: int) -> tuple[Claim, World] | None:
+    """Return the claim and state of a token timeout that expires before `end`. The timeout leaves no record."""
     timers = {node: timer.left for node, timer in view.mechanisms.membership.items() if timer.kind == "token"}
     if not timers or world.time + max(timers.values()) >= end:
         return None
     later = advance_world(world, max(timers.values()))
-    return Caption("token_lost", STEP, nodes=tuple(sorted(timers)), time=later.time), later
+    return Claim("token_lost", STEP, nodes=tuple(sorted(timers)), time=later.time), later
 
 
 def advance_world(world: World, milliseconds: int) -> World:

@@ -5,16 +5,17 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from itertools import pairwise
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from hasim.cluster import World
+from hasim.cluster.status.records import MembershipRecord
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.captions import HINT, MINOR, RESULT, START_KEYS, STEP, Caption
+from hasim.views.animation.captions import drop_outdated_count
+from hasim.views.animation.claims import HINT, RESULT, START_KEYS, Claim
 from hasim.views.animation.events import (
     AnimationEvent,
     DrawnMessage,
@@ -26,6 +27,7 @@ from hasim.views.animation.events import (
     merge_events,
 )
 from hasim.views.animation.headline import compose_headline
+from hasim.views.animation.keyframes import LONG_GAP_MS, MINOR_MERGE_MS, Keyframe, select_keyframes
 from hasim.views.animation.log_lines import LogIndex, format_clock
 from hasim.views.animation.narrative import Narrative, build_narrative, locate_resources
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, format_sentences, select_fitting
@@ -33,148 +35,6 @@ from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster import MEMBER_STATES, ClusterView, InstanceView
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram_data import FrameData
-
-MAX_KEYFRAMES: Final = 8
-MINOR_MERGE_MS: Final = 300
-"""The simulated time within which a minor caption shares a neighboring keyframe."""
-LONG_GAP_MS: Final = 1000
-"""The threshold for a long gap. A slower stop gets its own keyframe, and a hint's effect must follow sooner."""
-MERGE_WINDOW_MS: Final = 3000
-"""The simulated time within which similar captions are merged."""
-MAX_SEPARATE_STARTS: Final = 3
-"""The maximum number of consecutive starts that get separate keyframes."""
-
-
-@dataclass(frozen=True, slots=True)
-class Keyframe:
-    """A group of captions that share one frame. The frame shows the state at the last caption."""
-
-    captions: tuple[Caption, ...]
-
-    @property
-    def time(self) -> int:
-        """The simulated time in milliseconds."""
-        return self.captions[-1].time
-
-    @property
-    def step(self) -> int:
-        """The index of the step."""
-        return self.captions[-1].step
-
-    @property
-    def event_count(self) -> int | None:
-        """The number of the step's events up to the keyframe, or None for the end of the step."""
-        return self.captions[-1].event_count
-
-    @property
-    def priority(self) -> int:
-        """The highest priority of the captions."""
-        return max(caption.priority for caption in self.captions)
-
-
-def select_keyframes(captions: Sequence[Caption]) -> list[Keyframe]:
-    """Return the keyframes in chronological order."""
-    return _limit_keyframes(_group_by_time(list(_drop_isolated_hints(_merge_similar(captions)))))
-
-
-def _merge_similar(captions: Sequence[Caption]) -> list[Caption]:
-    """Merge similar captions, but keep a few consecutive starts separate."""
-    result: list[Caption] = []
-    starts: list[Caption] = []
-    for caption in captions:
-        if caption.key in START_KEYS and caption.priority == RESULT:
-            starts.append(caption)
-            result.append(caption)
-            continue
-        if caption.priority > MINOR:
-            result, starts = _merge_starts(result, starts), []
-        window = MINOR_MERGE_MS if caption.priority <= MINOR else MERGE_WINDOW_MS
-        near = [other for other in result if caption.time - other.time < window or other is result[-1]]
-        similar = next((other for other in reversed(near) if other.merge(caption)), None)
-        if similar is not None:
-            result = [other for other in result if other is not similar]
-        result.append((similar.merge(caption) if similar is not None else None) or caption)
-    return _merge_starts(result, starts)
-
-
-def _merge_starts(captions: list[Caption], starts: Sequence[Caption]) -> list[Caption]:
-    """Replace a long run of starts with one caption per node, at the position of the last start."""
-    if len(starts) <= MAX_SEPARATE_STARTS:
-        return captions
-    merged: dict[tuple[str, ...], Caption] = {}
-    for caption in starts:
-        old = merged.get((caption.key, *caption.nodes))
-        merged[caption.key, *caption.nodes] = (old.merge(caption) if old is not None else None) or caption
-    replacements = [
-        replace(caption, time=starts[-1].time, step=starts[-1].step, event_count=starts[-1].event_count)
-        for caption in merged.values()
-    ]
-    if len(replacements) > MAX_SEPARATE_STARTS:
-        names = dict.fromkeys(name for caption in starts for name in caption.resources)
-        nodes = sorted({node for caption in starts for node in caption.nodes})
-        replacements = [
-            replace(starts[-1], key="started", resources=tuple(names), nodes=tuple(nodes), is_spread=len(nodes) > 1)
-        ]
-    result: list[Caption] = []
-    for caption in captions:
-        if caption is starts[-1]:
-            result += replacements
-        elif not any(caption is other for other in starts):
-            result.append(caption)
-    return result
-
-
-def _drop_isolated_hints(captions: Sequence[Caption]) -> Iterator[Caption]:
-    """Drop hints that are not promptly followed by another caption. Keep them if there is no STEP or RESULT caption."""
-    keep_all = not any(caption.priority in (STEP, RESULT) for caption in captions)
-    for index, caption in enumerate(captions):
-        following = next((other for other in captions[index + 1 :] if other.priority != HINT), None)
-        has_consequence = following is not None and following.time - caption.time < LONG_GAP_MS
-        if caption.priority != HINT or keep_all or has_consequence:
-            yield caption
-
-
-def _group_by_time(captions: Sequence[Caption]) -> list[Keyframe]:
-    """Group simultaneous captions into keyframes. Minor captions are added to an adjacent keyframe or dropped."""
-    keyframes: list[Keyframe] = []
-    pending_stop: Caption | None = None
-    for index, caption in enumerate(captions):
-        last = keyframes[-1] if keyframes else None
-        gap = caption.time - last.time if last is not None else LONG_GAP_MS
-        if caption.priority > MINOR:
-            pending_stop = None
-            if last is not None and (gap < 50 or (last.priority <= MINOR and gap < MINOR_MERGE_MS)):
-                major = tuple(other for other in last.captions if other.priority > MINOR)
-                keyframes[-1] = Keyframe((*major, caption))
-            else:
-                keyframes.append(Keyframe((caption,)))
-        elif caption.key:  # Show a stop only if it is slow or affects clients.
-            pending_stop = caption
-            next_time = captions[index + 1].time if index + 1 < len(captions) else caption.time
-            if gap >= MINOR_MERGE_MS and next_time - caption.time >= LONG_GAP_MS and captions[index + 1].key:
-                keyframes.append(Keyframe((caption,)))
-                pending_stop = None
-        elif last is not None and gap < MINOR_MERGE_MS:
-            keyframes[-1] = Keyframe((*last.captions, caption))
-        else:
-            keyframes.append(Keyframe((pending_stop, caption) if pending_stop is not None else (caption,)))
-            pending_stop = None
-    return keyframes
-
-
-def _limit_keyframes(keyframes: list[Keyframe]) -> list[Keyframe]:
-    """Keep at most `MAX_KEYFRAMES`, dropping low-priority and repeated keyframes first, then closely spaced ones."""
-    while len(keyframes) > MAX_KEYFRAMES:
-        gaps = [0, *(b.time - a.time for a, b in pairwise(keyframes))]
-        keys = [tuple(caption.key for caption in keyframe.captions) for keyframe in keyframes]
-        rank = {
-            index: (keyframe.priority - 3 * (keys[index] in keys[:index]), gaps[index])
-            for index, keyframe in enumerate(keyframes[:-1])
-            if index
-        }
-        del keyframes[min(rank, key=lambda index: rank[index])]
-    return keyframes
-
 
 STEP_END_MS: Final = 300
 """If a step's last keyframe is within this simulated time of the step's end, it shows the final state."""
@@ -205,6 +65,8 @@ class AnimationFrame:
     events : tuple of AnimationEvent
         What has happened since the previous frame, in chronological order.
     messages : tuple of DrawnMessage
+    claims : tuple of Claim
+        The statements that `text` was formatted from.
     """
 
     view: ClusterView
@@ -213,6 +75,7 @@ class AnimationFrame:
     stopped: tuple[InstanceView, ...] = ()
     events: tuple[AnimationEvent, ...] = ()
     messages: tuple[DrawnMessage, ...] = ()
+    claims: tuple[Claim, ...] = field(default=(), repr=False)
 
     def to_json(self, lang: str) -> FrameData:
         """Serialize the frame for the cluster view, with labels in `lang`."""
@@ -287,15 +150,15 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     if not steps:
         return build_still(before)
     narrative = build_narrative(before, steps)
-    keyframes = _limit_replay(select_keyframes(narrative.captions))
-    captions = [*narrative.captions, *caption_client_records(narrative)]
-    replay = _Replay(narrative, keyframes, list(merge_events(captions)))
+    keyframes = _limit_replay(select_keyframes(narrative.claims))
+    claims = [*narrative.claims, *caption_client_records(narrative)]
+    replay = _Replay(narrative, keyframes, list(merge_events(claims)))
     pairs = _drop_unchanged(keyframes, [replay.build_keyframe_view(keyframe) for keyframe in keyframes], narrative)
     summary = compose_headline(narrative, lang).text
     if not pairs:
         return build_still(steps[-1].world, summary)
-    captions = list(merge_events([*captions, *_caption_quorum_losses(pairs, narrative.first)]))
-    events = replay.attach_views(captions, narrative.last.time)
+    claims = list(merge_events([*claims, *_caption_quorum_losses(pairs, narrative)]))
+    events = replay.attach_views(claims, narrative.last.time)
     frames = list(_build_frames(pairs, narrative, lang))
     frames = _add_events(frames, [keyframe for keyframe, _ in pairs], events, narrative, lang)
     return ClusterAnimation(tuple(_assign_durations(_add_stopped_instances(frames), lang)), summary or frames[-1].text)
@@ -304,7 +167,7 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
 def build_first_frame(before: World, steps: Sequence[Step], lang: str) -> AnimationFrame:
     """Build only the first frame of an animation. For a short command, the final state is used to avoid a replay."""
     narrative = build_narrative(before, steps)
-    for keyframe in select_keyframes(narrative.captions)[:1]:
+    for keyframe in select_keyframes(narrative.claims)[:1]:
         step = steps[keyframe.step]
         world = step.world
         if keyframe.event_count is not None and world.time - keyframe.time >= LONG_GAP_MS:
@@ -327,9 +190,9 @@ def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
 
 
 class _Replay:
-    """The states of the cluster at the keyframes and, within the limits, at all other captions of a narrative."""
+    """The states of the cluster at the keyframes and, within the limits, at all other claims of a narrative."""
 
-    def __init__(self, narrative: Narrative, keyframes: Sequence[Keyframe], captions: Sequence[Caption]) -> None:
+    def __init__(self, narrative: Narrative, keyframes: Sequence[Keyframe], claims: Sequence[Claim]) -> None:
         self._steps = steps = narrative.steps
         last_in_step = {keyframe.step: keyframe for keyframe in keyframes}.values()
         self._at_end = [
@@ -338,7 +201,7 @@ class _Replay:
             if keyframe is keyframes[-1] or steps[keyframe.step].world.time - keyframe.time < STEP_END_MS
         ]
         wanted = {(item.step, item.event_count) for item in keyframes if item.event_count and item not in self._at_end}
-        extended = wanted | {(item.step, item.event_count) for item in captions[:-1] if item.event_count}
+        extended = wanted | {(item.step, item.event_count) for item in claims[:-1] if item.event_count}
         if len(extended) <= MAX_EVENT_VIEWS and sum(dict(sorted(extended)).values()) <= MAX_REPLAYED_EVENTS:
             wanted = extended
         self._worlds: dict[tuple[int, int | None], World] = {}
@@ -359,15 +222,15 @@ class _Replay:
         world = None if keyframe in self._at_end else self._worlds.get((keyframe.step, keyframe.event_count))
         return self._build_view(world or self._steps[keyframe.step].world)
 
-    def attach_views(self, captions: Sequence[Caption], end: int) -> Iterator[tuple[Caption, ClusterView | None]]:
-        """Pair chronological captions with their states, and insert the token timeouts between them."""
-        for caption, next_time in zip(captions, [*(other.time for other in captions[1:]), end], strict=False):
-            world = self._worlds.get((caption.step, caption.event_count))
-            if caption is captions[-1]:
+    def attach_views(self, claims: Sequence[Claim], end: int) -> Iterator[tuple[Claim, ClusterView | None]]:
+        """Pair chronological claims with their states, and insert the token timeouts between them."""
+        for claim, next_time in zip(claims, [*(other.time for other in claims[1:]), end], strict=False):
+            world = self._worlds.get((claim.step, claim.event_count))
+            if claim is claims[-1]:
                 world = self._steps[-1].world
-            elif world and caption.key in ("fenced", "dc_elected"):  # The CIB records the result a moment later.
+            elif world and claim.key in ("fenced", "dc_elected"):  # The CIB records the result a moment later.
                 world = advance_world(world, min(MINOR_MERGE_MS, max(0, next_time - world.time - 1)))
-            yield caption, self._build_view(world) if world else None
+            yield claim, self._build_view(world) if world else None
             if world and (loss := find_token_loss(world, self._build_view(world), next_time)):
                 yield loss[0], build_cluster_view(loss[1])
 
@@ -375,25 +238,26 @@ class _Replay:
 def _add_events(
     frames: Sequence[AnimationFrame],
     keyframes: Sequence[Keyframe],
-    events: Iterable[tuple[Caption, ClusterView | None]],
+    events: Iterable[tuple[Claim, ClusterView | None]],
     narrative: Narrative,
     lang: str,
 ) -> list[AnimationFrame]:
     """Add each event to the first frame that shows its effect."""
     world, times = narrative.steps[-1].world, [keyframe.time for keyframe in keyframes[:-1]]
     logs, listed = LogIndex(narrative.before, world), defaultdict(list)
-    for caption, view in events:
-        clock = format_clock(world, caption.time)
-        text = format_sentence([mention_fence_delay(caption, view)], narrative.context, lang)
-        event = AnimationEvent(caption.time, clock, text, logs.find_line(caption), view, (*list_messages([caption]),))
-        listed[bisect_left(times, caption.time)].append(event)
+    for claim, view in events:
+        clock = format_clock(world, claim.time)
+        stated = mention_fence_delay(claim, view)
+        text, messages = format_sentence([stated], narrative.context, lang), tuple(list_messages([claim]))
+        event = AnimationEvent(claim.time, clock, text, logs.find_line(claim), view, messages, claim=stated)
+        listed[bisect_left(times, claim.time)].append(event)
     return [replace(frame, events=tuple(listed[index])) for index, frame in enumerate(frames)]
 
 
-def _caption_quorum_losses(pairs: Sequence[tuple[Keyframe, ClusterView]], first: ClusterView) -> Iterator[Caption]:
+def _caption_quorum_losses(pairs: Sequence[tuple[Keyframe, ClusterView]], narrative: Narrative) -> Iterator[Claim]:
     """Caption the keyframes at which nodes have lost quorum."""
-    for old, (keyframe, new) in zip([first, *(view for _, view in pairs)], pairs, strict=False):
-        for change in _caption_view_changes(old, new, keyframe):
+    for old, (keyframe, new) in zip([narrative.first, *(view for _, view in pairs)], pairs, strict=False):
+        for change in _caption_view_changes(old, new, keyframe, narrative):
             if change.key == "quorum.lost":
                 yield replace(change, time=keyframe.time, step=keyframe.step, event_count=keyframe.event_count)
 
@@ -405,7 +269,7 @@ def _drop_unchanged(
     pairs: list[tuple[Keyframe, ClusterView]] = []
     for keyframe, new in zip(keyframes, views, strict=True):
         old = pairs[-1][1] if pairs else narrative.first
-        if any(caption.key for caption in keyframe.captions) or _is_served(old) != _is_served(new):
+        if any(claim.key for claim in keyframe.claims) or _is_served(old) != _is_served(new):
             pairs.append((keyframe, new))
     return [*pairs[:-1], (pairs[-1][0], narrative.last)] if pairs else []
 
@@ -422,63 +286,71 @@ def _build_frames(
     old = narrative.first
     for index, (keyframe, new) in enumerate(keyframes):
         locations = locate_resources(new)
-        captions = [part for caption in keyframe.captions if caption.key for part in _reconcile(caption, locations)]
-        changes = [replace(change, time=keyframe.time) for change in _caption_view_changes(old, new, keyframe)]
+        claims = [part for claim in keyframe.claims if claim.key for part in _reconcile(claim, locations)]
+        claims = [drop_outdated_count(claim, new) for claim in claims]
+        changes = [replace(item, time=keyframe.time) for item in _caption_view_changes(old, new, keyframe, narrative)]
         gap = keyframe.time - keyframes[index - 1][0].time if index else 0
-        text = _format_frame_text([*captions, *changes], gap, narrative.context, lang)
-        yield AnimationFrame(new, text, messages=() if new is narrative.last else tuple(list_messages(captions)))
+        text, stated = _format_frame_text([*claims, *changes], gap, narrative.context, lang)
+        messages = () if new is narrative.last else tuple(list_messages(claims))
+        yield AnimationFrame(new, text, messages=messages, claims=tuple(stated))
         old = new
 
 
-def _reconcile(caption: Caption, locations: Mapping[str, frozenset[str]]) -> Iterator[Caption]:
-    """Split and reword the caption of a start so that it agrees with the `locations` in its frame."""
-    if caption.key not in START_KEYS or caption.is_spread:
-        yield caption
+def _reconcile(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterator[Claim]:
+    """Split and reword the claim of a start so that it agrees with the `locations` in its frame."""
+    if claim.key not in START_KEYS or claim.is_spread:
+        yield claim
         return
     groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}
-    for name in caption.resources:
+    for name in claim.resources:
         running_on = locations.get(name, frozenset())
-        running = tuple(node for node in caption.nodes if node in running_on)
-        stopped = tuple(node for node in caption.nodes if node not in running_on)
-        is_sole = caption.key == "also_started" and running_on <= {*running}
-        for key, nodes in (("failed_over" if is_sole else caption.key, running), ("ran_briefly", stopped)):
+        running = tuple(node for node in claim.nodes if node in running_on)
+        stopped = tuple(node for node in claim.nodes if node not in running_on)
+        is_sole = claim.key == "also_started" and running_on <= {*running}
+        for key, nodes in (("failed_over" if is_sole else claim.key, running), ("ran_briefly", stopped)):
             if nodes:
                 groups.setdefault((key, nodes), []).append(name)
     for (key, nodes), names in groups.items():
-        yield replace(caption, key=key, resources=tuple(names), nodes=nodes)
+        yield replace(claim, key=key, resources=tuple(names), nodes=nodes)
 
 
-def _format_frame_text(captions: Sequence[Caption], gap: int, context: CaptionContext, lang: str) -> str:
-    """Format the most important captions that fit. `gap` is the time since the previous frame."""
+def _format_frame_text(
+    claims: Sequence[Claim], gap: int, context: CaptionContext, lang: str
+) -> tuple[str, list[Claim]]:
+    """Select the most important claims that fit, and format them. `gap` is the time since the previous frame."""
 
-    def format_text(selected: Sequence[Caption]) -> str:
-        text = format_sentences((caption for caption in captions if caption in selected), context, lang)
+    def format_text(selected: Sequence[Claim]) -> str:
+        text = format_sentences((claim for claim in claims if claim in selected), context, lang)
         return (
             translate("caption.later", lang, seconds=round(gap / 1000), text=text)
             if gap >= MIN_REPORTED_GAP_MS
             else text
         )
 
-    ranked = sorted(captions, key=lambda caption: -caption.priority)
-    return format_text(
-        select_fitting(ranked[:1], ranked, lambda selected: measure_width(format_text(selected)) <= MAX_WIDTH)
-    )
+    ranked = sorted(claims, key=lambda claim: -claim.priority)
+    stated = select_fitting(ranked[:1], ranked, lambda selected: measure_width(format_text(selected)) <= MAX_WIDTH)
+    return format_text(stated), stated
 
 
-def _caption_view_changes(old: ClusterView, new: ClusterView, keyframe: Keyframe) -> Iterator[Caption]:
+def _caption_view_changes(
+    old: ClusterView, new: ClusterView, keyframe: Keyframe, narrative: Narrative
+) -> Iterator[Claim]:
     """Caption the differences between two views. Quorum is ignored for nodes that join, whose votes count later."""
-    joined = {node for item in keyframe.captions if item.key in ("joined", "cluster_formed") for node in item.nodes}
+    joined = {node for item in keyframe.claims if item.key in ("joined", "cluster_formed") for node in item.nodes}
     dead = [
         {(item.node.name, item.resource.id) for item in view.instances if item.state == "dead"} for view in (old, new)
     ]
     members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
     if any(node in members for node, _ in dead[1] - dead[0]):
-        yield Caption("undetected.workers" if new.client and new.client.is_served_by_workers else "undetected", HINT)
+        yield Claim("undetected.workers" if new.client and new.client.is_served_by_workers else "undetected", HINT)
     quorate = {node.name for node in old.nodes if node.quorate} - joined
+    # Pacemaker also reports no quorum while it starts, although the node has lost no member.
+    changes = (item for step in narrative.steps for item in step.records if isinstance(item, MembershipRecord))
+    quorate &= {change.node for change in changes if change.left and change.time <= new.time}
     if lost := tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate):
-        yield Caption("quorum.lost", RESULT, nodes=lost)
+        yield Claim("quorum.lost", RESULT, nodes=lost)
     if new.client is not None and _is_served(old) != _is_served(new):
-        yield Caption(f"availability.{new.client.result}", HINT)
+        yield Claim(f"availability.{new.client.result}", HINT)
 
 
 def _find_stopped(views: Sequence[ClusterView]) -> Iterator[tuple[InstanceView, ...]]:

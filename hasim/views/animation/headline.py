@@ -1,7 +1,8 @@
 """Compose a headline for a sequence of steps, with one sentence for the cause and one for the result.
 
-The first sentence selects from the events and keeps their order. The second describes the final state. Clauses are
-added by priority for as long as the headline fits into two lines.
+A headline tells only the last episode, and says so if there were others. The first sentence selects from its events
+and keeps their order. The second describes the final state. Claims are added by priority for as long as the headline
+fits into two lines.
 """
 
 from __future__ import annotations
@@ -16,29 +17,24 @@ from hasim.i18n import join_sentences
 from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
 from hasim.views.animation.caption_context import MAX_NAMES, CaptionContext
-from hasim.views.animation.captions import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Caption
+from hasim.views.animation.captions import drop_outdated_count
+from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
+from hasim.views.animation.episodes import find_last_episode
 from hasim.views.animation.narrative import Narrative, build_narrative
-from hasim.views.animation.results import describe_client_impact, list_results, merge_results
+from hasim.views.animation.results import RUNNING_KEYS, find_client_impact, list_results, merge_results
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
-MAX_SETTINGS: Final = 2
-"""The maximum number of option and constraint changes to describe. Beyond this, only the count is reported."""
-SETTING_KEYS: Final = (
-    "set",
-    "unset",
-    "resource.set",
-    "resource.unset",
-    "constraint.added",
-    "constraint.removed",
-    "changed",
-)
+SETTING_KEYS: Final = ("set", "unset", "resource.", "node.set", "node.unset", "constraint.", "changed", "cleanup")
+"""The key prefixes of the causes that are left out first."""
+DOWN_KEYS: Final = ("reset", "fault.power-off", "fault.broken", "fault.crash")
+"""The key prefixes of the events that stop a machine without warning."""
 REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
 """The prefixes of the events that explain how a cause led to the result."""
 REACTION: Final = RESULT + 1
 MONITOR_KEYS: Final = {
     "detected": "failure",
-    "detected.no_threshold": "failure.no_threshold",
+    "detected.no_threshold": "failure.no_count",
     "detected.threshold": "failure.threshold",
 }
 """The keys of the shorter messages that headlines use for failed monitors."""
@@ -46,11 +42,17 @@ MONITOR_KEYS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Headline:
-    """The text of a headline, and the captions in each of its two sentences."""
+    """The text of a headline, and the claims in each of its two sentences.
+
+    `impact` is the closing remark about the website. `is_abridged` is true if
+    the text says that it leaves out earlier episodes.
+    """
 
     text: str
-    causes: Sequence[Caption]
-    results: Sequence[Caption]
+    causes: Sequence[Claim]
+    results: Sequence[Claim]
+    impact: Claim | None = None
+    is_abridged: bool = False
 
 
 def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
@@ -83,58 +85,82 @@ def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
 
 def compose_headline(narrative: Narrative, lang: str) -> Headline:
     """Return the most detailed headline that fits and has all essential clauses, falling back to the most compact."""
-    causes, results = _list_causes(narrative), list_results(narrative)
+    episode = find_last_episode(narrative)
+    causes, results, is_abridged = _list_causes(episode), list_results(episode, narrative), episode is not narrative
+    if causes and not causes[0].key.startswith("fail"):  # Merged failures are dated at the last one.
+        results = [
+            replace(item, key="result.running") if item.key in RUNNING_KEYS and item.time < causes[0].time else item
+            for item in results
+        ]
     if not causes and not results:
         return Headline("", (), ())
-    impact, candidates = describe_client_impact(narrative, lang), []
+    impact, candidates = find_client_impact(narrative, with_downtime=not is_abridged), []
     for across_nodes, max_names in ((False, MAX_NAMES), (True, MAX_NAMES), (True, 2), (True, 1)):
         merged = merge_results(results, across_nodes=across_nodes)
-        headline = _fit_headline(causes, merged, impact, replace(narrative.context, max_names=max_names), lang)
+        context = replace(narrative.context, max_names=max_names)
+        headline = _fit_headline(Headline("", causes, merged, impact, is_abridged), context, lang)
         omitted = sum(len(result.resources) for result in merged if result not in headline.results)
         essential = sum(cause.priority >= RESULT for cause in headline.causes)
         candidates.append(((measure_width(headline.text) > MAX_WIDTH, max_names == 1, omitted, -essential), headline))
     return min(candidates, key=lambda candidate: candidate[0])[1]
 
 
-def _fit_headline(
-    causes: Sequence[Caption], results: Sequence[Caption], impact: str, context: CaptionContext, lang: str
-) -> Headline:
+def _fit_headline(full: Headline, context: CaptionContext, lang: str) -> Headline:
     """Select the main cause, the main result, and as many other clauses as fit."""
+    causes, results = full.causes, full.results
 
-    def compose(selected: Sequence[Caption], remark: str = "") -> Headline:
+    def compose(selected: Sequence[Claim], remark: str = "") -> Headline:
+        selected = _add_rejoins(selected, results)
         first, second = ([item for item in items if item in selected] for items in (causes, results))
         sentences = [
-            format_sentence(first, context, lang, "" if second else remark),
+            format_sentence(first, context, lang, "" if second else remark, is_abridged=full.is_abridged),
             format_sentence(second, context, lang, remark),
         ]
-        return Headline(join_sentences(sentences, lang), first, second)
+        return Headline(
+            join_sentences(sentences, lang), first, second, full.impact if remark else None, full.is_abridged
+        )
 
-    def fits(selected: Sequence[Caption], remark: str = "") -> bool:
+    def fits(selected: Sequence[Claim], remark: str = "") -> bool:
         headline = compose(selected, remark)
         longest = max(len(headline.causes), len(headline.results))
-        is_simple = len(selected) <= MAX_CLAUSES and longest <= MAX_CLAUSES_PER_SENTENCE
+        is_simple = len(headline.causes) + len(headline.results) <= MAX_CLAUSES and longest <= MAX_CLAUSES_PER_SENTENCE
         return is_simple and measure_width(headline.text) <= MAX_WIDTH
 
     # Prefer the later of two equal causes, because it may have reverted the earlier one.
-    ranked = sorted([*results, *reversed(causes)], key=lambda caption: -caption.priority)
+    ranked = sorted([*results, *reversed(causes)], key=lambda claim: -claim.priority)
     main = [next(item for item in ranked if item in items) for items in (causes, results) if items]
     essential = select_fitting(main, [item for item in ranked if item.priority >= RESULT], fits)
+    impact = full.impact.format(context, lang) if full.impact else ""
     remark = impact if fits(essential, impact) else ""
     return compose(select_fitting(essential, ranked, partial(fits, remark=remark)), remark)
 
 
-def _list_causes(narrative: Narrative) -> list[Caption]:
+def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Claim]:
+    """Add the return of a node that the selected claims both take down and start a resource on."""
+    down = {node for claim in selected if claim.key.startswith((*DOWN_KEYS, "fenced")) for node in claim.nodes}
+    hosts = {node for claim in selected if claim in results and claim.resources for node in claim.nodes}
+    rejoins = (claim for claim in results if claim.key in ("joined", "cluster_formed"))
+    return [*selected, *(claim for claim in rejoins if down & hosts & set(claim.nodes))]
+
+
+def _list_causes(narrative: Narrative) -> list[Claim]:
     """Return the inputs and the decisive events in chronological order, with their priorities in the headline."""
-    causes: list[Caption] = []
-    for event in _count_settings(list(_rank_events(narrative))):
-        caption = event
+    causes: list[Claim] = []
+    running = {resource.id: resource.running for resource in narrative.last.resources}
+    for event in _rank_events(narrative):
+        claim = event
         for earlier in tuple(causes):
-            if key := _find_combined_key(earlier, event):
+            key = _find_combined_key(earlier, event)
+            if key == "failure.restart" and event.nodes[0] in running.get(event.resources[0], ()):
+                continue  # A later attempt succeeded.
+            if key:
                 causes.remove(earlier)
-                caption = replace(caption, key=key, priority=max(earlier.priority, caption.priority))
-        causes.append(caption)
-    merged: list[Caption] = []
-    for cause in causes:  # Only neighbors are merged, which preserves the order.
+                claim = replace(claim, key=key, priority=max(earlier.priority, claim.priority))
+        causes.append(claim)
+    merged: list[Claim] = []
+    for cause in (
+        drop_outdated_count(cause, narrative.last) for cause in causes
+    ):  # Only neighbors are merged, which preserves the order.
         if merged and (both := merged[-1].merge(cause)):
             merged[-1] = replace(both, priority=max(merged[-1].priority, cause.priority))
         else:
@@ -142,21 +168,21 @@ def _list_causes(narrative: Narrative) -> list[Caption]:
     return merged
 
 
-def _rank_events(narrative: Narrative) -> Iterator[Caption]:
-    """Yield the captions that may explain the result. A symptom counts as a cause only if nothing precedes it."""
+def _rank_events(narrative: Narrative) -> Iterator[Claim]:
+    """Yield the claims that may explain the result. A symptom counts as a cause only if nothing precedes it."""
     has_cause = has_started = False
     down: set[str] = set()
-    for caption in narrative.captions:
-        key = MONITOR_KEYS.get(caption.key, caption.key)
-        is_secondary = has_cause and any(map(narrative.context.is_background, caption.resources))
+    for claim in narrative.claims:
+        key = MONITOR_KEYS.get(claim.key, claim.key)
+        is_secondary = has_cause and any(map(narrative.context.is_background, claim.resources))
         has_started = has_started or key in START_KEYS
         if key == "attribute" and has_started:
             continue  # An agent sets its attributes when it starts.
-        if caption.priority == CAUSE:
-            priority = STEP if key in (*SETTING_KEYS, "cleanup") else CAUSE
-        elif caption.resources and down.issuperset(caption.resources):
+        if claim.priority == CAUSE:
+            priority = STEP if key.startswith(SETTING_KEYS) else CAUSE
+        elif claim.resources and down.issuperset(claim.resources):
             continue  # Skip the connection to a remote node that is off.
-        elif key == "fenced.confirmed" and down.issuperset(caption.nodes):
+        elif key == "fenced.confirmed" and down.issuperset(claim.nodes):
             priority = HINT
         elif key.startswith(REACTION_KEYS):
             if is_secondary:
@@ -165,7 +191,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
                 priority = REACTION
             else:
                 priority = CAUSE
-        elif caption.key in MONITOR_KEYS:
+        elif claim.key in MONITOR_KEYS:
             if is_secondary:
                 priority = MINOR
             elif has_cause:
@@ -176,14 +202,14 @@ def _rank_events(narrative: Narrative) -> Iterator[Caption]:
             priority = MINOR if has_cause else CAUSE
         else:
             continue
-        if key.startswith(("reset", "fault.power-off", "fault.broken", "fault.crash")):
-            down.update(caption.nodes)
+        if key.startswith(DOWN_KEYS):
+            down.update(claim.nodes)
         has_cause = has_cause or (priority == CAUSE and key not in ("maintenance.off", "managed"))
-        yield replace(caption, key=key, priority=priority)
+        yield replace(claim, key=key, priority=priority)
 
 
-def _find_combined_key(earlier: Caption, later: Caption) -> str:
-    """Return the message key that combines two captions, or an empty string."""
+def _find_combined_key(earlier: Claim, later: Claim) -> str:
+    """Return the message key that combines two claims, or an empty string."""
     is_same_resource = earlier.resources == later.resources
     is_same_object = is_same_resource and earlier.nodes == later.nodes
     if is_same_object and (earlier.key, later.key) == ("software.stopped", "software.started"):
@@ -204,17 +230,3 @@ def _find_combined_key(earlier: Caption, later: Caption) -> str:
         is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("constraint.removed", "constraint.added")
         is_covered = is_repeated and is_same_object and earlier.values == later.values
     return later.key if is_covered else ""
-
-
-def _count_settings(captions: list[Caption]) -> list[Caption]:
-    """Replace a long series of option and constraint changes with a count, at the position of the last change."""
-    settings = [caption for caption in captions if caption.key in SETTING_KEYS]
-    if len(settings) <= MAX_SETTINGS and sum(caption.key == "changed" for caption in settings) < 2:
-        return captions
-    count = sum(caption.values.get("count", 1) for caption in settings)
-    total = replace(settings[-1], key="changed", resources=(), values={"count": count})
-    return [
-        total if caption is settings[-1] else caption
-        for caption in captions
-        if caption is settings[-1] or caption.key not in SETTING_KEYS
-    ]

@@ -5,16 +5,20 @@ The worlds before and after the input are compared. Commands are never interpret
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.cib.secrets import mask_value
+from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster import World
 from hasim.cluster.status import records
 from hasim.cluster.status.cluster_status import get_node_cib
 from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.cluster.support.settings import SettingScope, SettingUse
+from hasim.data import load_table, split_toml
 from hasim.linux.events import ShutdownCheckDue
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
@@ -22,23 +26,38 @@ from hasim.replay.steps import Step
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
 from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.captions import CAUSE, Caption
-from hasim.views.resource_hierarchy import CONTAINERS
+from hasim.views.animation.claims import CAUSE, Claim
+from hasim.views.resource_hierarchy import list_primitives
 
-MAX_DESCRIBED_CHANGES: Final = 3
-"""The maximum number of configuration changes to describe. Beyond this, only the count is reported."""
+MAX_DESCRIBED_CHANGES: Final = 2
+"""The maximum number of configuration changes to describe. Beyond this, none is described."""
+MAX_COMMAND_MS: Final = 3000
+"""The simulated time within which the cluster sees a change that was made at the start of a command line."""
 AUTOMATIC_PROPERTIES: Final = frozenset(
     {"have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh"}
 )
 """Properties that the cluster sets itself."""
 SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
-"""The units outside the cluster software that captions mention, with their display names."""
-TRUE_VALUES: Final = frozenset({"true", "on", "yes", "y", "1"})
+"""The units outside the cluster software that claims mention, with their display names."""
+SWITCHES: Final = {
+    (changes.AttributeKind.NODE_ATTRIBUTE, "standby"): (False, ("node.standby.off", "node.standby.on")),
+    (changes.AttributeKind.NODE_ATTRIBUTE, "maintenance"): (False, ("node.maintenance.off", "node.maintenance.on")),
+    (changes.AttributeKind.PROPERTY, "maintenance-mode"): (False, ("maintenance.off", "maintenance.on")),
+    (changes.AttributeKind.META, "is-managed"): (True, ("unmanaged.enabled", "managed")),
+}
+"""The Boolean options that have their own claims, with the default value and the keys for false and true."""
+SCOPES: Final = {
+    changes.AttributeKind.PROPERTY: SettingScope.CLUSTER,
+    changes.AttributeKind.RSC_DEFAULT: SettingScope.RESOURCE,
+    changes.AttributeKind.META: SettingScope.RESOURCE,
+    changes.AttributeKind.OP_DEFAULT: SettingScope.OPERATION,
+}
+"""The kinds of attribute whose names Pacemaker defines."""
 
 
-def caption_input(before: World, step: Step, context: CaptionContext, step_index: int) -> Iterator[Caption]:
+def caption_input(before: World, step: Step, context: CaptionContext, step_index: int) -> Iterator[Claim]:
     """Caption the effects of one step's input."""
-    make = partial(Caption, priority=CAUSE, time=before.time, step=step_index, event_count=1 if step.records else None)
+    make = partial(Claim, priority=CAUSE, time=before.time, step=step_index, event_count=1 if step.records else None)
     action, after = step.input.action, step.world
     if isinstance(action, FaultAction) and _has_effect(before, action, after):
         yield _caption_fault(before, action, context, make)
@@ -63,8 +82,23 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
     for name in (viewpoint.node if (viewpoint := find_viewpoint(before)) else action.node, action.node):
         old_cib, new_cib = (_read_cib(world, name) for world in (before, after))
         if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
-            yield from caption_config_changes(old_cib, new_cib, make)
+            yield from _date_changes(caption_config_changes(old_cib, new_cib, make), old_cib, step, make)
             break
+
+
+def _date_changes(claims: list[Claim], old: Cib, step: Step, make: Callable[..., Claim]) -> Iterator[Claim]:
+    """Date the changes that a command line made only after a pause at the first transition that saw them."""
+    seen, waiting = old.configuration, list(claims)
+    for count, record in enumerate(step.records, 1):
+        if not (waiting and isinstance(record, records.TransitionRecord)) or record.cib.configuration is seen:
+            continue
+        seen = record.cib.configuration
+        is_late = record.time - waiting[0].time > MAX_COMMAND_MS
+        visible = caption_config_changes(old, record.cib, make)
+        for claim in [claim for claim in waiting if claim in visible]:
+            waiting.remove(claim)
+            yield replace(claim, time=record.time, event_count=count) if is_late else claim
+    yield from waiting
 
 
 def _read_cib(world: World, node: str) -> Cib | None:
@@ -78,7 +112,7 @@ def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
     return old is not None and new is not None and old.members == new.members and new.quorate and not old.quorate
 
 
-def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, make: Callable[..., Caption]) -> Caption:
+def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, make: Callable[..., Claim]) -> Claim:
     """Caption a fault or its repair."""
     where, key, values = fault.where, f"fault.{fault.kind}", {}
     if "host" in where:
@@ -91,16 +125,27 @@ def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, m
     return make(key, nodes=tuple(nodes), values=values)
 
 
-def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Caption]) -> list[Caption]:
-    """Caption the differences between two configurations. `make` constructs the captions."""
-    names = {item.id: item.get("uname") or item.id for item in after.nodes.children}
-    remaining = {element.id for element in after.resources.walk() if element.tag == "primitive"}
-    captions = [
-        caption
-        for item in diff_configurations(before, after)
-        if (caption := _caption_deleted_members(item, remaining, make) or _caption_change(item, names, make))
+def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Claim]) -> list[Claim]:
+    """Caption the differences between two configurations. `make` constructs the claims."""
+    old, new = ({item.id: item for item in list_primitives(cib)} for cib in (before, after))
+    claims = [
+        make(key, resources=names)
+        for key, first, second in (("removed", old, new), ("added", new, old))
+        if (names := tuple(name for name in first if name not in second))
     ]
-    return [make("changed", values={"count": len(captions)})] if len(captions) > MAX_DESCRIBED_CHANGES else captions
+    for container in after.resources.walk():
+        members = tuple(
+            name
+            for name, item in new.items()
+            if name in old
+            and item.parents[-1:] == (container,)
+            and container.id not in (each.id for each in old[name].parents)
+        )
+        claims += [make("nested", resources=members, values={"id": container.id})] if members else []
+    others = [claim for item in diff_configurations(before, after) if (claim := _caption_change(item, after, make))]
+    if len(others) > MAX_DESCRIBED_CHANGES:
+        others = [make("changed")]
+    return claims + [claim for claim in others if claim.key != "changed" or not claims]
 
 
 def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
@@ -114,7 +159,7 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     return (before.machines[fault.where["node"]].power == "off") != (fault.kind == "power-off")
 
 
-def _caption_restarts(before: World, step: Step, make: Callable[..., Caption]) -> Iterator[Caption]:
+def _caption_restarts(before: World, step: Step, make: Callable[..., Claim]) -> Iterator[Claim]:
     """Caption reboots and shutdowns by the user, which take effect some time after the command."""
     forced = {
         record.node
@@ -139,7 +184,7 @@ def _caption_restarts(before: World, step: Step, make: Callable[..., Caption]) -
             yield make(key, nodes=(name,), time=step.records[left_index].time, event_count=left_index + 1)
 
 
-def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., Caption]) -> Iterator[Caption]:
+def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., Claim]) -> Iterator[Claim]:
     """Caption installed packages and started or stopped services."""
     if new.packages.keys() - old.packages.keys():
         yield make("packages", nodes=(name,))
@@ -151,75 +196,74 @@ def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., 
             yield make(f"service.{'started' if is_active else 'stopped'}", nodes=(name,), values={"service": service})
 
 
-def _caption_deleted_members(
-    change: changes.Change, remaining: set[str], make: Callable[..., Caption]
-) -> Caption | None:
-    """Caption the primitives that were deleted from a group, which the difference shows as a replaced group."""
-    if not isinstance(change, changes.ObjectReplacement):
-        return None
-    deleted = tuple(item.id for item in change.old.walk() if item.tag == "primitive" and item.id not in remaining)
-    return make("removed", resources=deleted) if deleted else None
-
-
-def _caption_change(change: changes.Change, names: Mapping[str, str], make: Callable[..., Caption]) -> Caption | None:
-    """Caption one configuration change. `names` maps node ids to names."""
+def _caption_change(change: changes.Change, after: Cib, make: Callable[..., Claim]) -> Claim | None:
+    """Caption one change of an option or a constraint. Any other change is reported without details."""
     match change:
         case changes.AttributeChange():
-            return _caption_option(change, names, make)
-        case changes.ObjectCreation("constraints" | "resources", element) | changes.ObjectDeletion(
-            "constraints" | "resources", element
-        ):
-            return _caption_element(element, make, new=isinstance(change, changes.ObjectCreation))
-        case changes.ContainerCreation(element):
-            members = tuple(child.id for child in element.children if child.tag in ("primitive", "group"))
-            return make("nested", resources=members, values={"id": element.id})
+            return _caption_option(change, after, make)
+        case changes.ObjectCreation("constraints", element) | changes.ObjectDeletion("constraints", element):
+            return _caption_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
         case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
-            return _caption_element(element, make, new=True)
+            return _caption_constraint(element, make, new=True)
         case changes.ConstraintClearing(resource):
             return make("cleared", resources=(resource,))
         case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):
             return None
-    return make("changed", values={"count": 1})
+    return make("changed")
 
 
-def _caption_element(element: Element, make: Callable[..., Caption], *, new: bool) -> Caption:
-    """Caption an added or removed resource or constraint."""
-    if element.tag not in ("primitive", *CONTAINERS):
-        rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
-        resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
-        if is_cli_constraint(element) and node:
-            if element.id.startswith("cli-ban"):
-                key = "ban" if new else "ban_removed"
-            else:
-                key = "move_requested" if new else "cleared"
-            return make(key, resources=(resource,), nodes=(node,))
-        kind = element.tag.removeprefix("rsc_")
-        return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})
-    primitives = tuple(child.id for child in element.walk() if child.tag == "primitive") or (element.id,)
-    return make("added" if new else "removed", resources=primitives)
+def _caption_constraint(element: Element, make: Callable[..., Claim], *, new: bool) -> Claim:
+    """Caption an added or removed constraint."""
+    rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
+    resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
+    is_ban = element.id.startswith("cli-ban")
+    # A constraint for the promoted role does not say where the resource runs.
+    if is_cli_constraint(element) and node and element.get("role") in (None, "Started") and (new or is_ban):
+        key = "ban_removed" if not new else "ban" if is_ban else "move_requested"
+        return make(key, resources=(resource,), nodes=(node,))
+    kind = element.tag.removeprefix("rsc_")
+    return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})
 
 
-def _caption_option(
-    change: changes.AttributeChange, names: Mapping[str, str], make: Callable[..., Caption]
-) -> Caption | None:
+def _caption_option(change: changes.AttributeChange, after: Cib, make: Callable[..., Claim]) -> Claim | None:
     """Caption a changed option, or return None if it is not worth mentioning."""
-    is_true = (change.new or "").lower() in TRUE_VALUES
-    if change.name in AUTOMATIC_PROPERTIES:
+    kinds, name = changes.AttributeKind, change.name
+    if name in AUTOMATIC_PROPERTIES:
         return None
-    if change.kind is changes.AttributeKind.NODE_ATTRIBUTE and change.name in ("standby", "maintenance"):
-        return make(f"node.{change.name}.{'on' if is_true else 'off'}", nodes=(names.get(change.owner, change.owner),))
-    if change.name == "maintenance-mode":
-        return make(f"maintenance.{'on' if is_true else 'off'}")
-    if change.kind is changes.AttributeKind.META and change.name == "target-role":
-        if change.new is None and change.old != "Stopped":
-            return None  # The parent's value applies and has its own caption.
-        return make("role.stopped" if change.new == "Stopped" else "role.started", resources=(change.owner,))
-    if change.kind is changes.AttributeKind.META and change.name == "is-managed":
-        return make("managed" if change.new is None or is_true else "unmanaged.enabled", resources=(change.owner,))
-    prefix = "resource." if change.owner and change.kind.section == "resources" else ""
-    resources = (change.owner,) if prefix else ()
+    owner = changes.find_value_owner(after, change.kind, change.owner) if change.owner else None
+    resources = (change.owner,) if change.kind.section == "resources" else ()
+    nodes = ((owner and owner.get("uname")) or change.owner,) if change.kind.section == "nodes" else ()
+    if (change.kind, name) == (kinds.META, "target-role"):
+        old, new = ((value or "").lower() for value in (change.old, change.new))
+        if not new and old != "stopped":
+            return None  # The parent's value applies and has its own claim.
+        if new in ("", "started", "stopped"):
+            return make("role.stopped" if new == "stopped" else "role.started", resources=resources)
+    if switch := SWITCHES.get((change.kind, name)):
+        default, keys = switch
+        was_on, is_on = (default if value is None else parse_boolean(value) for value in (change.old, change.new))
+        if is_on is not None and is_on != (default if was_on is None else was_on):
+            return make(keys[is_on], resources=resources, nodes=nodes)
+    prefix = "resource." if resources else "node." if nodes else ""
     if change.new is None:
-        return make(f"{prefix}unset", resources=resources, values={"name": change.name})
-    return make(
-        f"{prefix}set", resources=resources, values={"name": change.name, "value": mask_value(change.name, change.new)}
-    )
+        return make(f"{prefix}unset", resources=resources, nodes=nodes, values={"name": name})
+    if not _is_known(change, owner):
+        key = "set.unknown_parameter" if change.kind is kinds.PARAMETER else "set.unknown"
+        return make(key, resources=resources, values={"name": name})
+    values = {"name": name, "value": mask_value(name, change.new)}
+    return make(f"{prefix}set", resources=resources, nodes=nodes, values=values)
+
+
+def _is_known(change: changes.AttributeChange, owner: Element | None) -> bool:
+    """Return False if neither Pacemaker nor the OCF agent has an option with this name where it was set."""
+    if scope := SCOPES.get(change.kind):
+        return SettingUse(scope, change.name, change.new or "").find_setting() is not None
+    agent = ":".join(owner.get(part) or "" for part in ("class", "provider", "type")) if owner else ""
+    if (
+        change.kind is not changes.AttributeKind.PARAMETER
+        or not agent.startswith("ocf:")
+        or agent not in split_toml("agents")
+    ):
+        return True
+    known = load_table("agents", agent).get("parameters", ())
+    return not known or change.name in known or change.name.startswith(("trace_", "OCF_", "CRM_"))

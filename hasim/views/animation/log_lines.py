@@ -1,4 +1,4 @@
-"""Find the log line that reports the event of a caption."""
+"""Find the log line that reports the event of a claim."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final
 
 from hasim.cluster import World
 from hasim.linux.time_formats import to_local_time
-from hasim.views.animation.captions import START_KEYS, Caption
+from hasim.views.animation.claims import START_KEYS, Claim
 
 _RESULT: Final = r"Result of \w+ operation for {resource} on {node}: "
 _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
@@ -28,7 +28,7 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
     "stops": (r"Initiating stop operation {resource}_stop_0 (locally )?on {node}\b",),
     "token_lost": (r" {node} .*A processor failed",),
 }
-"""The log messages for each caption key or its first part, most informative first."""
+"""The log messages for each claim key or its first part, most informative first."""
 _CLOCK: Final = re.compile(r"\d\d:\d\d:\d\d")
 _SEARCH_OFFSETS_MS: Final = (0, 1000, -1000)
 """A daemon may log an event in the second before or after the event is recorded."""
@@ -49,14 +49,14 @@ class LogIndex:
             if clock := _CLOCK.search(line):
                 self._lines.setdefault(clock[0], []).append(line)
 
-    def find_line(self, caption: Caption) -> str:
-        """Return the line that reports a caption's event, or "" if there is none."""
-        names = {"resource": caption.resources, "node": caption.nodes, "name": (str(caption.values.get("name")),)}
+    def find_line(self, claim: Claim) -> str:
+        """Return the line that reports a claim's event, or "" if there is none."""
+        names = {"resource": claim.resources, "node": claim.nodes, "name": (str(claim.values.get("name")),)}
         fields = {field: f"({'|'.join(map(re.escape, values))})" for field, values in names.items()}
-        for pattern in _PATTERNS.get(caption.key) or _PATTERNS.get(caption.key.partition(".")[0], ()):
+        for pattern in _PATTERNS.get(claim.key) or _PATTERNS.get(claim.key.partition(".")[0], ()):
             search = re.compile(pattern.format(**fields)).search
             for offset in _SEARCH_OFFSETS_MS:
-                lines = self._lines.get(format_clock(self._world, caption.time + offset), ())
+                lines = self._lines.get(format_clock(self._world, claim.time + offset), ())
                 if line := next(filter(search, lines), ""):
                     return line
         return ""

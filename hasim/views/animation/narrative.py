@@ -1,26 +1,27 @@
-"""Collect the captions of consecutive steps, from which both the headline and the frames are derived."""
+"""Collect the claims of consecutive steps, from which both the headline and the frames are derived."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from hasim.cluster import World
-from hasim.cluster.status.records import AttributeRecord
+from hasim.cluster.status.records import AttributeRecord, FailCountRecord
 from hasim.replay.steps import Step
 from hasim.views.animation.caption_context import CaptionContext, build_caption_context
-from hasim.views.animation.captions import CAUSE, SHUTDOWN_KEYS, STEP, Caption, EventCaptioner
+from hasim.views.animation.captions import EventCaptioner
+from hasim.views.animation.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 
 
 @dataclass(frozen=True, slots=True)
 class Narrative:
-    """Consecutive steps with their captions in chronological order, and the views before and after them."""
+    """Consecutive steps with their claims in chronological order, and the views before and after them."""
 
     before: World
     steps: Sequence[Step]
-    captions: Sequence[Caption]
+    claims: Sequence[Claim]
     first: ClusterView
     last: ClusterView
     context: CaptionContext
@@ -32,9 +33,10 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     from hasim.views.animation.input_captions import caption_input
 
     context, first = build_caption_context(before, steps[-1].world), build_cluster_view(before)
+    last = build_cluster_view(steps[-1].world)
     captioner, world = EventCaptioner(before, context, first), before
-    captions: list[Caption] = []
-    shutdowns: dict[str, Caption] = {}
+    claims: list[Claim] = []
+    shutdowns: list[Claim] = []
     for number, step in enumerate(steps):
         causes = list(caption_input(world, step, context, number))
         causes = [
@@ -43,28 +45,43 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
             # Skip restarts that the user did not request.
             if cause.key != "machine.restarted" or cause.nodes[0] not in captioner.rebooting
         ]
-        captioner.leaving |= {node for caption in causes if caption.key in SHUTDOWN_KEYS for node in caption.nodes}
-        if any(cause.key in ("move_requested", "ban", "node.standby.on") for cause in causes):
-            captioner.faulty_nodes.clear()  # Any subsequent move is a planned move.
-        captions += causes
-        captions += captioner.caption_events(step.records, number)
+        captioner.leaving |= {node for claim in causes if claim.key in SHUTDOWN_KEYS for node in claim.nodes}
+        if any(cause.time == world.time and not cause.key.startswith("fault") for cause in causes):
+            captioner.failures.clear()  # The command may be the reason for the next move.
+        if any(isinstance(record, FailCountRecord) for record in step.records):
+            old = build_cluster_view(world) if number else first
+            new = last if step is steps[-1] else build_cluster_view(step.world)
+            limits = {resource.id: resource.threshold for resource in old.resources}
+            captioner.thresholds = {
+                item.id: item.threshold
+                for item in new.resources
+                if limits.get(item.id, item.threshold) == item.threshold
+            }
+        claims += causes
+        claims += captioner.caption_events(step.records, number)
         for count, record in enumerate(step.records, 1):
             if isinstance(record, AttributeRecord) and record.name == "shutdown" and record.value:
-                shutdowns.setdefault(record.node, Caption("", CAUSE, time=record.time, step=number, event_count=count))
+                shutdowns.append(Claim("", CAUSE, (), (record.node,), time=record.time, step=number, event_count=count))
         world = step.world
     rebooted = tuple(sorted(name for name in captioner.rebooting if world.machines[name].on))
     if rebooted:  # These nodes are not running the cluster software, or they would have rejoined.
-        captions.append(Caption("rebooted", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
-    captions = sorted((_move_to_shutdown(caption, shutdowns) for caption in captions), key=lambda caption: caption.time)
-    return Narrative(before, steps, captions, first, build_cluster_view(world), context)
+        claims.append(Claim("rebooted", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
+    claims = sorted((_move_to_shutdown(claim, shutdowns) for claim in claims), key=lambda claim: claim.time)
+    return Narrative(before, steps, claims, first, last, context)
 
 
-def _move_to_shutdown(caption: Caption, shutdowns: Mapping[str, Caption]) -> Caption:
-    """Change the time of a reboot or shutdown caption to the moment when the node announced its shutdown."""
-    shutdown = shutdowns.get(caption.nodes[0]) if caption.key in ("machine.restarted", "machine.off") else None
-    if shutdown is None:
-        return caption
-    return replace(caption, time=shutdown.time, step=shutdown.step, event_count=shutdown.event_count)
+def _move_to_shutdown(claim: Claim, shutdowns: Sequence[Claim]) -> Claim:
+    """Change the time of a reboot or shutdown claim to the moment when the node announced its shutdown."""
+    # A machine can go down in a later step than the command, whereas a service stops before its command returns.
+    steps = {
+        "machine.restarted": (claim.step - 1, claim.step),
+        "machine.off": (claim.step - 1, claim.step),
+        "software.stopped": (claim.step,),
+    }
+    matches = (item for item in shutdowns if item.nodes == claim.nodes and item.step in steps.get(claim.key, ()))
+    if (shutdown := max(matches, key=lambda item: item.step, default=None)) is None:
+        return claim
+    return replace(claim, time=shutdown.time, step=shutdown.step, event_count=shutdown.event_count)
 
 
 def locate_resources(view: ClusterView) -> dict[str, frozenset[str]]:

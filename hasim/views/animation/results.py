@@ -14,17 +14,8 @@ from typing import Final
 from hasim.cluster import Simulation, World
 from hasim.cluster.corosync.totem import count_links, is_link_up
 from hasim.cluster.status.cluster_status import read_statuses
-from hasim.i18n import translate
-from hasim.views.animation.captions import (
-    CAUSE,
-    HINT,
-    MINOR,
-    RESULT,
-    START_KEYS,
-    STEP,
-    Caption,
-    caption_misplaced_server,
-)
+from hasim.views.animation.captions import caption_misplaced_server
+from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.animation.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
 from hasim.views.service import format_seconds, measure_step_downtime
@@ -37,6 +28,7 @@ PROBLEM_KEYS: Final = (
     "result.undetected",
 )
 """The results that need attention, which take precedence over moves."""
+RUNNING_KEYS: Final = (*START_KEYS, "result.returned", "result.single")
 DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
@@ -45,25 +37,36 @@ ResourceStatus = tuple[str, tuple[str, ...]]
 """A resource's status as a pair of a message key ("running" or "pending") and the nodes to which it applies."""
 
 
-def list_results(narrative: Narrative) -> list[Caption]:
-    """Return the results in chronological order. Ongoing states are dated at the end of the last step."""
-    results = [*_list_promotions(narrative), *_list_resource_results(narrative), *_list_node_results(narrative)]
-    damage = {(caption.key, caption.nodes): caption for caption in narrative.captions if caption.key in DAMAGE_KEYS}
-    results += [replace(caption, priority=DAMAGE) for caption in damage.values()]
-    if narrative.captions and (misplaced := caption_misplaced_server(narrative.last)):
-        results = [*(item for item in results if item.key != "started"), misplaced]
+def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
+    """Return the results of the last episode of a narrative in chronological order.
+
+    A resource that only an earlier episode changed is reported with its final state. Ongoing states are dated at the
+    end of the last step.
+    """
+    results = [*_list_promotions(episode), *_list_resource_results(episode), *_list_node_results(episode)]
+    if episode is not narrative:
+        named = {name for result in results for name in result.resources}
+        results += [
+            replace(item, key="result.running" if item.key in RUNNING_KEYS else item.key, time=narrative.last.time)
+            for item in _list_resource_results(narrative)
+            if item.priority > MINOR and named.isdisjoint(item.resources)
+        ]
+    damage = {(claim.key, claim.nodes): claim for claim in narrative.claims if claim.key in DAMAGE_KEYS}
+    results += [replace(claim, priority=DAMAGE) for claim in damage.values()]
+    if narrative.claims and (misplaced := caption_misplaced_server(narrative.last)):
+        results = [*(item for item in results if item.key not in ("started", "result.running")), misplaced]
     # Clones and fence devices are mentioned only if nothing else has changed.
-    results = [caption for caption in results if caption.priority > MINOR] or results
-    if not results and _has_spare_link(narrative):
-        return [Caption("result.redundant", HINT, time=narrative.last.time)]
+    results = [claim for claim in results if claim.priority > MINOR] or results
+    if not results and _has_spare_link(episode):
+        return [Claim("result.redundant", HINT, time=narrative.last.time)]
     if not results and _has_placement_stayed(narrative):
-        return [Caption("result.unchanged", HINT, time=narrative.last.time)]
-    return sorted(results, key=lambda caption: caption.time)
+        return [Claim("result.unchanged", HINT, time=narrative.last.time)]
+    return sorted(results, key=lambda claim: claim.time)
 
 
-def merge_results(results: Sequence[Caption], *, across_nodes: bool) -> list[Caption]:
+def merge_results(results: Sequence[Claim], *, across_nodes: bool) -> list[Claim]:
     """Merge equivalent results for the same nodes or, with `across_nodes`, for any nodes."""
-    groups: dict[object, list[Caption]] = {}
+    groups: dict[object, list[Claim]] = {}
     for result in results:
         any_nodes = across_nodes and result.key not in DAMAGE_KEYS
         groups.setdefault((result.key, any_nodes or result.nodes), []).append(result)
@@ -79,7 +82,7 @@ def merge_results(results: Sequence[Caption], *, across_nodes: bool) -> list[Cap
                 is_spread=is_spread,
             )
         )
-    return sorted(merged, key=lambda caption: caption.time)
+    return sorted(merged, key=lambda claim: claim.time)
 
 
 def _find_unclean_nodes(world: World) -> set[str]:
@@ -108,15 +111,15 @@ def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[s
     return "result.undetected" if dead else "result.inactive", ()
 
 
-def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
-    """Yield one caption for each resource whose status changed or that was started."""
+def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
+    """Yield one claim for each resource whose status changed or that was started."""
     first, last = narrative.first, narrative.last
     was_unclean, unclean = _find_unclean_nodes(narrative.before), _find_unclean_nodes(narrative.steps[-1].world)
     before = {resource.id: _classify_resource(resource, first, was_unclean) for resource in first.resources}
-    starts: dict[str, list[Caption]] = {}
-    for caption in narrative.captions:
-        if caption.key in START_KEYS:
-            starts.setdefault(caption.resources[0], []).append(caption)
+    starts: dict[str, list[Claim]] = {}
+    for claim in narrative.claims:
+        if claim.key in START_KEYS:
+            starts.setdefault(claim.resources[0], []).append(claim)
     members = {node.name for node in last.nodes if node.state in MEMBER_STATES}
     for resource in last.resources:
         name, (key, nodes) = resource.id, _classify_resource(resource, last, unclean)
@@ -125,7 +128,7 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
             continue
         own_starts = starts.get(name, [])
         time = own_starts[-1].time if own_starts and key == "running" else last.time
-        make = partial(Caption, resources=(name,), time=time)
+        make = partial(Claim, resources=(name,), time=time)
         if narrative.context.is_background(name) or resource.cloned:
             started = {node for start in own_starts for node in start.nodes}
             if here := tuple(node for node in nodes if node in started and node in resource.running):
@@ -141,7 +144,7 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Caption]:
             yield make(start_key, RESULT, nodes=nodes)
 
 
-def _name_start(starts: Sequence[Caption], is_same_node: bool) -> str:
+def _name_start(starts: Sequence[Claim], is_same_node: bool) -> str:
     """Return the message key for a resource that is running after these starts."""
     if is_same_node:
         return "restarted" if {start.key for start in starts} <= {"restarted", "started"} else "result.returned"
@@ -151,25 +154,23 @@ def _name_start(starts: Sequence[Caption], is_same_node: bool) -> str:
     return next((key for key in ("failed_over", "moved", "migrated", "restarted") if key in keys), "started")
 
 
-def _list_promotions(narrative: Narrative) -> Iterator[Caption]:
+def _list_promotions(narrative: Narrative) -> Iterator[Claim]:
     """Yield the instances that were promoted and still have that role."""
-    promoted = {(*item.resources, *item.nodes): item for item in narrative.captions if item.key == "promoted"}
+    promoted = {(*item.resources, *item.nodes): item for item in narrative.claims if item.key == "promoted"}
     for instance in narrative.last.instances:
-        caption = promoted.get((instance.resource.id, instance.node.name))
-        if caption is not None and instance.state == "running" and instance.role in PROMOTED_ROLES:
-            yield caption
+        claim = promoted.get((instance.resource.id, instance.node.name))
+        if claim is not None and instance.state == "running" and instance.role in PROMOTED_ROLES:
+            yield claim
 
 
-def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
+def _list_node_results(narrative: Narrative) -> Iterator[Claim]:
     """Yield the nodes that joined, rebooted, became UNCLEAN or ended up without quorum."""
 
     def find_nodes(*keys: str) -> set[str]:
-        return {node for caption in narrative.captions if caption.key in keys for node in caption.nodes}
+        return {node for claim in narrative.claims if claim.key in keys for node in claim.nodes}
 
     def find_time(*keys: str) -> int:
-        return max(
-            (caption.time for caption in narrative.captions if caption.key in keys), default=narrative.before.time
-        )
+        return max((claim.time for claim in narrative.claims if claim.key in keys), default=narrative.before.time)
 
     nodes, old = narrative.last.nodes, {node.name: node for node in narrative.first.nodes}
     members = [node for node in nodes if node.state in MEMBER_STATES and node.quorate is not None]
@@ -181,18 +182,18 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
     )
     if joined:
         is_whole = len(joined) == len(members) and not any(node.partition for node in members)
-        yield Caption(
+        yield Claim(
             "cluster_formed" if is_whole else "joined", STEP, nodes=joined, time=find_time("joined", "cluster_formed")
         )
     rebooted = find_nodes("rebooted") - set(joined)
     if up := tuple(node.name for node in nodes if node.name in rebooted and node.state not in ("off", "booting")):
-        yield Caption("rebooted", HINT, nodes=up, time=find_time("rebooted"))
+        yield Claim("rebooted", HINT, nodes=up, time=find_time("rebooted"))
     unclean = _find_unclean_nodes(narrative.steps[-1].world) - _find_unclean_nodes(narrative.before)
     # The resources on these nodes are reported as waiting instead.
     unclean -= {item.node.name for item in narrative.last.instances if not item.resource.cloned}
     # A running node in another partition appears UNCLEAN only to the nodes outside that partition.
     if absent := tuple(node.name for node in nodes if node.name in unclean and node.quorate is None):
-        yield Caption("result.unclean", HINT, nodes=absent, time=narrative.last.time)
+        yield Claim("result.unclean", HINT, nodes=absent, time=narrative.last.time)
     inquorate = tuple(node.name for node in nodes if node.quorate is False)
     if any(name not in old or old[name].quorate is not False for name in inquorate):
         restarted = find_nodes(
@@ -200,19 +201,19 @@ def _list_node_results(narrative: Narrative) -> Iterator[Caption]:
         )
         has_lost = all(name in old and old[name].quorate and name not in restarted | arrived for name in inquorate)
         if has_lost:
-            yield Caption(
+            yield Claim(
                 "quorum.lost",
                 RESULT,
                 nodes=inquorate,
                 time=find_time("contact_lost", "node_left", "split", "split.multiple"),
             )
         else:
-            yield Caption("result.quorum", STEP, nodes=inquorate, time=narrative.last.time)
+            yield Claim("result.quorum", STEP, nodes=inquorate, time=narrative.last.time)
 
 
 def _has_spare_link(narrative: Narrative) -> bool:
     """Return whether a link has failed and Corosync still reaches every node."""
-    faults = [caption.key for caption in narrative.captions if caption.key.endswith(".link")]
+    faults = [claim.key for claim in narrative.claims if claim.key.endswith(".link")]
     if not faults or faults[-1] not in ("fault.cut.link", "fault.unplug.link"):
         return False
     sim = Simulation(narrative.steps[-1].world)
@@ -225,7 +226,7 @@ def _has_spare_link(narrative: Narrative) -> bool:
 
 def _has_placement_stayed(narrative: Narrative) -> bool:
     """Return whether running resources stayed in place despite an event that could have moved them."""
-    keys = {caption.key for caption in narrative.captions}
+    keys = {claim.key for claim in narrative.claims}
     could_move = any(
         key.startswith(
             ("fault", "move_requested", "ban", "ban_removed", "cleared", "cleanup", "constraint", "node.standby")
@@ -241,18 +242,16 @@ def _has_placement_stayed(narrative: Narrative) -> bool:
     return could_move and is_unchanged and any(after.values())
 
 
-def describe_client_impact(narrative: Narrative, lang: str) -> str:
-    """Return a remark that gives the duration of the client's outage, or states that the outage is ongoing."""
+def find_client_impact(narrative: Narrative, *, with_downtime: bool) -> Claim | None:
+    """Return the remark that gives the duration of the client's outage, or states that the outage is ongoing."""
     old, new = narrative.first.client, narrative.last.client
     if new is None or new.misplaced:
-        return ""
+        return None
     if any(instance.state == "dead" for instance in narrative.last.instances):
-        return translate("caption.impact.workers", lang) if new.is_served_by_workers else ""
+        return Claim("impact.workers", HINT) if new.is_served_by_workers else None
     if not new.served:
-        return "" if len(new.servers) > 1 else translate("caption.impact.down", lang)
-    if old is None:
-        return ""
-    if not old.served:
-        return translate("caption.impact.restored", lang)
-    seconds = measure_step_downtime(narrative.before, narrative.steps)
-    return translate("caption.impact.downtime", lang, seconds=format_seconds(seconds)) if seconds else ""
+        return None if len(new.servers) > 1 else Claim("impact.down", HINT)
+    if old is not None and not old.served:
+        return Claim("impact.restored", HINT)
+    seconds = measure_step_downtime(narrative.before, narrative.steps) if old and with_downtime else 0
+    return Claim("impact.downtime", HINT, values={"seconds": format_seconds(seconds)}) if seconds else None

@@ -1,4 +1,4 @@
-"""Join captions into sentences that fit in the diagram's caption area."""
+"""Join claims into sentences that fit in the diagram's caption area."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final
 
 from hasim.i18n import get_template, join_sentences, translate
 from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.captions import Caption
+from hasim.views.animation.claims import Claim
 
 MAX_WIDTH: Final = 128
 """The length of two lines in a narrow panel, in half-width characters."""
@@ -17,38 +17,46 @@ CJK_SPACE: Final = re.compile(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u3000-\u9
 
 
 def select_fitting(
-    required: Iterable[Caption], ranked: Iterable[Caption], fits: Callable[[Sequence[Caption]], bool]
-) -> list[Caption]:
-    """Return the `required` captions, plus as many of the `ranked` captions as fit, in rank order."""
+    required: Iterable[Claim], ranked: Iterable[Claim], fits: Callable[[Sequence[Claim]], bool]
+) -> list[Claim]:
+    """Return the `required` claims, plus as many of the `ranked` claims as fit, in rank order."""
     taken = list(required)
-    for caption in ranked:
-        if caption not in taken and fits([*taken, caption]):
-            taken.append(caption)
+    for claim in ranked:
+        if claim not in taken and fits([*taken, claim]):
+            taken.append(claim)
     return taken
 
 
-def format_sentences(captions: Iterable[Caption], context: CaptionContext, lang: str) -> str:
-    """Format each distinct caption as a separate sentence."""
-    return join_sentences(dict.fromkeys(format_sentence([caption], context, lang) for caption in captions), lang)
+def format_sentences(claims: Iterable[Claim], context: CaptionContext, lang: str) -> str:
+    """Format each distinct claim as a separate sentence."""
+    return join_sentences(dict.fromkeys(format_sentence([claim], context, lang) for claim in claims), lang)
 
 
-def format_sentence(captions: Sequence[Caption], context: CaptionContext, lang: str, remark: str = "") -> str:
-    """Join captions into one sentence that does not repeat its subject. `remark` precedes the final period."""
+def format_sentence(
+    claims: Sequence[Claim], context: CaptionContext, lang: str, remark: str = "", *, is_abridged: bool = False
+) -> str:
+    """Join claims into one sentence that does not repeat its subject. `remark` precedes the final period.
+
+    With `is_abridged`, the sentence starts by saying that other events came first.
+    """
     groups: list[list[str]] = []
     previous = None
-    for number, caption in enumerate(captions, 1):
-        clause = _complete_clause(caption.format(context, lang), lang, is_last=number == len(captions), remark=remark)
-        template = get_template(f"caption.{caption.key}", lang)
-        field = "what" if caption.resources else "node"
-        prefix = translate("caption.clause.subject", lang, subject=caption.format_fields(context, lang)[field])
+    for number, claim in enumerate(claims, 1):
+        clause = _complete_clause(claim.format(context, lang), lang, is_last=number == len(claims), remark=remark)
+        template = get_template(f"caption.{claim.key}", lang)
+        field = "what" if claim.resources else "node"
+        prefix = translate("caption.clause.subject", lang, subject=claim.format_fields(context, lang)[field])
         is_subject = template.startswith(f"{{{field}}}") and clause.startswith(prefix)
-        subject = (caption.resources, caption.resources or caption.nodes) if is_subject else None
+        subject = (claim.resources, claim.resources or claim.nodes) if is_subject else None
         if subject is not None and subject == previous:
             groups[-1].append(clause.removeprefix(prefix).lstrip())
         else:  # Names keep their case.
-            groups.append([clause if groups or template.startswith("{") else clause[:1].upper() + clause[1:]])
+            groups.append(
+                [clause if groups or is_abridged or template.startswith("{") else clause[:1].upper() + clause[1:]]
+            )
         previous = subject
-    return CJK_SPACE.sub("", _join([_join(group, "same", lang) for group in groups], "last", lang))
+    text = _join([_join(group, "same", lang) for group in groups], "last", lang)
+    return CJK_SPACE.sub("", translate("caption.abridged", lang, text=text) if is_abridged else text)
 
 
 def _complete_clause(clause: str, lang: str, *, is_last: bool, remark: str) -> str:

@@ -109,6 +109,7 @@ def test_explanation_shows_source_and_applies_remedy(lab_page: Any) -> None:
         lab_page.click(".hasim-action-kill")
     page = lab_page.page
     lab_page.open_tab("why")
+    page.click(".hasim-why .hasim-more-details > summary")
     lab_page.wait_for_text(".hasim-why", "migration-threshold=3")
     page.click(".hasim-config-source summary >> nth=0")
     page.wait_for_selector(".hasim-config-source[open] mark")

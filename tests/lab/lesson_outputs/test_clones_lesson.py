@@ -18,6 +18,6 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
         cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
     assert "worker stopped on node1" in get_check_output(notebook, "clone-max")
-    assert "vip failed over to node2" in get_check_output(notebook, "crash")
+    assert "vip moved to node2" in get_check_output(notebook, "crash")
     assert "data may be inconsistent" in get_cell_output(notebook, "reason")
     assert "pg started on node1" in get_check_output(notebook, "rejoin")

@@ -18,7 +18,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
         cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
     for cell in ("lost", "lost-again", "missing"):
-        assert "failed over to node2" in get_check_output(notebook, cell)
+        assert "moved to node2" in get_check_output(notebook, cell)
     missing = get_cell_output(notebook, "missing-screen")
     assert missing.count(": 1000") == 1
     assert 'host="node1" value="1000"' in missing

@@ -113,7 +113,7 @@ def test_node_with_an_equal_score_is_a_correct_answer() -> None:
     prompt = predict.PredictionPrompt(question, "")
     board.fault("unplug", node="node3")
     for answer, mark in (("node1", "✔"), ("node2", "✔"), ("node3", "✘")):
-        assert mark in prompt._describe_verdict(Prediction(question, answer, 0).grade(session))[0]
+        assert mark in prompt._render_verdict(Prediction(question, answer, 0).grade(session))[0]
 
 
 @pytest.mark.parametrize(

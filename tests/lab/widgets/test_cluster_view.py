@@ -43,6 +43,16 @@ def test_step_is_animated_and_undo_is_not(board: Board) -> None:
     assert board.view.cluster_widget.view_data["frames"] == shown["frames"]
 
 
+def test_query_keeps_caption_until_the_cluster_changes(board: Board) -> None:
+    board.kill("httpd", "node1")
+    caption = board.view.cluster_widget.view_data["summary"]
+    for command in ("crm_mon -1", "crm configure show"):
+        board.controller.run_in_terminal(lambda command=command: print(board.session.run("node1", command)))
+        assert board.view.cluster_widget.view_data["summary"] == caption != ""
+    board.controller.run_in_terminal(lambda: print(board.session.run("node1", "rm /var/www/html/index.html")))
+    assert board.view.cluster_widget.view_data["summary"] != caption
+
+
 def test_query_keeps_events_of_previous_step_until_it_is_undone(board: Board) -> None:
     def list_events() -> list[str]:
         return [event["text"] for frame in board.view.cluster_widget.view_data["frames"] for event in frame["events"]]
@@ -100,9 +110,10 @@ def test_headline_reports_outage_after_query_and_undo(start: Session, lang: str)
         for _ in range(3):
             board.kill("httpd", node)
     outage = describe_outage(board.view.animator.animation.frames[-1].view, lang)
-    board.controller.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
+    caption = board.view.cluster_widget.view_data["summary"]
+    board.controller.run_in_terminal(lambda: print(board.session.run("node1", "crm_mon -1")))
     shown = board.view.cluster_widget.view_data
-    assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == ("", "", outage)
+    assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == (caption, "", outage)
     board.cleanup("httpd")
     board.undo()
     assert (board.view.cluster_widget.view_data["summary"], board.view.cluster_widget.view_data["labels"]["hint"]) == (

@@ -105,7 +105,7 @@ def test_read_only_command_gives_single_frame() -> None:
         (run_and_settle("reboot"), "node1 was rebooted"),
         (
             run_and_settle("kill -9 $(pidof pacemaker-controld)"),
-            "pacemaker-controld crashed on node1",
+            "pacemaker-controld was killed on node1",
         ),
         (
             ({"fault": "cut", "between": ["node1", "node2"]}, {"settle": True}),

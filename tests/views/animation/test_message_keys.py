@@ -6,8 +6,8 @@ from pathlib import Path
 import hasim.views.animation
 from hasim.i18n import has_message
 
-LITERAL_KEY = re.compile(r'\b(?:Caption|make)\(\s*"([\w.-]+)"')
-CONDITIONAL_KEY = re.compile(r'\b(?:Caption|make)\(\s*"([\w.-]+)" if [^"]* else "([\w.-]+)"')
+LITERAL_KEY = re.compile(r'\b(?:Claim|make)\(\s*"([\w.-]+)"')
+CONDITIONAL_KEY = re.compile(r'\b(?:Claim|make)\(\s*"([\w.-]+)" if [^"]* else "([\w.-]+)"')
 
 
 def test_every_key_has_message() -> None:

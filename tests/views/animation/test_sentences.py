@@ -1,20 +1,20 @@
-"""Tests for joining captions into English and Japanese sentences."""
+"""Tests for joining claims into English and Japanese sentences."""
 
 import pytest
 
 from hasim.i18n.display import measure_width
 from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.captions import RESULT, Caption
+from hasim.views.animation.claims import RESULT, Claim
 from hasim.views.animation.sentences import format_sentence
 
-OFF, FENCED = (Caption(key, RESULT, nodes=("node1",)) for key in ("fault.power-off", "fenced"))
-GATEWAY = Caption("fault.host-down.gateway", RESULT, values={"host": "gw"})
-FAILURE = Caption("failure", RESULT, ("db",), ("node1",), {"failures": 1, "limit": 3})
-MANY = Caption("role.stopped", RESULT, tuple(f"r{number}" for number in range(100)))
+OFF, FENCED = (Claim(key, RESULT, nodes=("node1",)) for key in ("fault.power-off", "fenced"))
+GATEWAY = Claim("fault.host-down.gateway", RESULT, values={"host": "gw"})
+FAILURE = Claim("failure", RESULT, ("db",), ("node1",), {"failures": 1, "limit": 3})
+MANY = Claim("role.stopped", RESULT, tuple(f"r{number}" for number in range(100)))
 
 
 @pytest.mark.parametrize(
-    ("captions", "english", "japanese"),
+    ("claims", "english", "japanese"),
     [
         ([], "", ""),
         ([OFF, FENCED], "node1 lost power and was fenced.", "node1 が電源断で停止し、フェンシングされました。"),
@@ -32,13 +32,13 @@ MANY = Caption("role.stopped", RESULT, tuple(f"r{number}" for number in range(10
         ([MANY], "100 resources were disabled.", "100 個のリソースの停止が指示されました。"),
     ],
 )
-def test_captions_are_joined_into_sentence(captions: list[Caption], english: str, japanese: str) -> None:
-    assert [format_sentence(captions, CaptionContext(), lang) for lang in ("en", "ja")] == [english, japanese]
+def test_captions_are_joined_into_sentence(claims: list[Claim], english: str, japanese: str) -> None:
+    assert [format_sentence(claims, CaptionContext(), lang) for lang in ("en", "ja")] == [english, japanese]
 
 
 def test_long_value_is_abbreviated() -> None:
-    caption = Caption("set", RESULT, values={"name": "note", "value": "a|b\n" * 100})
-    assert format_sentence([caption], CaptionContext(), "en") == f"note was set to {'a¦b ' * 7}a¦b…."
+    claim = Claim("set", RESULT, values={"name": "note", "value": "a|b\n" * 100})
+    assert format_sentence([claim], CaptionContext(), "en") == f"note was set to {'a¦b ' * 7}a¦b…."
 
 
 def test_full_width_characters_count_twice() -> None:

@@ -1,0 +1,65 @@
+"""The two short sentences with which an explanation starts."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from hasim.explain.explanation import Explanation, describe_links
+from hasim.i18n import get_template, has_message, join_sentences, split_sentences, translate
+from hasim.i18n.display import measure_width
+
+MAX_LEAD_WIDTH: Final = 180
+"""The length up to which a second sentence is shown at first, in half-width characters."""
+MAX_CAUSE_WIDTH: Final = 80
+"""The length up to which a cause keeps its details in parentheses, in half-width characters."""
+PARENTHESES: Final = re.compile(r" \((?:[^()]|\([^()]*\))*\)|（(?:[^（）]|（[^（）]*）)*）")
+
+
+def split_lead(text: str, lang: str) -> tuple[str, str]:
+    """Return the first sentence of a text, with the second one if both are short, and the rest.
+
+    >>> split_lead("One. Two. Three.", "en")
+    ('One. Two.', 'Three.')
+    """
+    sentences = split_sentences(text)
+    count = 2 if sum(map(measure_width, sentences[:2])) <= MAX_LEAD_WIDTH else 1
+    return join_sentences(sentences[:count], lang), join_sentences(sentences[count:], lang)
+
+
+def summarize_explanation(explanation: Explanation) -> str:
+    """Return one sentence for the state of the subject and one for its main cause.
+
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> session.kill("httpd")
+    >>> summarize_explanation(session.why("httpd"))
+    'httpd runs on node1. The cluster restarted it there after it failed.'
+    """
+    lang, key = explanation.lang, f"summary.{explanation.situation}"
+    if not has_message(key):
+        return split_lead(explanation.cause, lang)[0]
+    state = translate(key, lang, subject=explanation.subject, **explanation.fields)
+    # What the cluster cannot see, or was told by mistake, matters more than the scheduler's reason.
+    decisive = explanation.hidden_cause or explanation.mistake or explanation.actual_state
+    reason = split_sentences(decisive)[0] if decisive else _summarize_cause(explanation)
+    return join_sentences([state, reason], lang)
+
+
+def _summarize_cause(explanation: Explanation) -> str:
+    """Return the first cause as one sentence, with the dependency through which it applies, or ""."""
+    if not explanation.causes:
+        return ""
+    lang, cause = explanation.lang, explanation.causes[0]
+    key = f"summary.cause.{cause.key}"
+    clause = translate(key, lang, **cause.fields) if has_message(key) else cause.describe(lang)
+    remark = "".join(describe_links([cause], lang)[:1])
+    if explanation.is_problem and (more := len(explanation.causes) - 1):
+        remark = translate("explanation.more-causes", lang, count=more)
+    if remark or measure_width(clause) > MAX_CAUSE_WIDTH:
+        clause = PARENTHESES.sub("", clause)
+    clause = split_sentences(clause)[0].removesuffix(translate("sentence.end", lang))
+    # Names keep their case. A term is a phrase, such as "the constraint ...".
+    if not re.match(r"\{(?!term\})", get_template(key if has_message(key) else f"explain.{cause.key}", lang)):
+        clause = clause[:1].upper() + clause[1:]
+    return translate("summary.reason.with_remark" if remark else "summary.reason", lang, clause=clause, remark=remark)

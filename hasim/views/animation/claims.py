@@ -1,0 +1,68 @@
+"""The claims that a claim consists of, before they are formatted as text."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any, Final
+
+from hasim.i18n import translate
+from hasim.views.animation.caption_context import CaptionContext, abbreviate, format_nodes
+
+CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
+"""Claim priorities. STEP links a cause to its result, and MINOR repeats what the diagram already shows."""
+START_KEYS: Final = ("started", "restarted", "failed_over", "moved", "also_started", "migrated")
+SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
+"""The caption keys for events that cause a node to leave the cluster cleanly."""
+
+
+@dataclass(frozen=True, slots=True)
+class Claim:
+    """A statement about the simulation. `key` is its type, and ``caption.<key>`` is its message.
+
+    A claim about an event rests on record number `event_count` of step number `step`, counting from 1. A claim about
+    an input or a result rests on the states before and after it. In a frame, the claim appears with the state after
+    that record, or at the end of the step if `event_count` is None.
+
+    The message is formatted with `resources`, `nodes` and `values`; a tuple in `values` lists nodes. `time` is in
+    milliseconds. With `is_spread`, each resource is on only some of the nodes.
+    """
+
+    key: str
+    priority: int
+    resources: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()
+    values: Mapping[str, Any] = field(default_factory=dict)
+    time: int = 0
+    step: int = 0
+    event_count: int | None = None
+    is_spread: bool = False
+
+    def format_fields(self, context: CaptionContext, lang: str) -> dict[str, Any]:
+        """Return the fields of the message. `count` selects its plural form."""
+        values = {
+            name: format_nodes(value, lang, context.max_names) if isinstance(value, tuple) else abbreviate(str(value))
+            for name, value in self.values.items()
+        }
+        nodes = format_nodes(self.nodes, lang, context.max_names)
+        return {
+            "what": context.format_resources(self.resources, lang),
+            "node": translate("caption.names.multiple_nodes", lang) if self.is_spread else nodes,
+            "count": len(self.resources or self.nodes),
+            **values,
+        }
+
+    def format(self, context: CaptionContext, lang: str) -> str:
+        """Format the claim as a clause."""
+        return translate(f"caption.{self.key}", lang, **self.format_fields(context, lang))
+
+    def merge(self, other: Claim) -> Claim | None:
+        """Merge with a later claim that differs only in its resources or nodes, or return None."""
+        if self.key in ("", "promoted", "cluster_formed") or (self.key, self.values) != (other.key, other.values):
+            return None
+        # The nodes of a link claim are a pair, not a list.
+        is_link = self.key.startswith(("fault.cut", "fault.heal"))
+        if self.nodes != other.nodes and (is_link or self.resources != other.resources):
+            return None
+        resources, nodes = dict.fromkeys((*self.resources, *other.resources)), {*self.nodes, *other.nodes}
+        return replace(other, resources=tuple(resources), nodes=tuple(sorted(nodes)))

@@ -1,0 +1,42 @@
+"""Tests for the short start of an explanation."""
+
+import pytest
+
+from hasim import Session
+from hasim.explain.summary import MAX_LEAD_WIDTH, split_lead, summarize_explanation
+from hasim.i18n import LANGUAGES, split_sentences
+from hasim.i18n.display import measure_width
+from hasim.lab.panels.explanation import render_answer
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("pkill -9 httpd", "httpd runs on node1. The cluster restarted it there after it failed."),
+        ("crm resource stop vip", "httpd is not running. vip is disabled (httpd must run with vip)."),
+        (
+            "crm resource ban web node2; crm node standby node1",
+            "httpd is not running. node1 is in standby (there is 1 more cause).",
+        ),
+        (
+            "crm -w configure property maintenance-mode=true; pkill -9 httpd",
+            "httpd is down and is not restarted. The cluster is in maintenance mode (maintenance-mode=true).",
+        ),
+    ],
+)
+def test_panel_starts_with_two_short_sentences_and_folds_the_rest(line: str, expected: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", line)
+    session.settle()
+    shown, _, folded = render_answer(session, "httpd", "en").partition("<details")
+    assert shown.endswith(f'"hasim-cause">{expected}</p>')
+    assert session.why("httpd").cause in folded
+    for lang in LANGUAGES:
+        summary = summarize_explanation(session.why("httpd", lang=lang))
+        assert len(split_sentences(summary)) == 2
+        assert measure_width(summary) <= MAX_LEAD_WIDTH
+
+
+def test_long_second_sentence_is_folded() -> None:
+    second = "あ" * MAX_LEAD_WIDTH + "。"
+    assert split_lead(f"故障しました（理由。詳細）。{second}", "ja") == ("故障しました（理由。詳細）。", second)
