@@ -21,7 +21,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     race = re.findall(r"(?m)^\d+ +([\d.]+) +(node\d) +(fenc\w+)", get_check_output(notebook, "race"))
     assert [row[1:] for row in race] == [("node1", "fencing"), ("node2", "fencing"), ("node1", "fenced")]
     assert float(race[1][0]) - float(race[0][0]) < 1
-    assert "slow started on node1" in get_check_output(notebook, "stop-fails")
+    assert "slow failed over to node1" in get_check_output(notebook, "stop-fails")
     history = get_cell_output(notebook, "history")
     assert re.search(r"reboot of node2 successful: delegate=node1, .* origin=node1", history)
     assert "node2 will be fenced: peer is no longer part of the cluster" in history
