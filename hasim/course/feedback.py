@@ -4,6 +4,7 @@ It names a cause only if the scheduler or the event records provide one, and oth
 """
 
 from collections.abc import Iterator, Sequence
+from math import inf
 from typing import Any
 
 from hasim.cib import INFINITY, Unsupported
@@ -107,7 +108,7 @@ class _Explainer:
 
     def _describe_absence(self, node: str) -> str:
         if not self.world.machines[node].on:
-            return self._say("powered_off", node=node)
+            return self._say("powered_off" if self.world.machines[node].power == "off" else "booting", node=node)
         member = self.after.cib() and self._search().cluster.node(node)
         return "" if self.after.cib(node) or (member and member.is_remote) else self._say("services_off", node=node)
 
@@ -257,10 +258,8 @@ class _Explainer:
         if end > self.world.time:  # The rest of the outage has been simulated on a copy.
             yield self._say("recovers", seconds=format_seconds((end - self.world.time) / 1000))
             return
-        yield self._say("recovered") if self.answer == MANUAL else ""
         yield self._say("longest", count=len(outages)) if outages[1:] else ""
-        signs = self._select(records.MonitorFailureRecord, records.MembershipRecord)
-        if sign := next((sign for sign in signs if getattr(sign, "left", True)), None):
+        if sign := self._find_detection():
             key = "phase.timeout" if sign.details.get("status") == TIMED_OUT else f"phase.{sign.kind}"
             time, period = sign.time, f"{sign.details.get('interval', 0) / 1000:g}"
             yield self._say(key, **sign.details, period=period, seconds=format_seconds((time - start) / 1000))
@@ -269,12 +268,25 @@ class _Explainer:
                 time, seconds = fenced.time, format_seconds((fenced.time - request.time) / 1000)
                 yield self._say("phase.fencing", node=fenced.target, seconds=seconds)
         failed = self._select(records.OperationRecord, failed=True)
-        is_planned = time == start and not failed and self._select(records.OperationRecord, operation="stop")
+        is_planned = time == start and not (failed or self._select(records.KillRecord, records.FaultRecord))
+        is_planned &= bool(self._select(records.OperationRecord, operation="stop"))
         if end - time >= 100:
             yield self._say(
                 "phase.planned" if is_planned else "phase.recovery", seconds=format_seconds((end - time) / 1000)
             )
         yield self._say("phase.failed", **failed[0].details, node=failed[0].node) if failed else ""
+
+    def _find_detection(self) -> Any:
+        """Return the record with which the cluster noticed an outage before it had stopped anything, or None."""
+        stopped = min((item.time for item in self._select(records.OperationRecord, operation="stop")), default=inf)
+        hosts = {node for name, on in self.before.running().items() for node in on if len(on) == 1}
+        signs = self._select(records.MonitorFailureRecord, records.MembershipRecord)
+        return min(
+            (sign for sign in signs if getattr(sign, "left", True) and sign.time <= stopped),
+            # Both sides of a partition report a loss. The side that takes over counts.
+            key=lambda sign: (sign.time, -len(getattr(sign, "members", ())), sign.node in hosts),
+            default=None,
+        )
 
     def _explain_quorum(self, node: str) -> Iterator[str]:
         state = self.world.stacks[node].corosync if self.world.machines[node].on else None
@@ -333,14 +345,14 @@ class _Explainer:
             yield self._say("fenced.not" if self._search().cluster.options.fencing_enabled else "fenced.off", node=node)
 
     def _explain_restarted(self, resource: str) -> Iterator[str]:
-        self.resource, running = resource, self.after.running()
+        self.resource, running, earlier = resource, self.after.running(), self.before.running().get(resource, [])
         if resource not in self.actual:
             leaf = self._find_leaf(search := self._search())
             if [each.meta.get("target-role", "").lower() for each in (leaf, leaf.top)] == ["started", "stopped"]:
                 yield self._say("kept.override", parent=leaf.top.id)
             elif leaf.managed and (stopped := [name for name in self.actual if not running.get(name)]):
                 yield self._say("kept.independent", others=stopped, count=len(stopped))
-            elif leaf.managed and (nodes := running.get(resource)):
+            elif leaf.managed and (nodes := [node for node in running.get(resource, ()) if node in earlier]):
                 yield self._say("kept", nodes=nodes)
                 yield "" if self.actual or leaf.in_clone else self._describe_score(search, leaf, nodes[0])
             else:
@@ -354,4 +366,6 @@ class _Explainer:
             if (state := self._diagnose(search, resource)).situation != "running":
                 yield self._say("stopped", reason=state.fields.get("reason") or self._join(state.causes[:1]))
                 return
-        yield self._say("stopped.outside", nodes=self.before.running().get(resource, []))
+        # A clone may have kept running on its other nodes.
+        lost = [node for node in earlier if node not in running.get(resource, ()) or len(earlier) == 1]
+        yield self._say("stopped.outside", nodes=lost) if lost and not stops else ""

@@ -92,6 +92,8 @@ def play(story: str) -> tuple[Session, Session]:
         ("third-kill", "score httpd node1", "0", "A ban scores -INFINITY"),
         ("crash", "restarted", "db", "app starts only after db"),
         ("stop-app", "restarted", "app,db", "db kept running because it does not depend on"),
+        ("power", "restarted", "httpd,vip", "ping was running on node1 and went down there"),
+        ("unplug", "downtime db", "0", "to detect the loss of node3."),
         ("promote", "promoted db", "node1", "node1 is in standby"),
         ("kill", "role httpd node1", "Promoted", "not a promotable clone"),
     ],
