@@ -5,9 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from hasim.course.activity import build_task
+from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.exercise import ExerciseResult
-from hasim.course.registry import get_table, require_id
+from hasim.course.lessons import load_builtin
+from hasim.course.registry import STEP_SUFFIX, get_table, list_ids, load_step, require_id
 from hasim.course.task import Task
+from hasim.replay.sandbox import hide_history
 from hasim.session import Session
 
 
@@ -47,7 +50,7 @@ class TaskAttempt:
             The cluster shell to use.
         """
         with self.session.undo_group():
-            for entry in self.exercise.list_solution(tools):
+            for entry in self.exercise.list_solution(tools, self.session.nodes):
                 self.session.apply(entry)
 
     def check(self) -> ExerciseResult:
@@ -62,12 +65,15 @@ class TaskAttempt:
 
 
 def load_task(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:
-    """Start an exercise, an exam task, or an incident.
+    """Start an exercise, an exam task, an incident, or a "Your turn" step.
+
+    A step starts from the cluster that the crmsh edition of its lesson has at that point. If a step and an exercise
+    have the same id, append ``#step`` to get the step.
 
     Parameters
     ----------
     id : str
-        The id of a task, such as ``"scores/home"``, ``"exam/build"``, or ``"no-failover"``.
+        The id of a task, such as ``"scores/home"``, ``"exam/build"``, ``"no-failover"``, or ``"failover/kill"``.
     seed : int, default 0
         The variant of an incident, or the exam number. It has no effect on a task without `values`.
     lang : str, default "en"
@@ -88,9 +94,25 @@ def load_task(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:
     >>> sorted(load_task("exam/protect", seed=7).values)
     ['delay', 'home', 'name', 'node1', 'node2', 'node3', 'sleep']
     """
-    name = require_id(id, "exercise", "incident")
+    name = require_id(id.removesuffix(STEP_SUFFIX), "exercise", "incident", "step")
+    if id.endswith(STEP_SUFFIX) or name not in list_ids("exercise", "incident"):
+        return TaskAttempt(load_step(name), _replay_lesson(name, lang))
     task = build_task(name, get_table(name), seed)
     return TaskAttempt(task, task.setup.create_session(lang, name))
+
+
+def _replay_lesson(step: str, lang: str) -> Session:
+    """Return the cluster on which a built-in step begins, with the earlier inputs hidden."""
+    lessons = (name for name, each in load_builtin().items() if each["activities"].keys() & {step, step + STEP_SUFFIX})
+    for lesson in lessons:
+        cells = parse_cells(get_builtin_path(lesson, "crm").read_text("utf-8"))
+        for index in (index for index, cell in enumerate(cells) if f'your_turn("{step}")' in cell.source):
+            first = max(number for number in range(index) if cells[number].header)
+            session = Session.from_header({**cells[first].header, "lang": lang})
+            for data in (data for cell in cells[first:index] for data in cell.inputs):
+                session.apply(data)
+            return hide_history(session, len(session.history))
+    raise KeyError(f"{step!r} is not a step of a built-in lesson")
 
 
 def load_incident(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:

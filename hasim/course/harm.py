@@ -1,4 +1,4 @@
-"""The goal that every graded task shares: nothing else was harmed.
+"""The goal that every task shares: nothing else was harmed.
 
 An attempt is compared with the cluster before the task and after the reference solution, both as it is and after a
 reboot of all nodes. It must keep each quality on which those agree, and have no hazard that the solution
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import cached_property
 from itertools import chain
 from typing import Any, Final
 
@@ -59,36 +60,48 @@ class Baseline:
         self, start: World, solution: Inputs, healthy: World | None = None, removable: Collection[str] = ()
     ) -> None:
         self._removable = removable
-        worlds = [_apply(start, solution), start, *([healthy] if healthy else [])]
-        self._present = [Survey(world) for world in worlds]
-        self._rebooted = [Survey(_apply(world, _list_reboot_inputs(world))) for world in worlds]
+        self._present = [Survey(world) for world in (apply_inputs(start, solution), start, *filter(None, [healthy]))]
+
+    @cached_property
+    def _rebooted(self) -> list[Survey]:
+        return [Survey(apply_inputs(each.world, _list_reboot_inputs(each.world))) for each in self._present]
 
     def examine(self, world: World, lang: str) -> Finding:
         """Return whether a cluster is unharmed and, if it is not, a description of the first harm."""
-        world = _apply(world, ())
-        present = Survey(world)
-        solved, start, healthy = (self._present[index].world for index in (0, 1, -1))
-        damage = compare_files(world, solved, start, healthy)
-        if aspect := next(chain(self._find_harm(present, self._present), damage), None):
-            return Finding(False, _describe(aspect, lang))
-        reboot = _list_reboot_inputs(world)
+        present = Survey(apply_inputs(world, ()))
+        if harm := next(self._find_present_harm(present), None):
+            return Finding(False, describe_harm(harm, lang))
+        return self._examine_reboot(present, lang)
+
+    def _examine_reboot(self, present: Survey, lang: str) -> Finding:
+        reboot = _list_reboot_inputs(present.world)
         lasting = {aspect for aspect in present.qualities if aspect.kind in _LASTING_KINDS}
-        rebooted = _apply(world, reboot)
-        if aspect := next(self._find_harm(Survey(rebooted), self._rebooted, lasting), None):
-            sentences = [translate("harm.rebooted", lang), _describe(aspect, lang)]
-            if isinstance(aspect, Aspect) and (unit := _find_disabled_unit(aspect, rebooted)):
-                sentences.append(translate("harm.not_enabled", lang, name=unit, node=aspect.node))
+        rebooted = Survey(apply_inputs(present.world, reboot))
+        added = self._find_additions(rebooted, self._rebooted)
+        if harm := next(chain(added, self._find_losses(rebooted, self._rebooted, lasting)), None):
+            sentences = [translate("harm.rebooted", lang), describe_harm(harm, lang)]
+            if isinstance(harm, Aspect) and (unit := _find_disabled_unit(harm, rebooted.world)):
+                sentences.append(translate("harm.not_enabled", lang, name=unit, node=harm.node))
             return Finding(False, join_sentences(sentences, lang), reboot)
         return Finding(True)
 
-    def _find_harm(self, attempt: Survey, surveys: Sequence[Survey], own: Collection[Aspect] = ()) -> Iterator[Harm]:
-        """Yield what an attempt has harmed. The aspects in `own` count even if only the solved cluster has them."""
-        solved, *earlier = surveys
-        # A hazard of the initial cluster that the solution removes must go, too.
-        sound = (survey for each in (surveys, self._present) for survey in (each[0], *each[2:]))
-        known = {key for survey in sound for key in (*survey.leftovers, *(each.key for each in survey.hazards))}
-        yield from (aspect for aspect in attempt.leftovers if aspect not in known)
+    def _find_present_harm(self, attempt: Survey) -> Iterator[Harm]:
+        yield from self._find_additions(attempt, self._present)
+        yield from self._find_losses(attempt, self._present)
+        yield from compare_files(attempt.world, *(self._present[index].world for index in (0, 1, -1)))
+
+    def _find_additions(self, attempt: Survey, surveys: Sequence[Survey]) -> Iterator[Harm]:
+        """Yield the leftovers and hazards of an attempt. Those of the start must go, too, if the solution has none."""
+        sound = [survey for each in (surveys, self._present) for survey in (each[0], *each[2:])]
+        yield from (aspect for aspect in attempt.leftovers if all(aspect not in each.leftovers for each in sound))
+        known = {hazard.key for survey in sound for hazard in survey.hazards}
         yield from (hazard for hazard in attempt.hazards if hazard.key not in known)
+
+    def _find_losses(
+        self, attempt: Survey, surveys: Sequence[Survey], own: Collection[Aspect] = ()
+    ) -> Iterator[Aspect]:
+        """Yield the qualities that an attempt has lost. Those in `own` count even if the start lacks them."""
+        solved, *earlier = surveys
         references = [survey.world for survey in (earlier[0], *self._present[:2])]
         yield from compare_firewalls(attempt.world, solved.world, references)
         changed = {(aspect.kind, value) for aspect, value in solved.qualities.items() - earlier[0].qualities.items()}
@@ -111,7 +124,8 @@ class Baseline:
                 yield aspect
 
 
-def _describe(aspect: Harm, lang: str) -> str:
+def describe_harm(aspect: Harm, lang: str) -> str:
+    """Describe a lost quality, a leftover, or a hazard."""
     if isinstance(aspect, ConfigError):
         return aspect.describe_briefly(lang)
     return translate(f"harm.{aspect.kind}", lang, name=aspect.name, node=aspect.node, other=aspect.other)
@@ -130,7 +144,7 @@ def _list_reboot_inputs(world: World) -> Inputs:
     return (*faults, {"settle": True})
 
 
-def _apply(world: World, inputs: Inputs) -> World:
+def apply_inputs(world: World, inputs: Inputs) -> World:
     """Apply inputs to a copy, ignoring failed commands, and let the cluster finish its work."""
     sandbox = Sandbox(world)
     for data in inputs:

@@ -112,6 +112,32 @@ class Survey:
         singles = (name for name, leaf in self._services.items() if not leaf.in_clone)
         return found + [Aspect("twice", name) for name in singles if len(running.get(name, ())) > 1]
 
+    @cached_property
+    def exhausted(self) -> set[Aspect]:
+        """The primitives and nodes whose fail count has reached the migration threshold."""
+        return {
+            Aspect("exhausted", name, node)
+            for status in read_statuses(self.world).values()
+            for name, leaf in self._services.items()
+            for node, count in status.failcounts.get(name, {}).items()
+            if 0 < leaf.migration_threshold <= count
+        }
+
+    @cached_property
+    def fence_setup(self) -> list[object]:
+        """The configuration that decides whether a node can be fenced. It is empty if fencing is disabled."""
+        if not (cluster := self._cluster) or not cluster.options.fencing_enabled:
+            return []
+        setup: list[object] = [
+            dict(each.attributes) for each in cluster.cib.configuration.walk() if each.tag == "fencing-level"
+        ]
+        for name, leaf in sorted(self._leaves.items()):
+            if leaf.is_fence_device:
+                parameters = {key: value for key, value in get_parameters(leaf).items() if "delay" not in key}
+                banned = [node for node, score in self._score_nodes(cluster, name).items() if score < 0]
+                setup.append((leaf.type, parameters, _is_disabled(leaf), banned))
+        return [*setup, cluster.options.values.get("stonith-watchdog-timeout")]
+
     def _read_corosync(self) -> Iterator[Quality]:
         if not (confs := [member.conf for member in self._members]):
             return

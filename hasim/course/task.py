@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
@@ -14,10 +15,10 @@ from hasim.course.conditions import ConditionChecker, Finding
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.incidents import Incident
 from hasim.course.log_answers import format_command
-from hasim.course.solutions import Solution, list_items, parse_solution
+from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
 from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate
-from hasim.replay.sandbox import hide_history
+from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session, SessionError
 
 if TYPE_CHECKING:
@@ -207,8 +208,8 @@ class Task:
     def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
         """Evaluate the goals against a session.
 
-        Except in a step, a cluster that meets them is also compared with the initial and the solved cluster. Any other
-        harm adds an unmet goal. Testing it last keeps a live checklist fast and the cause of an incident hidden.
+        A cluster that meets them is also compared with the initial and the solved cluster. Any other harm adds an
+        unmet goal. Testing it last keeps a live checklist fast and the cause of an incident hidden.
 
         Parameters
         ----------
@@ -226,7 +227,7 @@ class Task:
         """
         goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
         if all(met for _, met in goals):
-            harm = Finding(True) if self.is_step else self._examine_harm(session, lang)
+            harm = self._examine_harm(session, lang)
             if harm.met:
                 return ExerciseResult(True, goals)
             return ExerciseResult(
@@ -242,11 +243,34 @@ class Task:
     def _examine_harm(self, session: Session, lang: str) -> Finding:
         from hasim.course.harm import Baseline  # Not needed for the first cluster view.
 
+        if self.is_step:
+            return self._examine_step_harm(session, lang)
         start = session.initial_world
         if not self._baselines or self._baselines[0][0] is not start:
             healthy = session.setup_steps[self.incident.history_index].world if self.incident else None
             solution = self.list_solution(nodes=session.nodes)
             self._baselines[:] = [(start, Baseline(start, solution, healthy, self.variant.get("removes", ())))]
+        return self._baselines[0][1].examine(session.world, lang)
+
+    def _examine_step_harm(self, session: Session, lang: str) -> Finding:
+        from hasim.course.step_harm import StepBaseline
+
+        solution = self.list_inputs(session, session.tools if session.tools in TOOLS else self.text.tools)
+        commands = [data for data in solution if not is_wait(data)]
+        applied = [data for step in session.history if not is_wait(data := step.input.to_json())]
+        if len(applied) <= len(commands) and all(
+            a.items() >= b.items() for a, b in zip(applied, commands, strict=False)
+        ):
+            return Finding(True)  # The attempt is the solution.
+        if not self._baselines or self._baselines[0][0] is not session.initial_world:
+            start = session.fork()
+            start.reset()
+            solved = start
+            with suppress(SessionError):  # An input does not fit the learner's cluster.
+                solved = simulate(start, *solution)
+            goals = [replace(goal) for goal in self.goals]  # The copies leave the attempt's results cached.
+            baseline = StepBaseline(start.world, solved.world, lambda: all(goal.is_met(solved) for goal in goals))
+            self._baselines[:] = [(start.world, baseline)]
         return self._baselines[0][1].examine(session.world, lang)
 
     def evaluate_since(self, session: Session, since: int) -> ExerciseResult:

@@ -1,0 +1,125 @@
+"""The goal "nothing else was harmed" for the steps of a lesson.
+
+A step differs from an exercise in three ways. It starts from the learner's own cluster, which the solution may not
+fit. It often breaks something on purpose. And it is checked after every command, so trials on a copy run only if the
+attempt has changed what they test.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+from posixpath import basename, dirname
+from typing import Final
+
+from hasim.cluster.status.cluster_status import read_statuses
+from hasim.cluster.world import World
+from hasim.course.conditions import Finding
+from hasim.course.damage import compare_files
+from hasim.course.harm import Baseline, Harm, apply_inputs
+from hasim.course.survey import Aspect, Survey
+
+_ACTIVITY_KINDS: Final = ("online", "running", "served", "devices_running", "replication")
+"""What depends on which of several equivalent faults the learner has chosen."""
+_GAINED_KINDS: Final = ("allowed", "running", "served")
+"""What the attempt must reach if the solution does, even if the start lacks it."""
+_OWN_AGENTS: Final = "/usr/lib/ocf/resource.d/local/"
+_FENCING_SECONDS: Final = 60
+
+
+class StepBaseline(Baseline):
+    """What an attempt at a step must preserve.
+
+    Parameters
+    ----------
+    start, solved : World
+        The cluster before the step, and after the reference solution.
+    is_solved : callable
+        Returns whether `solved` meets the goals. If it does not, only new hazards and leftovers count as harm.
+    """
+
+    def __init__(self, start: World, solved: World, is_solved: Callable[[], bool]) -> None:
+        self._removable, self._is_solved = (), cache(is_solved)
+        self._present = self._solved, self._start = [Survey(apply_inputs(solved, ())), Survey(start)]
+        self._injects_fault = bool(
+            _list_faults(solved) - _list_faults(start) or self._solved.powered_off - self._start.powered_off
+        )
+
+    def _find_present_harm(self, attempt: Survey) -> Iterator[Harm]:
+        for harm in self._find_additions(attempt, self._present):
+            if harm not in self._start.leftovers or self._is_solved():
+                yield harm
+        harms = (harm for harm in self._compare(attempt) if not self._is_intended(harm, attempt))
+        if (first := next(harms, None)) and self._is_solved():
+            yield first
+
+    def _find_additions(self, attempt: Survey, surveys: Sequence[Survey]) -> Iterator[Harm]:
+        """Leave the hazards of the start to the goals, and accept any move if the solution makes one."""
+        known = {hazard.key for hazard in self._start.hazards}
+        is_move = any(each.kind == "moved" and each not in self._start.leftovers for each in self._solved.leftovers)
+        for harm in super()._find_additions(attempt, surveys):
+            if not (is_move and harm.kind == "moved" if isinstance(harm, Aspect) else harm.key in known):
+                yield harm
+
+    def _compare(self, attempt: Survey) -> Iterator[Aspect]:
+        solved, start = self._solved, self._start
+        if not self._injects_fault and _list_faults(attempt.world) - _list_faults(start.world):
+            yield Aspect("fault")
+        if not solved.exhausted - start.exhausted:
+            names = {aspect.name for aspect in start.qualities if aspect.kind == "resource"}
+            yield from sorted(each for each in attempt.exhausted - start.exhausted if each.name in names)
+        gained = {
+            aspect
+            for aspect in solved.qualities
+            if aspect.kind in _GAINED_KINDS
+            and (aspect.kind == "served" or Aspect("resource", aspect.name) in attempt.qualities)
+        }
+        yield from self._find_losses(attempt, self._present, gained)
+        yield from compare_files(attempt.world, solved.world, start.world, start.world)
+        if solved.fence_setup and attempt.fence_setup not in (start.fence_setup, solved.fence_setup):
+            for node in attempt.world.nodes:
+                if not _can_fence(attempt.world, node) and _can_fence(solved.world, node):
+                    yield Aspect("unfenceable", node=node)
+
+    def _is_intended(self, aspect: Aspect, attempt: Survey) -> bool:
+        """Return whether a difference from the solution is a legitimate way to do the step."""
+        if self._injects_fault and (aspect.kind in _ACTIVITY_KINDS or aspect.node in attempt.powered_off):
+            return True
+        if aspect.kind == "deleted":  # Scratch files, and the unit of a resource that the step deletes
+            resource = Aspect("resource", basename(aspect.name).removesuffix(".service"))
+            is_retired = resource in self._start.qualities and resource not in self._solved.qualities
+            return is_retired or dirname(aspect.name) == "/root"
+        return aspect.kind == "program" and aspect.name.startswith(_OWN_AGENTS)
+
+    def _examine_reboot(self, present: Survey, lang: str) -> Finding:
+        # A step that takes nodes out of service may also keep them from rejoining.
+        is_in_service = not self._injects_fault and read_statuses(self._solved.world)
+        if not (is_in_service and _has_own_files(present.world, self._solved.world)):
+            return Finding(True)
+        finding = super()._examine_reboot(present, lang)
+        return finding if finding.met or self._is_solved() else Finding(True)
+
+
+def _list_faults(world: World) -> set[object]:
+    return {
+        (number, fault)
+        for number, link in enumerate(world.network.links)
+        for fault in (*link.unplugged, *link.cuts, *link.unreachable, *link.down)
+    }
+
+
+def _has_own_files(world: World, solved: World) -> bool:
+    """Return whether the nodes would boot with other files in /etc than after the solution."""
+    for node in world.nodes:
+        own, other = (each.machines[node].files.entries for each in (world, solved))
+        for path in (path for path in {*own, *other} if path.startswith("/etc/")):
+            first, second = own.get(path), other.get(path)
+            if first is not second and not (first and second and str(first.content) == str(second.content)):
+                return True
+    return False
+
+
+def _can_fence(world: World, node: str) -> bool:
+    """Return whether isolating a node powers it off or reboots it."""
+    after = apply_inputs(world, ({"fault": "unplug", "node": node}, {"wait": _FENCING_SECONDS})).machines[node]
+    return not after.on or after.booted > world.machines[node].booted
