@@ -22,6 +22,7 @@ from hasim.cluster.status.service_availability import (
     read_activity,
 )
 from hasim.cluster.world import Simulation, World
+from hasim.explain.hazards.configuration import find_long_fence_delay
 from hasim.i18n import join_sentences, translate
 from hasim.replay.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
@@ -264,7 +265,7 @@ class _TrialRun:
         if event.kind in ("power-off", "unplug") and (others := [name for name in reset if name != event.node]):
             raise TrialError("wrong-node", step, node=event.node, other=others[0])
         if event.kind in ("power-off", "unplug") and _is_unclean(result.world, event.node):
-            raise TrialError("unfenced", step, node=event.node)
+            raise _build_fencing_error(step, event.node)
         for outcome in result.outages:
             if outcome.verdict is not ServiceVerdict.FLAPPING:
                 self._check_client(step, cause)
@@ -274,7 +275,7 @@ class _TrialRun:
                 key = "down-after-failure"  # The cause may be fixed already, but its record still blocks the node.
             raise TrialError(key, step, cause, resource=outcome.service, victim=event.other)
         if self._trial.fencing and event.kind == "unplug" and event.node not in reset:
-            raise TrialError("unfenced", step, node=event.node)
+            raise _build_fencing_error(step, event.node)
         self._locate(step)
         return step
 
@@ -335,6 +336,12 @@ def _iter_reset_nodes(before: World, after: World) -> Iterator[str]:
         old, new = before.machines[name], after.machines[name]
         if not new.on or new.booted > old.booted or new.storage_fenced:
             yield name
+
+
+def _build_fencing_error(step: TrialStep, node: str) -> TrialError:
+    if seconds := find_long_fence_delay(step.world, node):
+        return TrialError("fenced-late", step, node=node, seconds=str(seconds))
+    return TrialError("unfenced", step, node=node)
 
 
 def _is_unclean(world: World, node: str) -> bool:

@@ -26,6 +26,7 @@ from hasim.cluster.status.records import (
     OperationStartRecord,
 )
 from hasim.course.predicates import find_element, get_cib, get_serving_node, get_site_node, has_event
+from hasim.explain.hazards.configuration import find_long_fence_delay
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
@@ -277,6 +278,7 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "agent-misses-crash": lambda session: any(run_after_crash(session, node, "monitor") == 0 for node in session.nodes),
     "agent-fails-to-stop": lambda session: any(run_after_crash(session, node, "stop") for node in session.nodes),
     "fencing-delay": has_fencing_delay,
+    "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
     "recovers-in-order": recovers_in_order,
     "same-resources": has_same_resources,
     "unchanged": is_unchanged,

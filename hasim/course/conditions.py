@@ -38,6 +38,7 @@ from hasim.course.exercise import Inputs, NoClusterError
 from hasim.course.solutions import parse_solution
 from hasim.course.variants import Table
 from hasim.data import load_toml
+from hasim.explain.hazards.configuration import find_long_fence_delay
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.linux.time_formats import get_timezone
@@ -475,7 +476,9 @@ class ConditionChecker:
         """Check on a copy that isolating each node gets it fenced."""
         for node in self._list_nodes(on):
             met = predicates.can_be_fenced(self._session, node)
-            yield self._report(met, "fenceable" if met else "not_fenceable", node=node)._replace(is_from_copy=True)
+            seconds = 0 if met else find_long_fence_delay(self._session.world, node)
+            key = "fenceable" if met else "fenced_late" if seconds else "not_fenceable"
+            yield self._report(met, key, node=node, seconds=seconds)._replace(is_from_copy=True)
 
     def check_failover(self, /, **options: Any) -> Iterator[Finding]:
         """Check on a copy that a service survives faults. See `FailoverTrial` for the options."""

@@ -34,7 +34,7 @@ def _select_graded_parts(table: Table) -> Table:
     parts = {key: value for key, value in table.items() if key not in _UNGRADED_KEYS}
     if goals := parts.get("goals"):
         goals = goals if isinstance(goals, list) else [goals]
-        parts["goals"] = [{key: goal[key] for key in goal.keys() - {"text", "hint"}} for goal in goals]
+        parts["goals"] = [{key: goal[key] for key in goal.keys() - {"text", "hint", "hint_if"}} for goal in goals]
     if "base" in parts:
         parts["base"] = _select_graded_parts(parts["base"])
     if "one_of" in parts:

@@ -256,7 +256,7 @@ def _describe_values() -> Schema:
 
 def _describe_forms(goal_count: int) -> dict[str, Schema]:
     """Return the schema of each form of activity, after its placeholders have been filled in."""
-    goals = _allow_list(_describe_conditions({"text": TEXT, "hint": TEXT})) | {"minItems": 1}
+    goals = _allow_list(_describe_conditions({"text": TEXT, "hint": TEXT, "hint_if": _CONDITION})) | {"minItems": 1}
     numbers = _describe_list(_describe_choice("goal number", range(1, goal_count + 1)))
     mistake = _describe_conditions(
         {"hint": TEXT, "example": SOLUTION}, "hint", met=numbers, unmet=numbers, problem=_allow_list(STRING)

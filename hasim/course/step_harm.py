@@ -68,6 +68,7 @@ class StepBaseline(Baseline):
         if not solved.exhausted - start.exhausted:
             names = {aspect.name for aspect in start.qualities if aspect.kind == "resource"}
             yield from sorted(each for each in attempt.exhausted - start.exhausted if each.name in names)
+        yield from sorted(attempt.restrictions - start.restrictions - solved.restrictions)
         gained = {
             aspect
             for aspect in solved.qualities
@@ -85,6 +86,9 @@ class StepBaseline(Baseline):
         """Return whether a difference from the solution is a legitimate way to do the step."""
         if self._injects_fault and (aspect.kind in _ACTIVITY_KINDS or aspect.node in attempt.powered_off):
             return True
+        if aspect.kind == "parameter":  # A resource that the step repairs may be defined anew.
+            changes = self._solved.qualities.items() ^ self._start.qualities.items()
+            return any(each[:2] == aspect[:2] for each, _ in changes)
         if aspect.kind == "deleted":  # Scratch files, and the unit of a resource that the step deletes
             resource = Aspect("resource", basename(aspect.name).removesuffix(".service"))
             is_retired = resource in self._start.qualities and resource not in self._solved.qualities

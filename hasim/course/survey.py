@@ -24,7 +24,7 @@ from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.ordering.configured import read_order_kind
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.course.conditions import iter_ordered_pairs, unpack_with_constraints
+from hasim.course.conditions import iter_ordered_pairs, matches_value, unpack_with_constraints
 from hasim.explain.checks import ConfigError
 from hasim.explain.hazards import find_hazards
 from hasim.explain.hazards.configuration import list_monitors, read_fence_delays
@@ -47,6 +47,12 @@ URL_HOST: Final = re.compile(r"^https?://[^/]*")
 USUAL_INTERVAL_SECONDS: Final = 30
 """Monitor intervals up to this length count as equivalent."""
 MAX_FENCE_INTERVAL_SECONDS: Final = 7200
+LATENT_PROPERTIES: Final = {
+    "no-quorum-policy": "ignore",
+    "startup-fencing": False,
+    "stonith-action": ["off", "poweroff"],
+}
+"""The values that may do no harm yet, but would once it has fencing or a third vote."""
 EITHER_NODE: Final = "*"
 """The winner of a fence race that a random delay or the priority of the resources decides."""
 
@@ -122,6 +128,34 @@ class Survey:
             for node, count in status.failcounts.get(name, {}).items()
             if 0 < leaf.migration_threshold <= count
         }
+
+    @cached_property
+    def restrictions(self) -> set[Aspect]:
+        """The settings that some clusters need, but that are harmful if nothing calls for them."""
+        if (cluster := self._cluster) is None:
+            return set()
+        found = {Aspect("unordered", group.configured_id) for group in self._groups if not group.ordered}
+        for name in self._services:
+            scores = self._score_nodes(cluster, name)
+            found |= {Aspect("pinned", name, node) for node, score in scores.items() if score >= INFINITY}
+        for aspect, is_ordered in self.qualities.items():
+            if (
+                aspect.kind == "order"
+                and is_ordered
+                and self.qualities[Aspect("order", aspect.other, other=aspect.name)]
+            ):
+                found.add(aspect._replace(kind="order_loop"))
+        found |= {aspect._replace(kind="allowed") for aspect in self.qualities if aspect.kind == "banned"}
+        values = cluster.options.values
+        unsafe = (name for name, value in LATENT_PROPERTIES.items() if matches_value(values.get(name, ""), value))
+        found |= {Aspect("weakened", f"{name}={values[name]}") for name in unsafe}
+        if not self._services:  # Otherwise, these are judged by their effect.
+            settings = {
+                "symmetric-cluster=false": not cluster.options.symmetric,
+                "stop-all-resources=true": cluster.options.stop_all_resources,
+            }
+            found |= {Aspect("blocking", text) for text, is_set in settings.items() if is_set}
+        return found
 
     @cached_property
     def fence_setup(self) -> list[object]:

@@ -36,13 +36,16 @@ class Goal:
     condition: Table
     hint: Text
     is_opaque: bool = False
+    hint_if: Table = field(default_factory=dict)
+    """The conditions that show the cause that `hint` names."""
     _last: tuple[World, tuple[str, int], Finding] | None = field(default=None, init=False, repr=False, compare=False)
 
     @classmethod
     def from_table(cls, table: Table, tools: str = "crm") -> Goal:
-        """Return the goal for a table with conditions and optionally a ``text`` and a ``hint``."""
-        condition = {key: value for key, value in table.items() if key not in ("text", "hint")}
-        return cls(Text(table.get("text", ""), tools), condition, Text(table.get("hint", ""), tools))
+        """Return the goal for a table with conditions and optionally ``text``, ``hint``, and ``hint_if``."""
+        condition = {key: value for key, value in table.items() if key not in ("text", "hint", "hint_if")}
+        text, hint = (Text(table.get(key, ""), tools) for key in ("text", "hint"))
+        return cls(text, condition, hint, hint_if=table.get("hint_if", {}))
 
     def examine(self, session: Session, lang: str) -> Finding:
         """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
@@ -62,7 +65,8 @@ class Goal:
 
     def explain(self, session: Session, lang: str) -> str:
         """Return what was observed and what to do next, or ""."""
-        return join_sentences([self.examine(session, lang).text, self.hint.render(lang)], lang)
+        applies = not self.hint_if or Goal.from_table(self.hint_if).is_met(session)
+        return join_sentences([self.examine(session, lang).text, self.hint.render(lang) if applies else ""], lang)
 
 
 def build_incident_goals(variant: Table) -> tuple[Goal, ...]:

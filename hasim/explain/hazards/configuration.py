@@ -12,6 +12,8 @@ from hasim.cib.duration import parse_duration, read_duration
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.fencing.devices import read_devices
+from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
+from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.roles import MultipleActive, OnFail
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
@@ -36,6 +38,8 @@ MIN_TIMEOUT_SECONDS: Final = 5
 MAX_TIMEOUT_SECONDS: Final = 1200
 MAX_MONITOR_TIMEOUT_SECONDS: Final = 300
 MAX_FENCE_DELAY_SECONDS: Final = 90
+LONG_FENCE_DELAY_SECONDS: Final = 50
+"""With the time to detect the failure, such a delay takes about a minute."""
 MIN_FAILURE_TIMEOUT_SECONDS: Final = 60
 
 
@@ -66,6 +70,14 @@ def read_fence_delays(cluster: WorkingSet) -> dict[str, tuple[int, int]]:
             own, (low, high) = parse_duration(device.parameters.get("delay")), device.get_delay_range(node)
             delays[node] = low + own, high + own
     return delays
+
+
+def find_long_fence_delay(world: World, node: str) -> int:
+    """Return the longest delay in seconds before a node is fenced if it can outlast a trial, and 0 otherwise."""
+    if (cib := get_current_cib(world)) is None:
+        return 0
+    _, longest = read_fence_delays(unpack_cached(cib, int(world.now), world.timezone)).get(node, (0, 0))
+    return longest // 1000 if longest >= LONG_FENCE_DELAY_SECONDS * 1000 else 0
 
 
 def _list_members(cluster: WorkingSet) -> list[str]:
