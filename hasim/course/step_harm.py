@@ -65,10 +65,11 @@ class StepBaseline(Baseline):
         solved, start = self._solved, self._start
         if not self._injects_fault and _list_faults(attempt.world) - _list_faults(start.world):
             yield Aspect("fault")
+        names = {aspect.name for aspect in start.qualities if aspect.kind == "resource"}
         if not solved.exhausted - start.exhausted:
-            names = {aspect.name for aspect in start.qualities if aspect.kind == "resource"}
             yield from sorted(each for each in attempt.exhausted - start.exhausted if each.name in names)
-        yield from sorted(attempt.restrictions - start.restrictions - solved.restrictions)
+        added = attempt.restrictions - start.restrictions - solved.restrictions
+        yield from sorted(each for each in added if each.kind != "stickiness" or each.name in names)
         gained = {
             aspect
             for aspect in solved.qualities

@@ -146,6 +146,7 @@ class Survey:
             ):
                 found.add(aspect._replace(kind="order_loop"))
         found |= {aspect._replace(kind="allowed") for aspect in self.qualities if aspect.kind == "banned"}
+        found |= {Aspect("stickiness", name) for name, leaf in self._services.items() if leaf.stickiness <= 0}
         values = cluster.options.values
         unsafe = (name for name, value in LATENT_PROPERTIES.items() if matches_value(values.get(name, ""), value))
         found |= {Aspect("weakened", f"{name}={values[name]}") for name in unsafe}
