@@ -58,8 +58,22 @@ class StepBaseline(Baseline):
         known = {hazard.key for hazard in self._start.hazards}
         is_move = any(each.kind == "moved" and each not in self._start.leftovers for each in self._solved.leftovers)
         for harm in super()._find_additions(attempt, surveys):
-            if not (is_move and harm.kind == "moved" if isinstance(harm, Aspect) else harm.key in known):
+            if isinstance(harm, Aspect):
+                is_accepted = is_move and harm.kind == "moved"
+            else:
+                is_accepted = harm.key in known or (
+                    harm.message == "hazard.writable" and self._is_new_log(harm.subject)
+                )
+            if not is_accepted:
                 yield harm
+
+    def _is_new_log(self, path: str) -> bool:
+        """Return whether a path is a log file that the step creates. Its goals decide who may write to it."""
+        start, solved = (
+            [each.files.is_file(path) for each in survey.world.machines.values()]
+            for survey in (self._start, self._solved)
+        )
+        return path.startswith("/var/log/") and any(solved) and not any(start)
 
     def _compare(self, attempt: Survey) -> Iterator[Aspect]:
         solved, start = self._solved, self._start
