@@ -259,6 +259,8 @@ class Task:
     def _examine_step_harm(self, session: Session, lang: str) -> Finding:
         from hasim.course.step_harm import StepBaseline
 
+        if "solution" not in self.variant:  # There is nothing to compare the attempt with.
+            return Finding(True)
         solution = self.list_inputs(session, session.tools if session.tools in TOOLS else self.text.tools)
         commands = [data for data in solution if not is_wait(data)]
         applied = [data for step in session.history if not is_wait(data := step.input.to_json())]

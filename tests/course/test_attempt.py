@@ -14,8 +14,8 @@ def test_task_has_the_values_of_its_variant(name: str, value: str) -> None:
     assert value in attempt.values
 
 
-@pytest.mark.parametrize("name", ["failover/kill", "failover/one-more", "../defaults"])
-def test_only_tasks_with_their_own_cluster_can_be_loaded(name: str) -> None:
+@pytest.mark.parametrize("name", ["failover/one-more", "failover/bring-back#step", "../defaults"])
+def test_only_tasks_can_be_loaded(name: str) -> None:
     with pytest.raises(KeyError):
         load_task(name)
 

@@ -17,7 +17,7 @@ ENABLE_AUTORUN = """document.addEventListener("readystatechange", () => {
 }, {once: true})"""
 """A script that sets the page option that `hasim lab` sets."""
 
-RAISE_THRESHOLD = "crm configure rsc_defaults migration-threshold=9"
+ADD_RESOURCE = "crm configure primitive extra Dummy op monitor interval=10s"
 STOP_IS_IN_VIEW = """() => {
   const box = document.querySelector(".hasim-stop[data-hasim-cell=step]")?.getBoundingClientRect();
   return box && box.height > 0 && box.top < innerHeight - 40 && box.bottom > 120;
@@ -107,12 +107,12 @@ def test_experiment_is_replaced_only_on_request(lab_page: LabPage) -> None:
     lab_page.wait_for_board()
     page.get_by_role("button", name="Run", exact=True).click()
     page.wait_for_selector(".hasim-stop[data-hasim-cell=step] .hasim-live")
-    browser.evaluate_in_kernel(page, f"session.run('node1', {RAISE_THRESHOLD!r}).exit")
-    page.click(".hasim-action-kill")  # This solves the step, but the next question would have another answer.
+    browser.evaluate_in_kernel(page, f"session.run('node1', {ADD_RESOURCE!r}).exit")
+    page.click(".hasim-action-kill")  # This solves the step, but the next cell would have another result.
     reset = page.get_by_role("button", name="Reset the cluster and continue")
     reset.wait_for()
     lab_page.save_screenshot("deferred")
-    assert browser.evaluate_in_kernel(page, f"{RAISE_THRESHOLD!r} in session.dumps()")
+    assert browser.evaluate_in_kernel(page, f"{ADD_RESOURCE!r} in session.dumps()")
     reset.click()
     page.locator("[data-hasim-cell=question] .hasim-live").get_by_role("button", name="node2", exact=True).click()
     page.get_by_text("This is called a failover").wait_for()

@@ -79,7 +79,7 @@ def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) 
     [
         ("property batch-limit=5", True, True),
         ("property batch-limit=5", False, False),
-        ("rsc_defaults migration-threshold=9", True, False),
+        ("primitive extra Dummy op monitor interval=10s", True, False),
     ],
 )
 def test_correct_solution_is_kept_if_lesson_works_on_it(
@@ -94,10 +94,12 @@ def test_correct_solution_is_kept_if_lesson_works_on_it(
 
 def test_cluster_is_switched_before_question_is_asked(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-2")
-    type_commands(lesson.board, "node1", "crm configure rsc_defaults migration-threshold=9", "pkill -9 httpd")
+    type_commands(
+        lesson.board, "node1", "crm configure primitive extra Dummy op monitor interval=10s", "pkill -9 httpd"
+    )
     with patch.dict(os.environ, HASIM_PREDICT="on"):
         assert "would have a different result" in lesson.run("kill-3").partition("hasim-predict")[0]
-    assert "migration-threshold=9" not in lesson.session.dumps()
+    assert "primitive extra" not in lesson.session.dumps()
     predict._pending[-1].submit("node2")
     assert lesson.session.running()["httpd"] == ["node2"]
 
