@@ -955,6 +955,7 @@ class Session(Replay):
         """
         from hasim.explain import ScoreBreakdown, break_down_score
         from hasim.explain.live_cluster import explain_stopped_cluster, explain_subject
+        from hasim.explain.verification import Verifier
 
         lang = self._choose_language(lang)
         if moment is not None and abs(moment) > len(self._steps):
@@ -963,16 +964,17 @@ class Session(Replay):
         world = steps[-1].world if steps else self._initial_world
         records = [record for step in (*self._setup_steps, *steps) for record in step.records]
         viewpoint = _require_subject(world, resource, node, seen_from, lang)
+        verifier = Verifier(world, records, lang, seen_from)
         if viewpoint is None:
             if node is not None:
                 raise SessionError(translate("session.cluster_down", lang))
-            return explain_stopped_cluster(world, resource, lang, records).with_tools(self.tools)
+            return verifier.verify(explain_stopped_cluster(world, resource, lang, records)).with_tools(self.tools)
         if node is not None:
             now, terms = int(world.now), ScoreBreakdown(resource, node, None)
             if cluster_status.unpack_cached(viewpoint.cib, now, world.timezone).node(node) is not None:
                 terms = break_down_score(viewpoint.cib, now, resource, node, zone=get_timezone(world.timezone))
             return replace(terms, lang=lang, seen_from=viewpoint.label)
-        return explain_subject(world, records, resource, lang, seen_from).with_tools(self.tools)
+        return verifier.verify(explain_subject(world, records, resource, lang, seen_from)).with_tools(self.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
         """Explain everything that is wrong with the cluster.
@@ -1019,6 +1021,9 @@ class Session(Replay):
     ) -> list[Remedy]:
         """Suggest changes that would let a resource run.
 
+        Each remedy has been run on a copy of the cluster, where it worked and stopped nothing else. A manual repair
+        cannot be tried, so it has no commands.
+
         Parameters
         ----------
         resource : str
@@ -1049,6 +1054,7 @@ class Session(Replay):
         """
         from hasim.explain.live_cluster import needs_setup
         from hasim.explain.resource import suggest_remedies
+        from hasim.explain.verification import Verifier
 
         lang, now, zone = self._choose_language(lang), int(self.timestamp()), get_timezone(self.world.timezone)
         viewpoint = _require_subject(self.world, resource, node, seen_from, lang)
@@ -1059,6 +1065,7 @@ class Session(Replay):
         else:
             facts = collect_runtime_facts(self.world, viewpoint.node)
             remedies = suggest_remedies(viewpoint.cib, now, resource, node, lang=lang, facts=facts, zone=zone)
+            remedies = Verifier(self.world, self.records(), lang, seen_from).verify_placement(remedies, resource, node)
         return [replace(remedy, seen_from=viewpoint.label, tools=self.tools) for remedy in remedies]
 
     def _choose_language(self, lang: str) -> str:

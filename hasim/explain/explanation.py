@@ -18,6 +18,10 @@ EXPECTED_SITUATIONS = (
     *("instance.leaves", "node-", "removed"),
 )
 """The prefixes of the situations that are not problems."""
+REQUESTED_CAUSES = frozenset(
+    ("target-role", "standby", "maintenance-mode", "unmanaged", "offline-power", "offline-software")
+)
+"""The keys of the causes that a user normally brings about on purpose."""
 
 
 @dataclass(frozen=True)
@@ -50,6 +54,8 @@ class Explanation:
         A sentence about the configuration mistake that decides the state, or "". It starts the `cause`.
     hidden_cause : str
         A sentence about a fault that the cluster cannot detect, or "". It starts the `cause`.
+    agent_error : str
+        A sentence about the error behind a failed operation, or "". It follows `hidden_cause`.
     symptom : str
         A sentence about what the website's client sees, or "". Only `Session.diagnose` sets it.
     warnings : tuple of str
@@ -77,6 +83,7 @@ class Explanation:
     actual_state: str = ""
     mistake: str = ""
     hidden_cause: str = ""
+    agent_error: str = ""
     symptom: str = ""
     warnings: tuple[str, ...] = ()
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
@@ -174,14 +181,15 @@ class Explanation:
         -------
         Explanation
         """
-        if set(nodes) == set(self.nodes) or self.situation not in ("running", "unmanaged"):
+        if set(nodes) == set(self.nodes) or self.situation not in ("running", "unmanaged", "stopped"):
             return self
         if not nodes and self.situation == "unmanaged":
             return replace(self, situation="unmanaged.down")
         key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
         key = "actual_state.unfenced" if is_unfenced else key
         sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))
-        return replace(self, actual_state=sentence)
+        situation = "stopped.reported" if self.situation == "stopped" else self.situation
+        return replace(self, situation=situation, actual_state=sentence)
 
     def with_tools(self, tools: str) -> Explanation:
         """Return a copy whose remedies show only the commands of one tool.
@@ -203,11 +211,25 @@ class Explanation:
         return not self.situation.startswith(EXPECTED_SITUATIONS)
 
     @property
+    def cause_keys(self) -> set[str]:
+        """The keys of the causes."""
+        return {cause.key for cause in self.causes}
+
+    @property
+    def is_requested(self) -> bool:
+        """Whether this only describes a state that a command or a power switch has asked for."""
+        is_plain = not (self.mistake or self.hidden_cause or self.agent_error or self.actual_state)
+        is_plain &= self.situation != "unmanaged.down"
+        return is_plain and bool(self.causes) and self.cause_keys <= REQUESTED_CAUSES
+
+    @property
     def cause(self) -> str:
         """The first line: the state and its cause, and the deciding mistake or a warning about a running resource."""
         warnings = self.warnings[:1] if self.situation.startswith("running") and not self.mistake else ()
         situation = "" if self.situation in ("config-error", "hazard") else self._describe_situation()
-        return join_sentences([self.symptom, self.hidden_cause, self.mistake, situation, *warnings], self.lang)
+        return join_sentences(
+            [self.symptom, self.hidden_cause, self.agent_error, self.mistake, situation, *warnings], self.lang
+        )
 
     @property
     def details(self) -> list[str]:

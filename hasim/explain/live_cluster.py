@@ -17,10 +17,12 @@ from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
 from hasim.explain.cause import Cause, merge_causes
 from hasim.explain.causes.agent_error import describe_agent_error
+from hasim.explain.causes.fence_device import add_device_fault
 from hasim.explain.causes.fencing_loop import add_fencing_loop, find_fencing_loop
 from hasim.explain.causes.membership import (
     diagnose_link,
     diagnose_node,
+    diagnose_pacemaker,
     diagnose_packaged,
     diagnose_pcsd,
     diagnose_quorum,
@@ -31,7 +33,7 @@ from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_scheduled_node
 from hasim.explain.remedies import Remedy
 from hasim.explain.resource import explain_resource, find_unsettled_resources
-from hasim.explain.runtime_facts import collect_runtime_facts
+from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts
 from hasim.explain.transition_prediction import resolve_primitives
 from hasim.i18n import join_sentences, translate
 from hasim.linux.time_formats import get_timezone
@@ -133,6 +135,7 @@ def explain_subject(
     explanation = _explain_from(viewpoint, world, records, name, lang)
     explanation = _add_obstacles(explanation, _find_obstacles(world, viewpoint, name))
     explanation = add_fencing_loop(explanation, world, find_fencing_loop(world, records, viewpoint))
+    explanation = add_device_fault(explanation, world, records, viewpoint.cib)
     if name in world.nodes:
         notes = explanation.describe_omitted(merge_causes(diagnose_pcsd(world)))
         explanation = replace(explanation, notes=(*explanation.notes, *notes))
@@ -180,17 +183,32 @@ def _explain_from(
     blamed = {(id_, node) for cause in explanation.causes for id_ in cause.elements for node in cause.nodes}
     failures = [failure for failure in cluster.failures if (failure.operation.id, failure.node.name) in blamed]
     error = next(filter(None, (describe_agent_error(world, failure, facts, lang) for failure in failures)), "")
-    stray = [node for node in actual or () if facts.missing_nodes.get(node) == "software"]
+    explanation = replace(explanation, agent_error="" if explanation.mistake else error)
+    hidden, stray = "", [node for node in actual or () if facts.missing_nodes.get(node) == "software"]
     if stray and not cluster.options.fencing_enabled and explanation.situation == "running":
-        error = translate("hidden_cause.stray", lang, resource=explanation.subject, node=stray[0])
-    error = error or _describe_wait(explanation, records)
-    explanation = replace(explanation, hidden_cause="" if explanation.mistake else error)
+        hidden = translate("hidden_cause.stray", lang, resource=explanation.subject, node=stray[0])
+    hidden = hidden or ("" if error else _describe_wait(explanation, records))
+    explanation = replace(explanation, hidden_cause="" if explanation.mistake else hidden)
+    explanation = _add_writer(explanation, world, cib, facts)
     if explanation.situation == "starts":
         return _add_restart(explanation, world, records)
     if explanation.situation != "running":
         return explanation
-    explanation = replace(explanation, hidden_cause=describe_hidden_cause(world, cib, name, lang) or error)
+    explanation = replace(explanation, hidden_cause=describe_hidden_cause(world, cib, name, lang) or hidden)
     return _add_fenced_instances(_add_history(explanation, world, records), world, records, cib, facts.missing_nodes)
+
+
+def _add_writer(explanation: Explanation, world: World, cib: Cib, facts: RuntimeFacts) -> Explanation:
+    """Start an explanation with the problem of the ping resource whose attribute a rule misses."""
+    writer = next((cause.fields["writer"] for cause in explanation.causes if cause.key == "attribute-unwritten"), "")
+    if not explanation.is_problem or writer in ("", explanation.primitive):
+        return explanation
+    zone = get_timezone(world.timezone)
+    root = explain_resource(cib, int(world.now), writer, lang=explanation.lang, facts=facts, zone=zone)
+    if not root.is_problem:
+        return explanation
+    hidden = explanation.hidden_cause if root.cause_keys <= explanation.cause_keys else root.cause
+    return replace(explanation, hidden_cause=hidden, find_remedies=lambda: [*root.remedies, *explanation.remedies])
 
 
 def explain_problems(
@@ -219,6 +237,7 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
         if reason := explain_fencing(last.cib, decided, last.node, lang, zone=zone):
             sentence = translate("hidden_cause.self-fenced", lang, node=last.node, reason=reason)
             explanation = replace(explanation, hidden_cause=sentence)
+        explanation = add_device_fault(explanation, world, records, last.cib)
     return _add_obstacles(explanation, causes)
 
 
@@ -241,6 +260,8 @@ def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause
         is_absent = node == name and cluster.node(node) is None and cluster.resource(node) is None
         if node not in viewpoint.members and (node in configured or is_absent):
             causes += (cause for cause in diagnose_node(world, node) if is_absent or cause.key.startswith("join."))
+        elif node in viewpoint.members:
+            causes += diagnose_pacemaker(world, node)
         causes += diagnose_link(world, viewpoint.node, node)
         causes += diagnose_quorum(world, node)
     return merge_causes(causes)
@@ -259,6 +280,8 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
         if any(cause.key in SETTINGS_CAUSES for cause in obstacles):  # The network is not to blame.
             causes = [cause for cause in causes if cause.key != "offline-network" or len(cause.nodes) > 1]
+        idle = {node for cause in obstacles if cause.key == "join.pacemaker" for node in cause.nodes}
+        causes = [cause for cause in causes if cause.key != "pending" or not idle.issuperset(cause.nodes)]
         if explanation.situation == "node" and not is_removed:
             explanation = replace(explanation, situation="missing")
         explanation = replace(explanation, causes=tuple(causes), find_remedies=lambda: [*fixes, *original.remedies])

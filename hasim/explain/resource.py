@@ -48,7 +48,17 @@ SITUATIONS = (
 """All situations of a resource, most serious first."""
 HEALTHY_SITUATIONS = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
-REPAIRABLE_CAUSES = ("restarted", "recovers", "recovers-repeatedly", "failures", "start-failed", "cli-ban", "preferred")
+REPAIRABLE_CAUSES = (
+    "restarted",
+    "recovers",
+    "recovers-repeatedly",
+    "failures",
+    "start-failed",
+    "cli-ban",
+    "preferred",
+    "not-installed",
+    "no-agent",
+)
 """The keys of the causes for which remedies are suggested even though the resource is running."""
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
@@ -244,6 +254,17 @@ class ResourceExplainer:
     def _build_explanation(self) -> Explanation:
         status, lang = self._status, self._lang
         evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone, self._facts)
+        if status.situation == "running" and (cycle := self._find_cycle()):
+            cib, fields = self._scheduler.cib, {"nodes": format_list(list(status.state.current), lang)}
+            return Explanation(
+                status.leaf.name,
+                "stopping.impossible",
+                fields,
+                tuple(cycle),
+                lang=lang,
+                find_evidence=lambda: evidence.find_lines(cycle, lang),
+                find_remedies=lambda: list_single_remedies(cycle, cib, lang),
+            )
         if status.situation == "running":
             situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
             reasons, cib = tuple(causes), self._scheduler.cib
@@ -254,12 +275,9 @@ class ResourceExplainer:
                 reasons,
                 lang=lang,
                 find_evidence=lambda: evidence.find_lines(reasons, lang),
-                find_remedies=lambda: [
-                    Remedy(adapt_changes([change], cib), risk=assess_risk(cib, [change]), lang=lang)
-                    for change in dict.fromkeys(
-                        change for cause in reasons if cause.key in REPAIRABLE_CAUSES for change in cause.remedies
-                    )
-                ],
+                find_remedies=lambda: list_single_remedies(
+                    (cause for cause in reasons if cause.key in REPAIRABLE_CAUSES), cib, lang
+                ),
             )
         if status.situation == "removed":
             return Explanation(status.leaf.name, "removed", lang=lang)
@@ -269,6 +287,8 @@ class ResourceExplainer:
         situation = status.situation if causes else f"{status.situation}.unknown"
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
+            causes = self._find_cycle() or causes
+        cycle = [cause for cause in causes if cause.key == "ordering-cycle"]
         if situation == "instance" and status.leaf.active_on:
             situation, fields = (
                 "instance.stops",
@@ -287,8 +307,16 @@ class ResourceExplainer:
             lang=lang,
             actual_state=self._describe_takeover() if situation == "stop-blocked" else "",
             find_evidence=lambda: evidence.find_lines(causes, lang),
-            find_remedies=lambda: self.find_remedies(causes),
+            find_remedies=lambda: self.find_remedies(causes) or list_single_remedies(cycle, self._scheduler.cib, lang),
         )
+
+    def _find_cycle(self) -> list[Cause]:
+        """Return the ordering cycle that keeps a planned stop from running, if any."""
+        status = self._status
+        is_due = any(row.resource == status.leaf.id and row.verb == "Stop" for row in self._decision.summary.resources)
+        if not is_due or "stop" in status.state.tasks:
+            return []
+        return list(find_ordering_cycle(self._decision, status.leaf, self._scheduler.try_schedule))
 
     def _describe_takeover(self) -> str:
         """Name the nodes in standby if no other node could take over a resource that cannot stop."""
@@ -425,6 +453,12 @@ class ResourceExplainer:
     def has_problem(self) -> bool:
         """Whether the resource is not running as configured."""
         return self._status.situation != "running"
+
+
+def list_single_remedies(causes: Iterable[Cause], cib: Cib, lang: str) -> list[Remedy]:
+    """Return each change that the causes suggest as a remedy of its own."""
+    changes = dict.fromkeys(change for cause in causes for change in cause.remedies)
+    return [Remedy(adapt_changes([change], cib), risk=assess_risk(cib, [change]), lang=lang) for change in changes]
 
 
 def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:

@@ -14,7 +14,6 @@ from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.cluster.world import Simulation, World
-from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.engine import EventRecord
 from hasim.explain.causes.fencing_loop import find_fencing_loop
@@ -22,20 +21,20 @@ from hasim.explain.causes.membership import is_starting
 from hasim.explain.causes.unnoticed_failure import describe_hidden_cause, find_unnoticed_failure
 from hasim.explain.checks import find_config_errors
 from hasim.explain.checks.options import find_unknown_parameters
+from hasim.explain.checks.resources import check_node_addresses
 from hasim.explain.explanation import Explanation
 from hasim.explain.hazards import find_hazards, merge_hazards
 from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject
+from hasim.explain.outage import explain_outage, find_outage
 from hasim.explain.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.explain.resource import find_unsettled_resources
+from hasim.explain.verification import Verifier
+from hasim.i18n import join_sentences, translate
 from hasim.linux.time_formats import get_timezone
 from hasim.tools.runtime.shell_runner import run_line
 
 TYPO_ERRORS = tuple(f"check.error.{kind}" for kind in ("misspelled", "misplaced", "unknown", "node", "attribute"))
 """The mistakes that are reported although they may be intended."""
-REQUESTED_CAUSES = frozenset(
-    ("target-role", "standby", "maintenance-mode", "unmanaged", "offline-power", "offline-software")
-)
-"""The keys of the causes that a user normally brings about on purpose."""
 
 
 def diagnose_cluster(
@@ -46,6 +45,18 @@ def diagnose_cluster(
     lang: str,
 ) -> list[Explanation]:
     """Explain every problem, most telling first. `viewpoint` is None if no node runs Pacemaker."""
+    findings = _list_findings(world, records, commands, viewpoint, lang)
+    verifier = Verifier(world, records, lang, viewpoint.node if viewpoint else None)
+    return [verifier.verify(finding, findings) for finding in findings]
+
+
+def _list_findings(
+    world: World,
+    records: Sequence[EventRecord],
+    commands: Sequence[PastCommand],
+    viewpoint: Viewpoint | None,
+    lang: str,
+) -> list[Explanation]:
     refused = list(explain_refusals(world, commands, lang))
     refusals = [explanation for _, explanation in refused]
     if viewpoint is None:
@@ -65,32 +76,45 @@ def diagnose_cluster(
         item for item in (*problems, *hidden) if not covered or _find_top(world, viewpoint, item.primitive) != covered
     ]
     failed = {item.primitive for item in recovered}
-    problems = [
-        _mention_failure(item) if item.primitive in failed and _is_requested(item) else item for item in problems
-    ]
+    problems = [_mention_failure(item) if item.primitive in failed and item.is_requested else item for item in problems]
     explained = {item.primitive for item in (*first, *problems)}
     recovered = [item for item in recovered if item.primitive not in explained]
     missing = [item for item in problems if refusals and (item.situation == "missing" or item.subject in outsiders)]
     others = [item for item in problems if item not in missing]
     others.sort(key=lambda item: (item.subject not in looping, not _is_repeating(item)))
-    requested = [item for item in others if _is_requested(item) and item.subject not in looping]
-    findings = [*first, *_merge_refusals(refusals, missing), *(item for item in others if item not in requested)]
+    requested = [item for item in others if item.is_requested and item.subject not in looping]
+    others = [item for item in others if item not in requested]
+    attempts = [item for command, item in refused if item in refusals and _is_attempted_repair(command, others)]
+    refusals = [item for item in refusals if item not in attempts]
+    findings = [*first, *_merge_refusals(refusals, missing), *others, *attempts]
     mistakes = list(_explain_config_errors(world, [*findings, *requested, *recovered], viewpoint, lang))
     # A move or ban was requested on purpose, unlike a failure.
     leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
-    ranked = [*findings, *(item for item in mistakes if item not in leftovers), *requested, *recovered, *leftovers]
-    return [*ranked, *_explain_hazards(world, ranked, viewpoint, lang)]
+    mistakes = [item for item in mistakes if item not in leftovers]
+    leftovers = [_explain_lost_move(item, world, records, viewpoint) for item in leftovers]
+    return [*findings, *mistakes, *requested, *recovered, *leftovers]
 
 
-def _is_requested(explanation: Explanation) -> bool:
-    """Return whether a finding only describes a state that a command or a power switch has asked for."""
-    is_plain = not (explanation.mistake or explanation.hidden_cause or explanation.actual_state)
-    keys = _list_keys(explanation)
-    return is_plain and explanation.situation != "unmanaged.down" and bool(keys) and keys <= REQUESTED_CAUSES
+def _explain_lost_move(
+    leftover: Explanation, world: World, records: Sequence[EventRecord], viewpoint: Viewpoint
+) -> Explanation:
+    """Start the finding about a move's constraint with the reason why the resource runs elsewhere, if it does."""
+    constraint = viewpoint.cib.by_id(leftover.subject)
+    if constraint is None or not leftover.subject.startswith("cli-prefer-"):
+        return leftover
+    placement = explain_subject(world, records, constraint.get("rsc") or "", leftover.lang, viewpoint.node)
+    if placement.situation != "running" or constraint.get("node") in (None, *placement.nodes):
+        return leftover
+    return replace(leftover, hidden_cause=replace(placement, warnings=()).cause)
 
 
-def _list_keys(explanation: Explanation) -> set[str]:
-    return {cause.key for cause in explanation.causes}
+def _is_attempted_repair(command: PastCommand, problems: Sequence[Explanation]) -> bool:
+    """Return whether the resource with the first problem had already failed or stopped when a command was entered."""
+    world, viewpoint = command.before, find_viewpoint(command.before)
+    if viewpoint is None or not problems or not problems[0].primitive:
+        return False
+    decision = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone))
+    return problems[0].primitive in (name.partition(":")[0] for name in find_unsettled_resources(decision))
 
 
 def _rank_outage(
@@ -119,7 +143,7 @@ def _ends_outage(refusal: Explanation, world: World) -> bool:
 def _precedes_outage(command: PastCommand) -> bool:
     """Return whether a command was entered in a running cluster whose website worked or did not exist yet."""
     viewpoint = find_viewpoint(command.before)
-    return viewpoint is not None and _find_outage(command.before, viewpoint) is None
+    return viewpoint is not None and find_outage(command.before, viewpoint) is None
 
 
 def _merge_refusals(refusals: Sequence[Explanation], missing: Sequence[Explanation]) -> list[Explanation]:
@@ -143,50 +167,6 @@ def _find_outsiders(world: World, commands: Sequence[PastCommand], viewpoint: Vi
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     absent = (node for node in world.nodes if cluster.node(node) is None)
     return {node for node in absent if all(command.before.stacks[node].cib is None for command in commands)}
-
-
-def _find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitive, http_client.ClientResponse] | None:
-    """Return the address, the web server, and the response if there is a website whose client gets no page."""
-    sim, running = Simulation(world), find_running(world)
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    leaves = [leaf for leaf in cluster.leaves() if not leaf.removed]
-    address = next((leaf for leaf in leaves if leaf.type in http_client.ADDRESS_AGENTS), None)
-    server = next((leaf for leaf in leaves if leaf.type.startswith(http_client.WEB_SERVER_PREFIXES)), None)
-    if address is None or server is None:
-        return None
-    response = http_client.probe_website(sim)
-    if response is None and not (running.get(server.configured_id) and running.get(address.configured_id)):
-        response = http_client.request_page(sim, http_client.find_floating_address(sim))
-    return None if response is None or response.seen == http_client.OK else (address, server, response)
-
-
-def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, lang: str) -> Explanation | None:
-    """Explain why the client does not get the web page. Return None if it does, or if there is no website."""
-    if (outage := _find_outage(world, viewpoint)) is None:
-        return None
-    address, server, response = outage
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    nodes, kind = format_list(list(response.servers), lang), response.seen.replace(" ", "-")
-    symptom = translate(f"symptom.{kind}", lang, address=response.address, nodes=nodes)
-    rings = {node: ring for node in response.servers if (ring := world.stacks[node].corosync)}
-    inquorate = [node for node, ring in rings.items() if not ring.quorate]
-    if response.seen == http_client.DOUBLE and inquorate and cluster.options.no_quorum_policy == "ignore":
-        sentence = translate("symptom.quorum-ignored", lang, node=inquorate[0])
-        symptom = join_sentences([symptom, sentence], lang)
-    suspects: list[Primitive] = [server, address] if len(response.servers) == 1 else [address]
-    for leaf in suspects if response.seen != http_client.ERROR else ():
-        explanation = explain_subject(world, records, leaf.configured_id, lang, viewpoint.node)
-        if leaf is address and _is_requested(explanation):  # Undoing the request does not help a broken server.
-            behind = explain_subject(world, records, server.configured_id, lang, viewpoint.node)
-            explanation = (
-                behind if behind.hidden_cause and _list_keys(explanation) <= _list_keys(behind) else explanation
-            )
-        is_telling = explanation.mistake or explanation.hidden_cause or explanation.actual_state
-        if is_telling or not explanation.situation.startswith("running"):
-            return replace(explanation, symptom=symptom)
-    fields = {"nodes": nodes}
-    situation = "outage.page" if response.seen == http_client.ERROR else "outage.unknown"
-    return Explanation(server.configured_id, situation, fields, lang=lang, symptom=symptom)
 
 
 def _find_top(world: World, viewpoint: Viewpoint, primitive: str) -> str:
@@ -234,7 +214,8 @@ def _explain_config_errors(
 ) -> Iterator[Explanation]:
     """Explain the configuration mistakes that no other finding starts with."""
     decision = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone))
-    for error in (*find_config_errors(decision), *find_unknown_parameters(decision.cluster)):
+    taken = check_node_addresses(decision.cluster, world.network.addresses)
+    for error in (*taken, *find_config_errors(decision), *find_unknown_parameters(decision.cluster)):
         text, remedies = error.describe(lang), partial(error.list_remedies, lang)
         if (error.is_certain or error.message in TYPO_ERRORS) and not any(text in item.cause for item in known):
             situation = "ignored-option" if error.key.startswith("option:") else "config-error"

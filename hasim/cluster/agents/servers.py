@@ -12,6 +12,7 @@ from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, Age
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 from hasim.cluster.agents.status_page import fetch_page, has_match
 from hasim.cluster.agents.stub import StubAgent, find_promotable
+from hasim.cluster.observation import Observation
 from hasim.linux.machine import Machine
 from hasim.linux.process import HUP, KILL, TERM, Process, kill
 from hasim.linux.services.servers import haproxy, mysql, nginx
@@ -130,7 +131,9 @@ class NginxAgent(PidFileAgent):
         if response is not None and not response.status:
             return ActionPending("silent", STOP_MS)
         pattern = call.parameters.get("status10regex") or "Reading: [0-9]+ Writing: [0-9]+ Waiting: [0-9]+"
-        return ActionResult(OK if has_match(response, pattern) else ERROR, after=MONITOR_MS)
+        if has_match(response, pattern):
+            return ActionResult(OK, after=MONITOR_MS)
+        return ActionResult(ERROR, after=MONITOR_MS, observation=Observation("status.nginx", url))
 
     def reload(self, call: AgentCall) -> ActionOutcome:
         """Reload the server's configuration, or start the server if it is not running."""

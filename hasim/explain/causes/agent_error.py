@@ -7,6 +7,7 @@ import re
 from hasim.cluster.agents.systemd import resolve_unit
 from hasim.cluster.observation import summarize_errors
 from hasim.cluster.world import World
+from hasim.core.resource import Primitive
 from hasim.core.scheduler.working_set import FailedOperation
 from hasim.explain.evidence import find_agent_error
 from hasim.explain.runtime_facts import RuntimeFacts
@@ -16,20 +17,24 @@ from hasim.i18n import translate
 def describe_agent_error(world: World, failure: FailedOperation, facts: RuntimeFacts, lang: str) -> str:
     """Describe what the agent observed or logged when an operation failed, or return ""."""
     name, node = failure.resource.configured_id, failure.node.name
-    kind, text = facts.find_observation(failure) or ("error", _read_logged_error(world, failure))
+    logged = read_logged_error(
+        world, failure.resource, node, failure.operation.operation, failure.operation.exit_reason
+    )
+    kind, text = facts.find_observation(failure) or ("error", logged)
     return text and translate(f"hidden_cause.{kind}", lang, resource=name, node=node, text=text)
 
 
-def _read_logged_error(world: World, failure: FailedOperation) -> str:
-    leaf, node, operation = failure.resource, failure.node.name, failure.operation
+def read_logged_error(world: World, leaf: Primitive, node: str, operation: str, exit_reason: str) -> str:
+    """Return the error that a node's journal has for the last failure of an operation, or ""."""
     if node not in world.machines or not world.machines[node].on:
         return ""
     journal = str(world.machines[node].journal)
-    if leaf.agent_class in ("systemd", "service") and operation.operation == "start":
+    if leaf.agent_class in ("systemd", "service") and operation == "start":
         unit = resolve_unit(world.machines[node], leaf.type)
-        output = journal.rpartition(f"systemd[1]: {unit}: Main process exited")[0]
+        output = journal.rpartition(f"systemd[1]: {unit}: Failed with result")[0]
+        output = re.sub(rf"(?m)^.*systemd\[1\]: {re.escape(unit)}: .*$", "", output)
         lines = re.findall(r"(?m)^(?:\S+ ){4}(?!pacemaker)[\w.-]+: (.*)", output.rpartition("systemd[1]: ")[2])
     else:
-        logged = find_agent_error(journal, leaf.configured_id, operation.exit_reason)
+        logged = find_agent_error(journal, leaf.configured_id, exit_reason)
         lines = [line.partition("ERROR: ")[2] for line in logged]
     return summarize_errors(lines)

@@ -126,6 +126,10 @@ class FailureCauseBuilder:
         fields = {"resource": failure.resource.name, "operation": operation.operation, "result": result, **extra_fields}
         if key == "not-installed" and operation.status == AGENT_MISSING and failure.resource.agent_class == "ocf":
             key, fields["agent"] = "no-agent", f"ocf:{failure.resource.provider}:{failure.resource.type}"
+        configured = failure.resource.operation_by_key.get((operation.operation, operation.interval_ms))
+        policy = configured.get("on-fail") if configured is not None else None
+        if key in ("failed", "blocked", "blocked-other") and policy in ("stop", "block"):
+            key, fields["policy"] = "failed-policy", policy
         if dependency := find_missing_constraints(self.cluster, failure):
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)

@@ -73,7 +73,9 @@ class LostNodeCauseBuilder:
         if self.facts.votes is None or (state == "power" and (has_problem or not can_fence(self.cluster, node))):
             return (changes.confirm_fencing(node.name),)
         is_stuck = has_problem and self.cluster.options.fencing_enabled
-        return (changes.power_off(node.name),) if is_stuck and state != "joining" else ()
+        # A member, or a node whose services are merely stopped, only has to start them.
+        is_cut_off = state == "network" or (state is None and node.is_remote)
+        return (changes.power_off(node.name),) if is_stuck and is_cut_off else ()
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
         """Yield a change that adds the node to a fence device that does not cover it."""

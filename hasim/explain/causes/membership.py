@@ -17,6 +17,7 @@ from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
+from hasim.linux.services import systemd
 from hasim.tools.pcs.cluster import pcsd_client
 
 _ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
@@ -75,7 +76,20 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
         except (ConfError, StartupError) as error:
             yield _blame_conf(node, str(file.content), str(error))
         else:
+            if idle := list(diagnose_pacemaker(world, node)):
+                yield from idle
+                return
             yield Cause("offline-software", {}, lambda cib: cib, (node,), (changes.start_node(node),))
+
+
+def diagnose_pacemaker(world: World, node: str) -> Iterator[Cause]:
+    """Yield a cause if a node runs Corosync without Pacemaker."""
+    machine, stack = world.machines[node], world.stacks[node]
+    is_idle = stack.corosync is not None and stack.launcher is None and not systemd.is_busy(Simulation(world), node)
+    if is_idle and machine.find_file("/usr/sbin/pacemakerd"):
+        yield _blame("pacemaker", node, "systemctl start pacemaker")
+    elif is_idle:
+        yield _blame("packages", node)
 
 
 def _blame_conf(node: str, text: str, error: str) -> Cause:
@@ -117,6 +131,8 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
             yield _blame("bindnetaddr", name, network=state.conf.network) if has_network else _blame("loopback", name)
         yield from _diagnose_firewall(world, name, target, "Corosync", "udp", COROSYNC_PORT)
     if setting := find_mismatch(own, other):
+        if setting.startswith("mcast") and own.conf.cluster_name != other.conf.cluster_name:
+            setting = "cluster_name"  # The default multicast address is derived from it.
         yield _blame("mismatch", peer, peer=node, setting=setting)
 
 

@@ -77,7 +77,8 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
 
 
 _FAILURE_BANS = (
-    "failures", "start-failed", "not-installed", "no-agent", "failed", "missing-constraint", "standby-on-fail",
+    "failures", "start-failed", "not-installed", "no-agent", "failed", "failed-policy", "missing-constraint",
+    "standby-on-fail",
 )  # fmt: skip
 MAX_OTHER_NODES = 32
 """The maximum number of other nodes to examine, which only clusters with many remote nodes exceed."""

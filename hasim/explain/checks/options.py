@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
 from functools import partial
 from typing import Final
 
 from hasim.cib import Cib, Element
+from hasim.cib.duration import read_duration
 from hasim.cib.schema.enumerations import has_legacy_schema
+from hasim.cib.score import parse_score
 from hasim.cib.secrets import is_secret
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.support.settings import SETTINGS, SettingScope, SettingSupport, SettingUse
@@ -56,6 +58,9 @@ def check_options(cluster: WorkingSet) -> Iterator[ConfigError]:
             for value in get_close_matches(option.value.lower(), choices, 1, cutoff=0):
                 intended = _Option(option.place, option.owner, option.name, value)
                 yield _build_error(cluster, option, intended, choices=", ".join(choices))
+        elif kind := _find_wrong_type(option):
+            error = _build_error(cluster, option, option)
+            yield replace(error, message=f"check.error.{kind}", correction=None, fix=None)
 
 
 def find_unknown_parameters(cluster: WorkingSet) -> Iterator[ConfigError]:
@@ -100,6 +105,16 @@ def _list_choices(option: _Option) -> list[str]:
         return []
     choices = ["true", "false"] if option.name in _RULES["booleans"] else _RULES["choices"].get(option.name, [])
     return [] if option.value.lower() in ("", "default", "#default", *map(str.lower, choices)) else choices
+
+
+def _find_wrong_type(option: _Option) -> str:
+    """Return "duration" or "score" if an option needs such a value but has another one, otherwise ""."""
+    if option.value.lower() in ("", "default", "#default", "red", "yellow", "green"):
+        return ""
+    if option.name in _RULES["durations"] and read_duration(option.value.removeprefix("-")) is None:
+        return "duration"
+    is_word = option.value.isalpha() and not parse_score(option.value)
+    return "score" if option.name in _RULES["scores"] and is_word else ""
 
 
 def _list_parameters(resource: Resource) -> set[str]:

@@ -104,6 +104,14 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
             yield ConfigError(f"resource:{name} duplicate", name, related, "check.error.duplicate", fields)
 
 
+def check_node_addresses(cluster: WorkingSet, addresses: Mapping[str, str]) -> Iterator[ConfigError]:
+    """Yield an error for each floating address that is the permanent address of a machine."""
+    for leaf, (node, address) in product(list_enabled(cluster), addresses.items()):
+        if leaf.type in ADDRESS_TYPES and get_parameters(leaf).get("ip") == address:
+            name, fields = leaf.configured_id, {"node": node, "address": address}
+            yield ConfigError(f"resource:{name} ip", name, frozenset({leaf.top.id}), "check.error.node-address", fields)
+
+
 def check_cloned_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
     """Yield an error for each anonymous clone that holds one address on several nodes.
 

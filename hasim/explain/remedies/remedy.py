@@ -85,6 +85,11 @@ class Remedy:
         return tuple(change.pcs for change in self.changes if change.crm)
 
     @property
+    def is_manual(self) -> bool:
+        """Whether a change needs more than a command or the power switch, so that hasim cannot try it."""
+        return any(item.key == "stop-manually" or not (item.crm or item.key == "power-on") for item in self.changes)
+
+    @property
     def cost(self) -> tuple[bool, int, int, int]:
         """A sort key that consists of the risk, the number of changes, the number of effects, and the total rank."""
         return bool(self.risk), len(self.changes), len(self.effects), sum(change.rank for change in self.changes)

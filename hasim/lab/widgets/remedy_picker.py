@@ -9,6 +9,7 @@ import ipywidgets as widgets
 
 from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
 from hasim.explain.resource import suggest_corrections
+from hasim.explain.verification import Verifier
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
@@ -75,12 +76,13 @@ class RemedyPicker:
             now, where = int(session.timestamp()), get_timezone(session.world.timezone)
             found = find_remedies(cib, now, self._resource, self._node.value, zone=where)
             corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=where)
-            unique = {remedy.changes: remedy for remedy in (*corrections, *found.remedies)}
-            self._found = replace(found, remedies=tuple(unique.values()))
-        remedies = self._found.remedies if self._found is not None else ()
+            verifier = Verifier(session.world, session.records(), self._lang)
+            remedies = verifier.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
+            self._found = replace(found, remedies=tuple(remedies))
+        offers = len(self._found.remedies) if self._found is not None else 0
         self._following = True
         try:
-            set_options(self._offer, tuple((str(number), number) for number in range(1, len(remedies) + 1)))
+            set_options(self._offer, tuple((str(number), number) for number in range(1, offers + 1)))
         finally:
             self._following = False
         self._show()
@@ -90,6 +92,8 @@ class RemedyPicker:
             return
         chosen = self._get_selected()
         update_traits(self._action_row.layout, display="none" if chosen is None else None)
+        for button in (self._apply_button, self._branch_button):
+            update_traits(button, disabled=chosen is not None and chosen.is_manual)
         found, tools = self._found, self._controller.tools
         page = render_remedies(found, self._offer.value, self._lang, tools) if found is not None else ""
         update_traits(self._page, value=page)

@@ -1,0 +1,52 @@
+"""Faults of a fence device that its agent does not report, or reports only vaguely."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from hasim.cib import Cib
+from hasim.cluster.fencing.devices import build_call, read_devices
+from hasim.cluster.status.records import FenceRequestRecord
+from hasim.cluster.world import Simulation, World
+from hasim.engine import EventRecord
+from hasim.explain.explanation import Explanation
+from hasim.i18n import join_sentences, translate
+
+
+def add_device_fault(explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib) -> Explanation:
+    """Start an explanation with a fence device that it concerns and that has a wrong login or a wrong target."""
+    sentence = _describe_wrong_login(explanation, world, cib) or _describe_wrong_victim(
+        explanation, world, records, cib
+    )
+    return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], explanation.lang))
+
+
+def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> str:
+    """Name a device that works once its login is no longer checked. Its agent reports a wrong address alike."""
+    named = {explanation.primitive, *(name for cause in explanation.causes for name in cause.elements)}
+    node = next((name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged), "")
+    is_checked = node and explanation.is_problem and world.network.power_switch_login
+    for device in read_devices(cib, int(world.now)) if is_checked else ():
+        if device.id in named and device.agent is not None:
+            sim = Simulation(world)
+            is_refused = device.agent.find_problem(build_call(sim, node, device))
+            sim.network = replace(world.network, power_switch_login=None)
+            if is_refused and not device.agent.find_problem(build_call(sim, node, device)):
+                return translate("hidden_cause.login", explanation.lang, device=device.id)
+    return ""
+
+
+def _describe_wrong_victim(explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib) -> str:
+    """Name a device that switches another machine than the target of the last fencing, if a node is missing."""
+    is_affected = any(key.startswith(("offline", "unclean", "unfenced", "no-quorum")) for key in explanation.cause_keys)
+    requests = [record for record in records if isinstance(record, FenceRequestRecord)] if is_affected else []
+    for request in requests[-1:]:
+        for device in read_devices(cib, int(world.now)):
+            if device.agent is None or request.target not in (device.hosts or device.aliases):
+                continue
+            victim = device.agent.find_victim(build_call(Simulation(world), request.asker, device, request.target))
+            if victim and victim != request.target:
+                fields = {"device": device.id, "node": request.target, "victim": victim}
+                return translate("hidden_cause.wrong-victim", explanation.lang, **fields)
+    return ""

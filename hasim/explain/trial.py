@@ -1,0 +1,77 @@
+"""Trials of command lines on a copy of a simulated cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from hasim.cluster import Simulation, World, apply_fault, settle
+from hasim.cluster.status.records import MonitorFailureRecord, OperationResultRecord
+from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.tools.runtime.shell_runner import run_line
+from hasim.util.execution_budget import BudgetExceeded, limit_execution
+
+MAX_MONITOR_FAILURES = 8
+"""The number of failed monitors that ends a trial, because a resource that keeps failing never lets it settle."""
+
+
+class TrialStep(NamedTuple):
+    """A command line and the node that runs it. An empty `node` is any member; an empty `line` powers the node on."""
+
+    node: str
+    line: str
+
+
+@dataclass(frozen=True, slots=True)
+class Trial:
+    """The world after a trial, whose records are those of the trial, and whether every command succeeded."""
+
+    world: World
+    has_succeeded: bool
+
+    def list_results(self, resource: str, node: str = "") -> list[OperationResultRecord]:
+        """Return the results of a primitive's operations on one node, or on all of them."""
+        results = (record for record in self.world.records if isinstance(record, OperationResultRecord))
+        return [item for item in results if item.resource.partition(":")[0] == resource and node in ("", item.node)]
+
+
+class _LimitedSimulation(Simulation):
+    """A simulation that is interrupted once monitors have failed too often."""
+
+    _examined = _failures = 0
+
+    def step(self) -> bool:
+        self._failures += sum(isinstance(record, MonitorFailureRecord) for record in self.records[self._examined :])
+        self._examined = len(self.records)
+        if self._failures >= MAX_MONITOR_FAILURES:
+            self._failures = 0
+            raise BudgetExceeded
+        return super().step()
+
+
+def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
+    """Run steps on a copy of the world until one fails. The cluster settles after each, and once if there are none."""
+    sim, steps = _LimitedSimulation(world), list(steps)
+    for node, line in steps:
+        if not line:
+            apply_fault(sim, "power-on", {"node": node})
+        elif run_line(sim, node or _choose_node(sim), line).exit:
+            return Trial(sim.freeze(), has_succeeded=False)
+        _settle(sim)
+    if not steps:
+        _settle(sim)
+    return Trial(sim.freeze(), has_succeeded=True)
+
+
+def _choose_node(sim: Simulation) -> str:
+    viewpoint = find_viewpoint(sim)
+    return viewpoint.node if viewpoint else sim.nodes[0]
+
+
+def _settle(sim: Simulation) -> None:
+    try:
+        with limit_execution():
+            settle(sim)
+    except BudgetExceeded:
+        return  # The state that was reached is judged like any other.
