@@ -376,8 +376,8 @@ def _explain_unnoticed(explanation: Explanation, world: World, lang: str) -> str
     if not explanation.situation.startswith("running"):
         return translate("check.cause.pending", lang, resource=resource)
     unplugged = [node for node in explanation.nodes if node in world.network.unplugged]
-    if explanation.hidden_cause and not unplugged:
-        return explanation.hidden_cause
+    if (hidden := explanation.hidden_cause or explanation.agent_error) and not unplugged:
+        return hidden
     key = "check.cause.unreachable" if unplugged else "check.cause.undetected"
     return translate(key, lang, resource=resource, nodes=format_list(unplugged or list(explanation.nodes), lang))
 

@@ -187,6 +187,9 @@ def _explain_from(
     hidden, stray = "", [node for node in actual or () if facts.missing_nodes.get(node) == "software"]
     if stray and not cluster.options.fencing_enabled and explanation.situation == "running":
         hidden = translate("hidden_cause.stray", lang, resource=explanation.subject, node=stray[0])
+    unknown = [node for node in actual or () if node not in explanation.nodes and node in viewpoint.members]
+    if unknown and explanation.situation == "running" and explanation.actual_state:
+        hidden = hidden or translate("hidden_cause.outside", lang, resource=explanation.subject, node=unknown[0])
     hidden = hidden or ("" if error else _describe_wait(explanation, records))
     explanation = replace(explanation, hidden_cause="" if explanation.mistake else hidden)
     explanation = _add_writer(explanation, world, cib, facts)
@@ -232,13 +235,14 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
     causes = [*diagnose_pcsd(world), *diagnose_packaged(world)]
     causes = merge_causes([*causes, *(cause for node in nodes for cause in diagnose_node(world, node))])
     explanation = Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang)
+    explanation = _add_obstacles(explanation, causes)
     for last in [record for record in records if isinstance(record, TransitionRecord)][-1:]:
         decided, zone = _to_epoch(world, last.time), get_timezone(world.timezone)
         if reason := explain_fencing(last.cib, decided, last.node, lang, zone=zone):
             sentence = translate("hidden_cause.self-fenced", lang, node=last.node, reason=reason)
             explanation = replace(explanation, hidden_cause=sentence)
         explanation = add_device_fault(explanation, world, records, last.cib)
-    return _add_obstacles(explanation, causes)
+    return explanation
 
 
 def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, node: str) -> bool:
@@ -284,7 +288,11 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         causes = [cause for cause in causes if cause.key != "pending" or not idle.issuperset(cause.nodes)]
         if explanation.situation == "node" and not is_removed:
             explanation = replace(explanation, situation="missing")
-        explanation = replace(explanation, causes=tuple(causes), find_remedies=lambda: [*fixes, *original.remedies])
+        explanation = replace(
+            explanation,
+            causes=tuple(causes),
+            find_remedies=lambda: [*fixes, *(item for item in original.remedies if item.changes[0].key != "power-off")],
+        )
     else:
         sentence = translate("actual_state.separate", lang, cause=obstacles[0].describe(lang))
         if any(key.startswith(MEMBERSHIP_CAUSES) for key in keys):

@@ -47,7 +47,8 @@ def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: View
     if response.seen == http_client.DOUBLE and inquorate and cluster.options.no_quorum_policy == "ignore":
         sentence = translate("symptom.quorum-ignored", lang, node=inquorate[0])
         symptom = join_sentences([symptom, sentence], lang)
-    suspects: list[Primitive] = [server, address] if len(response.servers) == 1 else [address]
+    kind, fields = _inspect_server(world, response, lang)
+    suspects: list[Primitive] = {0: [address, server], 1: [server, address]}.get(len(response.servers), [address])
     if len(response.servers) == 1:  # Another server may be the one that clients connect to, as a proxy is.
         others = (leaf for leaf in cluster.leaves() if leaf.type.startswith(WEB_AGENT_PREFIXES) and not leaf.removed)
         suspects += {leaf.configured_id: leaf for leaf in others if leaf.configured_id != server.configured_id}.values()
@@ -63,8 +64,8 @@ def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: View
             or explanation.actual_state
             or not explanation.situation.startswith("running")
         ):
-            return replace(explanation, symptom=symptom)
-    kind, fields = _inspect_server(world, response, lang)
+            sentences = [symptom, translate("situation.outage.silent", lang, nodes=nodes) if kind == "silent" else ""]
+            return replace(explanation, symptom=join_sentences(sentences, lang))
     return Explanation(server.configured_id, f"outage.{kind}", {"nodes": nodes, **fields}, lang=lang, symptom=symptom)
 
 

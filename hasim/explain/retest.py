@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from hasim.cib.duration import parse_duration
 from hasim.cluster.observation import Observation
 from hasim.cluster.status.cluster_status import unpack_cached
-from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.explain.causes.agent_error import read_logged_error
@@ -42,29 +42,31 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
         others = (other.name for other in cluster.nodes if other is not host and other.online)
         lines.append(f"crm_resource --clear --resource {leaf.top.id}")
         lines += (f"crm_resource --ban --resource {leaf.top.id} --node {other}" for other in others)
-    step = TrialStep(viewpoint.node, "; ".join(lines))
-    trial = run_trial(world, [step])
-    result = _judge_trial(trial, leaf, node)
-    failed = next((item for item in trial.list_results(resource, node) if item.failed), None)
-    if result and failed and failed.status == TIMED_OUT and result.error is None:
+    steps = [TrialStep(viewpoint.node, "; ".join(lines))]
+    failures = (item for item in cluster.failures if item.resource.configured_id == resource and item.node is host)
+    if must_stop := any(item.operation.operation == "stop" for item in failures):
+        steps.append(TrialStep(viewpoint.node, f"crm_standby --node {node} --update on"))
+    trial = run_trial(world, steps)
+    result = _judge_trial(trial, leaf, node, must_stop=must_stop)
+    for failed in trial.list_failures(resource, node)[:1] if result and result.error is None else ():
         operation = leaf.operation_by_key.get((failed.operation, failed.interval))
-        if operation is not None:
+        if failed.status == TIMED_OUT and operation is not None:
             old = operation.get("timeout")
             seconds = max(GENEROUS_TIMEOUT_S, 2 * parse_duration(old) // 1000)
             longer = changes.adapt_changes([changes.extend_timeout(resource, operation, seconds)], viewpoint.cib)[0]
-            trial = run_trial(world, [step._replace(line=f"{longer.low}; {step.line}")])
-            if _judge_trial(trial, leaf, node) == Retest():
+            trial = run_trial(world, [TrialStep(viewpoint.node, longer.low), *steps])
+            if _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest():
                 return Retest(longer, Observation("timeout", f"op {failed.operation} timeout={old}") if old else None)
     return result
 
 
-def _judge_trial(trial: Trial, leaf: Primitive, node: str) -> Retest | None:
+def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -> Retest | None:
     name, world = leaf.configured_id, trial.world
-    results = trial.list_results(name, node)
-    failed = next((item for item in results if item.failed), None)
-    if failed is None:
-        has_run = any(item.operation == "start" or (item.interval and not item.rc) for item in results)
-        return Retest() if has_run and find_viewpoint(world) else None
+    if (failed := next(iter(trial.list_failures(name, node)), None)) is None:
+        done = {
+            item.operation for item in trial.list_results(name, node) if item.interval or item.operation != "monitor"
+        }
+        return Retest() if done & ({"stop"} if must_stop else {"start", "monitor"}) else None
     logged = read_logged_error(world, leaf, node, failed.operation, failed.reason)
     error = failed.observation or (Observation("error", logged) if logged else None)
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
@@ -72,8 +74,10 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str) -> Retest | None:
         key, text = "install.agent", f"ocf:{leaf.provider}:{leaf.type}"
     elif error and error.kind.startswith("status."):
         key = "repair.status"
+    elif failed.rc == NOT_INSTALLED:
+        key = "install.manually"
     else:
-        key = "install.manually" if failed.rc == NOT_INSTALLED else "repair.manually"
+        key = "repair.manually" if error or (failed.reason and failed.status != TIMED_OUT) else "repair.unknown"
     return Retest(changes.advise(key, {"node": node, "resource": name, "text": text}, lambda cib: cib), error)
 
 

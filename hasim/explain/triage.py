@@ -46,8 +46,17 @@ def diagnose_cluster(
 ) -> list[Explanation]:
     """Explain every problem, most telling first. `viewpoint` is None if no node runs Pacemaker."""
     findings = _list_findings(world, records, commands, viewpoint, lang)
+    findings[:1] = [_mention_cable(finding, world) for finding in findings[:1]]
     verifier = Verifier(world, records, lang, viewpoint.node if viewpoint else None)
     return [verifier.verify(finding, findings) for finding in findings]
+
+
+def _mention_cable(finding: Explanation, world: World) -> Explanation:
+    """Start a finding about a node that is cut off with the fact that its cable is unplugged, if it is."""
+    lost = (cause for cause in finding.causes if cause.key.startswith(("offline-network", "unclean", "unfenced")))
+    nodes = sorted(world.network.unplugged.intersection(node for cause in lost for node in cause.nodes))
+    sentences = [translate("hidden_cause.unplugged", finding.lang, node=node) for node in nodes]
+    return replace(finding, hidden_cause=join_sentences([*sentences, finding.hidden_cause], finding.lang))
 
 
 def _list_findings(
@@ -78,6 +87,7 @@ def _list_findings(
     failed = {item.primitive for item in recovered}
     problems = [_mention_failure(item) if item.primitive in failed and item.is_requested else item for item in problems]
     explained = {item.primitive for item in (*first, *problems)}
+    explained |= {cause.fields.get("resource", "") for item in first if item.agent_error for cause in item.causes}
     recovered = [item for item in recovered if item.primitive not in explained]
     missing = [item for item in problems if refusals and (item.situation == "missing" or item.subject in outsiders)]
     others = [item for item in problems if item not in missing]
@@ -85,14 +95,21 @@ def _list_findings(
     requested = [item for item in others if item.is_requested and item.subject not in looping]
     others = [item for item in others if item not in requested]
     attempts = [item for command, item in refused if item in refusals and _is_attempted_repair(command, others)]
-    refusals = [item for item in refusals if item not in attempts]
+    # Maintenance mode and the like make commands fail that are spelled correctly.
+    frozen = [item for item in requested if item.situation == "unmanaged"]
+    futile = [
+        item
+        for command, item in refused
+        if item in refusals and item not in attempts and _is_attempted_repair(command, frozen) and not item.remedies
+    ]
+    refusals = [item for item in refusals if item not in (*attempts, *futile)]
     findings = [*first, *_merge_refusals(refusals, missing), *others, *attempts]
     mistakes = list(_explain_config_errors(world, [*findings, *requested, *recovered], viewpoint, lang))
     # A move or ban was requested on purpose, unlike a failure.
     leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
     mistakes = [item for item in mistakes if item not in leftovers]
     leftovers = [_explain_lost_move(item, world, records, viewpoint) for item in leftovers]
-    return [*findings, *mistakes, *requested, *recovered, *leftovers]
+    return [*findings, *mistakes, *requested, *futile, *recovered, *leftovers]
 
 
 def _explain_lost_move(
@@ -206,6 +223,8 @@ def _explain_faults(
 
 def _mention_failure(explanation: Explanation) -> Explanation:
     sentence = translate("hidden_cause.not-cleaned", explanation.lang, resource=explanation.subject)
+    if explanation.mistake or explanation.agent_error:  # These name the cause, which comes first.
+        return replace(explanation, notes=(sentence, *explanation.notes))
     return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], explanation.lang))
 
 

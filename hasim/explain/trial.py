@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from hasim.cluster import Simulation, World, apply_fault, settle
+from hasim.cluster.agents import ocf
 from hasim.cluster.status.records import MonitorFailureRecord, OperationResultRecord
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.tools.runtime.shell_runner import run_line
@@ -30,10 +31,20 @@ class Trial:
     world: World
     has_succeeded: bool
 
+    def list_failures(self, resource: str, node: str = "") -> list[OperationResultRecord]:
+        """Return the failed operations of a primitive on one node, or on all of them."""
+        return list(filter(is_failure, self.list_results(resource, node)))
+
     def list_results(self, resource: str, node: str = "") -> list[OperationResultRecord]:
         """Return the results of a primitive's operations on one node, or on all of them."""
         results = (record for record in self.world.records if isinstance(record, OperationResultRecord))
         return [item for item in results if item.resource.partition(":")[0] == resource and node in ("", item.node)]
+
+
+def is_failure(record: OperationResultRecord) -> bool:
+    """Return whether an operation failed. A probe that finds its resource active only has an unexpected result."""
+    is_probe = record.operation == "monitor" and not record.interval
+    return record.failed and not (is_probe and not record.status and record.rc in (ocf.OK, ocf.PROMOTED))
 
 
 class _LimitedSimulation(Simulation):

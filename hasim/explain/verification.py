@@ -31,9 +31,9 @@ from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.resource import list_single_remedies
 from hasim.explain.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.transition_prediction import resolve_primitives
-from hasim.explain.trial import Trial, TrialStep, run_trial
+from hasim.explain.trial import Trial, TrialStep, is_failure, run_trial
 from hasim.i18n import join_sentences, translate
-from hasim.linux.network.reachability import resolve
+from hasim.linux.network.reachability import can_ping, resolve
 from hasim.linux.time_formats import get_timezone
 
 MAX_RETESTS = 4
@@ -91,7 +91,7 @@ class Verifier:
     def _witnessed(self) -> set[tuple[str, str]]:
         """The failures that happened in the simulation. An imported one says nothing about the simulated machines."""
         records = (*self._world.setup_transitions, *self._records)
-        failed = (item for item in records if isinstance(item, OperationResultRecord) and item.failed)
+        failed = (item for item in records if isinstance(item, OperationResultRecord) and is_failure(item))
         return {(item.resource.partition(":")[0], item.node) for item in failed}
 
     def _retest(self, change: RemedyChange) -> Retest | None:
@@ -155,6 +155,8 @@ class Verifier:
             return convert_cleanup(change, retest)
         if change.key == "reconnect" and not self._has_hosts(change.fields["hosts"]):
             return (replace(change, key="reconnect.unknown", fields={"hosts": change.fields["hosts"]}),)
+        if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
+            return (replace(change, key="reconnect.firewall"),)
         return (replace(change, crm="", pcs="", low=""),) if _PLACEHOLDER.search(change.crm) else (change,)
 
     def _has_hosts(self, names: str) -> bool:
@@ -162,6 +164,13 @@ class Verifier:
         sim, network = Simulation(self._world), self._world.network
         known = {*network.hosts, *network.addresses.values()}
         return any(resolve(sim, self._world.nodes[0], name) in known for name in names.split())
+
+    def _is_firewalled(self, node: str, names: str) -> bool:
+        """Return whether a node could ping more of these hosts without its firewall."""
+        sim, opened = Simulation(self._world), Simulation(self._world)
+        opened.machines[node] = replace(sim.machines[node], chains={})
+        addresses = filter(None, (resolve(sim, node, name) for name in names.split()))
+        return any(can_ping(opened, node, address) and not can_ping(sim, node, address) for address in addresses)
 
     def _select(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
@@ -319,7 +328,7 @@ def _is_promising(remedy: Remedy, explanation: Explanation) -> bool:
 
 
 def _is_working(explanation: Explanation, trial: Trial) -> bool:
-    failures = [item for item in trial.list_results(explanation.primitive) if item.failed and item.interval]
+    failures = [item for item in trial.list_failures(explanation.primitive) if item.interval]
     return explanation.situation == "running" and len(failures) < 2
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.explain.live_cluster import explain_subject
 from hasim.explain.remedies import find_remedies
 from tests.explain.test_common_mistakes import APACHE, APP, DB, STATUS_CONF, UNIT, build, run
 
@@ -25,7 +26,8 @@ def test_later_changes_do_not_alter_the_cause_of_a_failure(text: str, damage: st
     run(session, damage)
     run(session, f"crm -F configure {text}", "node1")
     run(session, repair)
-    assert cause in session.why("app").hidden_cause
+    assert cause in explain_subject(session.world, session.records(), "app", "en").agent_error
+    assert cause not in session.why("app").agent_error, "the error no longer occurs"
 
 
 def test_healthy_nodes_are_not_blamed_while_the_cluster_starts() -> None:

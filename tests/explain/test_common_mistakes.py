@@ -49,7 +49,7 @@ def test_error_behind_failed_start_comes_first(text: str, line: str, cause: str)
     run(session, line)
     run(session, f"crm -F configure {text}", "node1")
     for lang in ("en", "ja"):
-        assert cause in session.why("app", lang=lang).hidden_cause
+        assert cause in session.why("app", lang=lang).agent_error
 
 
 def test_mask_now_stops_unit() -> None:

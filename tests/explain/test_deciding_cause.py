@@ -102,7 +102,7 @@ def test_why_blames_network_only_if_ping_target_is_unreachable(setting: str, exp
     session.settle()
     text = str(session.why("httpd"))
     assert expected in text
-    assert ("restore the network connection" in text) == expected.startswith("cannot")
+    assert ("the network has no host at 192.168.0.99" in text) == expected.startswith("cannot")
 
 
 @pytest.mark.parametrize(

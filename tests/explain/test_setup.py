@@ -19,8 +19,8 @@ def run(session: Session, line: str, *nodes: str) -> None:
 
 
 def apply_first_remedy(session: Session, subject: str) -> None:
-    (change,) = session.remedies(subject)[0].changes
-    assert session.run(change.node, change.crm).exit == 0
+    for change in session.remedies(subject)[0].changes:
+        assert session.run(change.node, change.crm).exit == 0
     session.settle()
 
 
@@ -63,11 +63,9 @@ def test_each_step_of_pcs_setup_is_diagnosed() -> None:
     assert "the cluster software is not installed on node1 and node2" in session.why("node1").cause
     run(session, "dnf -y --enablerepo=highavailability install pcs pacemaker; systemctl start firewalld")
     assert "pcsd is not running on node1 and node2" in session.why("vip").cause
-    for _ in session.nodes:
-        apply_first_remedy(session, "node1")
+    apply_first_remedy(session, "node1")
     assert "the firewall on node1 and node2 blocks pcsd (2224/tcp)" in session.diagnose()[0].cause
-    for _ in session.nodes:
-        apply_first_remedy(session, "node1")
+    apply_first_remedy(session, "node1")
     assert "pcs has not been authenticated to node1 and node2" in session.why("node2").cause
     assert session.remedies("web", "node2")
     with pytest.raises(SessionError, match="The cluster is not running") as caught:
@@ -121,4 +119,4 @@ def test_extra_nodelist_entry_is_blamed_only_if_it_costs_quorum(started: str, is
 def test_missing_agent_is_named() -> None:
     session = Session("tutorial")
     run(session, "pcs resource create job ocf:heartbeat:Dumy --force", "node1")
-    assert "agent ocf:heartbeat:Dumy, which is not installed on node" in session.why("job").cause
+    assert "its resource agent, ocf:heartbeat:Dumy, was not installed" in session.why("job").cause

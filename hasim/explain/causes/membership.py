@@ -18,8 +18,10 @@ from hasim.explain.remedies import changes
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
 from hasim.linux.services import systemd
+from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.tools.pcs.cluster import pcsd_client
 
+CLUSTER_UNITS = ("corosync.service", "pacemaker.service")
 _ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
 
 
@@ -68,6 +70,8 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     elif not (machine.find_file("/usr/sbin/corosync") and machine.find_file("/usr/sbin/pacemakerd")):
         if "pacemaker-remote" not in machine.packages:
             yield _blame("packages", node)
+    elif masked := [unit for unit in CLUSTER_UNITS if _is_masked(world, node, unit)]:
+        yield _blame("masked", node, f"systemctl unmask {masked[0]} && systemctl start pacemaker", unit=masked[0])
     elif (file := machine.find_file(PATH)) is None:
         yield _blame("no-conf", node)
     else:
@@ -80,6 +84,11 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
                 yield from idle
                 return
             yield Cause("offline-software", {}, lambda cib: cib, (node,), (changes.start_node(node),))
+
+
+def _is_masked(world: World, node: str, name: str) -> bool:
+    files = world.machines[node].files
+    return (unit := read_unit(files, name)) is not None and get_enablement(files, unit) == "masked"
 
 
 def diagnose_pacemaker(world: World, node: str) -> Iterator[Cause]:

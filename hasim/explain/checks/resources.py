@@ -128,7 +128,9 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
             nodes.add(node.name)
             if len(nodes) > 1:
                 related, fields = frozenset({leaf.top.id}), {"address": values["ip"]}
-                yield ConfigError(f"resource:{name} cloned", name, related, "check.error.cloned_address", fields)
+                yield ConfigError(
+                    f"resource:{name} cloned", name, related, "check.error.cloned_address", fields, Symptom.PLACEMENT
+                )
 
 
 def check_fence_targets(cluster: WorkingSet) -> Iterator[ConfigError]:
