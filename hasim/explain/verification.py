@@ -106,7 +106,7 @@ class Verifier:
     def _update_faults(self, explanation: Explanation) -> Explanation:
         """Replace the error of a past failure with the one that occurs now, and name the nodes that work again."""
         causes = [cause for cause in explanation.causes if cause.key != "missing-constraint"]
-        is_telling = explanation.is_problem or explanation.agent_error
+        is_telling = explanation.is_problem or bool(explanation.agent_error)
         is_telling = is_telling or any(cause.key in ("start-failed", "not-installed", "no-agent") for cause in causes)
         cleanups = [change for cause in causes for change in cause.remedies if change.key in _CLEANUPS]
         if explanation.mistake or not is_telling:
@@ -209,8 +209,10 @@ class Verifier:
 
     def _filter(self, remedies: Iterable[Remedy], goal: Goal, resource: str) -> list[Remedy]:
         """Return the manual remedies, and those that reach the goal with the side effects that they had."""
-        kept = []
+        kept: list[Remedy] = []
         for remedy in remedies:
+            if remedy.changes[0].key == "timeout" and any(item.changes[0].key == "timeout" for item in kept):
+                continue  # A shorter timeout was enough.
             if remedy.is_manual:
                 kept.append(replace(remedy, effects=()))
             for tried, trial in self._try_tools(remedy, lambda *both: goal(*both) and not self._does_harm(both[1])):

@@ -133,7 +133,8 @@ MISTAKES = {
     "cycle": (
         "empty",
         [
-            f"{NO_FENCING}; pcs resource create a Dummy; pcs resource create b Dummy",
+            NO_FENCING,
+            "pcs resource create a ocf:heartbeat:Dummy; pcs resource create b ocf:heartbeat:Dummy",
             "pcs constraint order a then b; pcs constraint order b then a",
             "pcs resource disable a",
         ],
@@ -184,7 +185,11 @@ def test_restarted_resource_only_needs_a_cleanup() -> None:
 
 
 def test_cleanup_is_not_offered_if_it_would_run_a_resource_in_both_partitions() -> None:
-    steps = [NO_FENCING, "pcs resource create app Dummy meta migration-threshold=1", "rm /run/resource-agents/Dummy*"]
+    steps = [
+        NO_FENCING,
+        "pcs resource create app ocf:heartbeat:Dummy meta migration-threshold=1",
+        "rm /run/resource-agents/Dummy*",
+    ]
     session = build("empty", [*steps, "!unplug node2"])
     assert session.running()["app"] == ["node2"]
     explanation = session.why("app", seen_from="node1")
