@@ -109,7 +109,8 @@ def _list_findings(
     leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
     mistakes = [item for item in mistakes if item not in leftovers]
     leftovers = [_explain_lost_move(item, world, records, viewpoint) for item in leftovers]
-    return [*findings, *mistakes, *requested, *futile, *recovered, *leftovers]
+    ranked = [*findings, *mistakes, *requested, *futile, *recovered, *leftovers]
+    return [*ranked, *_explain_hazards(world, ranked, viewpoint, lang)]
 
 
 def _explain_lost_move(
