@@ -198,7 +198,9 @@ def _explain_from(
     if explanation.situation != "running":
         return explanation
     explanation = replace(explanation, hidden_cause=describe_hidden_cause(world, cib, name, lang) or hidden)
-    return _add_fenced_instances(_add_history(explanation, world, records), world, records, cib, facts.missing_nodes)
+    if not explanation.actual_state:  # Otherwise, the cluster's reasons matter less than what it does not know.
+        explanation = _add_history(explanation, world, records)
+    return _add_fenced_instances(explanation, world, records, cib, facts.missing_nodes)
 
 
 def _add_writer(explanation: Explanation, world: World, cib: Cib, facts: RuntimeFacts) -> Explanation:
@@ -285,7 +287,9 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         if any(cause.key in SETTINGS_CAUSES for cause in obstacles):  # The network is not to blame.
             causes = [cause for cause in causes if cause.key != "offline-network" or len(cause.nodes) > 1]
         idle = {node for cause in obstacles if cause.key == "join.pacemaker" for node in cause.nodes}
-        causes = [cause for cause in causes if cause.key != "pending" or not idle.issuperset(cause.nodes)]
+        causes = [
+            cause for cause in causes if cause.key not in ("pending", "offline") or not idle.issuperset(cause.nodes)
+        ]
         if explanation.situation == "node" and not is_removed:
             explanation = replace(explanation, situation="missing")
         explanation = replace(

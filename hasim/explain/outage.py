@@ -64,6 +64,8 @@ def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: View
             or explanation.actual_state
             or not explanation.situation.startswith("running")
         ):
+            if explanation.situation == "running" and explanation.hidden_cause and not explanation.actual_state:
+                explanation = replace(explanation, situation="running.brief")  # Its placement is not to blame.
             sentences = [symptom, translate("situation.outage.silent", lang, nodes=nodes) if kind == "silent" else ""]
             return replace(explanation, symptom=join_sentences(sentences, lang))
     return Explanation(server.configured_id, f"outage.{kind}", {"nodes": nodes, **fields}, lang=lang, symptom=symptom)

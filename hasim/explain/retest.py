@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, replace
 
 from hasim.cib.duration import parse_duration
 from hasim.cluster.observation import Observation
 from hasim.cluster.status.cluster_status import unpack_cached
+from hasim.cluster.status.http_client import ADDRESS_AGENTS
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
+from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.causes.agent_error import read_logged_error
 from hasim.explain.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.remedies import RemedyChange, changes
@@ -72,6 +75,8 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         key, text = "install.agent", f"ocf:{leaf.provider}:{leaf.type}"
+    elif "Cannot assign requested address" in text and (provider := _find_address_resource(leaf, text)):
+        key, text, error = "repair.bind", provider, Observation("bind", provider)
     elif error and error.kind.startswith("status."):
         key = "repair.status"
     elif failed.rc == NOT_INSTALLED:
@@ -79,6 +84,13 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
     else:
         key = "repair.manually" if error or (failed.reason and failed.status != TIMED_OUT) else "repair.unknown"
     return Retest(changes.advise(key, {"node": node, "resource": name, "text": text}, lambda cib: cib), error)
+
+
+def _find_address_resource(leaf: Primitive, text: str) -> str:
+    """Return the resource whose floating address an error message names, or ""."""
+    named = re.findall(r"\d+(?:\.\d+){3}", text)
+    addresses = (other for other in leaf.cluster.leaves() if other.type in ADDRESS_AGENTS)
+    return next((other.configured_id for other in addresses if get_parameters(other).get("ip") in named), "")
 
 
 def convert_cleanup(change: RemedyChange, retest: Retest) -> tuple[RemedyChange, ...]:

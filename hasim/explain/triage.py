@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
+from hasim.cib.score import parse_score
 from hasim.cluster.settle import settle
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
@@ -24,12 +25,14 @@ from hasim.explain.checks.options import find_unknown_parameters
 from hasim.explain.checks.resources import check_node_addresses
 from hasim.explain.explanation import Explanation
 from hasim.explain.hazards import find_hazards, merge_hazards
-from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject
+from hasim.explain.live_cluster import explain_problems, explain_stopped_cluster, explain_subject, find_last_placement
 from hasim.explain.outage import explain_outage, find_outage
 from hasim.explain.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
 from hasim.explain.resource import find_unsettled_resources
+from hasim.explain.transition_prediction import resolve_primitives
 from hasim.explain.verification import Verifier
 from hasim.i18n import join_sentences, translate
+from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.linux.time_formats import get_timezone
 from hasim.tools.runtime.shell_runner import run_line
 
@@ -46,16 +49,23 @@ def diagnose_cluster(
 ) -> list[Explanation]:
     """Explain every problem, most telling first. `viewpoint` is None if no node runs Pacemaker."""
     findings = _list_findings(world, records, commands, viewpoint, lang)
-    findings[:1] = [_mention_cable(finding, world) for finding in findings[:1]]
+    findings[:1] = [_mention_machines(finding, world, records) for finding in findings[:1]]
     verifier = Verifier(world, records, lang, viewpoint.node if viewpoint else None)
     return [verifier.verify(finding, findings) for finding in findings]
 
 
-def _mention_cable(finding: Explanation, world: World) -> Explanation:
-    """Start a finding about a node that is cut off with the fact that its cable is unplugged, if it is."""
+def _mention_machines(finding: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
+    """Start a finding about missing nodes with an unplugged cable, or with a boot that did not start Pacemaker."""
     lost = (cause for cause in finding.causes if cause.key.startswith(("offline-network", "unclean", "unfenced")))
     nodes = sorted(world.network.unplugged.intersection(node for cause in lost for node in cause.nodes))
     sentences = [translate("hidden_cause.unplugged", finding.lang, node=node) for node in nodes]
+    for node in (node for cause in finding.causes if cause.key == "offline-software" for node in cause.nodes):
+        machine, unit = world.machines[node], read_unit(world.machines[node].files, "pacemaker.service")
+        has_run = any(
+            item.node == node and item.kind == "membership" and item.time > machine.booted for item in records
+        )
+        if machine.booted > 0 and not has_run and unit and get_enablement(machine.files, unit) == "disabled":
+            sentences.append(translate("hidden_cause.not-enabled", finding.lang, node=node))
     return replace(finding, hidden_cause=join_sentences([*sentences, finding.hidden_cause], finding.lang))
 
 
@@ -110,6 +120,7 @@ def _list_findings(
     mistakes = [item for item in mistakes if item not in leftovers]
     leftovers = [_explain_lost_move(item, world, records, viewpoint) for item in leftovers]
     ranked = [*findings, *mistakes, *requested, *futile, *recovered, *leftovers]
+    ranked += _explain_lost_preference(world, records, commands, viewpoint, lang)
     return [*ranked, *_explain_hazards(world, ranked, viewpoint, lang)]
 
 
@@ -124,6 +135,28 @@ def _explain_lost_move(
     if placement.situation != "running" or constraint.get("node") in (None, *placement.nodes):
         return leftover
     return replace(leftover, hidden_cause=replace(placement, warnings=()).cause)
+
+
+def _explain_lost_preference(
+    world: World, records: Sequence[EventRecord], commands: Sequence[PastCommand], viewpoint: Viewpoint, lang: str
+) -> Iterator[Explanation]:
+    """Explain each location constraint that a command has added, but that has never got its resource to its node."""
+    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
+    for constraint in viewpoint.cib.constraints.all("rsc_location"):
+        node, leaves = constraint.get("node"), resolve_primitives(cluster, constraint.get("rsc") or "")
+        if not node or not leaves or constraint.id.startswith("cli-") or parse_score(constraint.get("score")) <= 0:
+            continue
+        if any(host.name == node for leaf in leaves for host in leaf.active_on):
+            continue
+        views = ((item.before, find_viewpoint(item.before)) for item in reversed(commands))
+        before = next((past for past, view in views if view and view.cib.by_id(constraint.id) is None), None)
+        name = leaves[0].configured_id
+        if before is None or node in find_running(before).get(name, ()):
+            continue
+        if (start := find_last_placement(records, name, [node])) is None or start.completed_ms < before.time:
+            placement = explain_subject(world, records, name, lang, viewpoint.node)
+            if any(cause.key in ("outweighed", "tied") and node in cause.nodes for cause in placement.causes):
+                yield placement
 
 
 def _is_attempted_repair(command: PastCommand, problems: Sequence[Explanation]) -> bool:

@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from hasim.cluster import Simulation, World, apply_fault, settle
 from hasim.cluster.agents import ocf
-from hasim.cluster.status.records import MonitorFailureRecord, OperationResultRecord
+from hasim.cluster.status.records import OperationResultRecord
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.tools.runtime.shell_runner import run_line
 from hasim.util.execution_budget import BudgetExceeded, limit_execution
 
-MAX_MONITOR_FAILURES = 8
-"""The number of failed monitors that ends a trial, because a resource that keeps failing never lets it settle."""
+MAX_FAILURES = 4
+"""The number of failures of one resource on one node that ends a trial, because it would never settle."""
 
 
 class TrialStep(NamedTuple):
@@ -48,16 +49,19 @@ def is_failure(record: OperationResultRecord) -> bool:
 
 
 class _LimitedSimulation(Simulation):
-    """A simulation that is interrupted once monitors have failed too often."""
+    """A simulation that is interrupted once a resource has failed too often."""
 
-    _examined = _failures = 0
+    def __init__(self, world: World) -> None:
+        super().__init__(world)
+        self._examined, self._failures = 0, Counter[tuple[str, str]]()
 
     def step(self) -> bool:
-        self._failures += sum(isinstance(record, MonitorFailureRecord) for record in self.records[self._examined :])
-        self._examined = len(self.records)
-        if self._failures >= MAX_MONITOR_FAILURES:
-            self._failures = 0
-            raise BudgetExceeded
+        new, self._examined = self.records[self._examined :], len(self.records)
+        for record in new:
+            if isinstance(record, OperationResultRecord) and is_failure(record):
+                self._failures[record.resource, record.node] += 1
+                if self._failures[record.resource, record.node] % MAX_FAILURES == 0:
+                    raise BudgetExceeded
         return super().step()
 
 

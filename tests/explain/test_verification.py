@@ -9,6 +9,7 @@ import pytest
 
 from hasim import Session
 from hasim.explain.remedies import Remedy
+from hasim.explain.trial import MAX_FAILURES, TrialStep, run_trial
 
 CONF = "/etc/httpd/conf/httpd.conf"
 BREAK = [f"@all echo Lisen 81 >> {CONF}", "crm resource restart httpd"]
@@ -108,6 +109,21 @@ MISTAKES = {
     ),
     "address by hand": ("tutorial", ["@node2 ip addr add 192.168.0.203/24 dev ens33"], "also active on node2", False),
     "lost move": ("tutorial", ["crm resource move web node2"], "^vip runs on node1: stickiness", False),
+    "weak preference": ("tutorial", ["crm configure location a web 100: node2"], "not strongly enough", False),
+    "ban on a member": ("tutorial", ["crm resource ban httpd node1; crm node standby node2"], "bans httpd from", True),
+    "defaults": ("tutorial", ["crm configure rsc_defaults target-role=Stopped"], "target-role=Stopped", True),
+    "not enabled": ("fenced", ["pcs cluster disable --all", "@node2 reboot"], "^Pacemaker is not enabled on", False),
+    "server before its address": (
+        "empty",
+        [
+            NO_FENCING,
+            f"@all sed -i 's/^Listen 80/Listen 192.168.0.50:80/' {CONF}",
+            "pcs resource create httpd apache --group web",
+            "pcs resource create vip IPaddr2 ip=192.168.0.50 --group web",
+        ],
+        "httpd listens on the address of vip",
+        False,
+    ),
     "duration": ("tutorial", ["crm resource meta httpd set failure-timeout 2d"], "=2d .* not a duration", False),
     "score": ("tutorial", ["crm resource meta httpd set resource-stickiness high"], "not a score", False),
     "login": ("fenced", ["pcs stonith update pdu password=x", "!power-off node1"], "username or password", True),
@@ -195,3 +211,9 @@ def test_cleanup_is_not_offered_if_it_would_run_a_resource_in_both_partitions() 
     explanation = session.why("app", seen_from="node1")
     assert "stonith-enabled=false" in explanation.cause
     assert explanation.remedies == ()
+
+
+def test_trial_of_a_resource_that_keeps_failing_ends_early() -> None:
+    steps = ["crm resource meta httpd set migration-threshold 0", "@all rm /etc/httpd/conf.d/server-status.conf"]
+    trial = run_trial(build("tutorial", steps).world, [TrialStep("node1", "pkill -9 httpd")])
+    assert len(trial.list_failures("httpd")) == MAX_FAILURES

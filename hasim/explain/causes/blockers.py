@@ -131,7 +131,10 @@ class BlockerSearch:
         )
         override = changes.set_meta_attribute(leaf.configured_id, name, value)
         edit = changes.combine_edits(fixes) if holders else changes.combine_edits((*fixes, override))
-        return Cause(key, {"resource": fixes[0].fields["resource"]}, edit, remedies=fixes, elements=(name,))
+        fields = {"resource": fixes[0].fields["resource"]}
+        if not holders and any(pair.get("name") == name for pair in self.cib.rsc_defaults.walk()):
+            fixes = (changes.set_default(name, value), *fixes)
+        return Cause(key, fields, edit, remedies=fixes, elements=(name,))
 
     def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
         """Return whether a meta-attribute is set to `value` directly on the resource's element."""
@@ -322,7 +325,7 @@ class BlockerSearch:
             kind = "cli-ban"
         else:
             kind = "location"
-        fields = {"id": constraint.id, "resource": owner.top.configured_id}
+        fields = {"id": constraint.id, "resource": constraint.get("rsc") or owner.top.configured_id}
         if kind == "location" and cause.score > -INFINITY:
             kind, fields = "location-negative", fields | {"score": str(cause.score)}
         fixes = (changes.unmove(constraint, self.cib),)

@@ -26,7 +26,7 @@ def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> s
     """Name a device that works once its login is no longer checked. Its agent reports a wrong address alike."""
     named = {explanation.primitive, *(name for cause in explanation.causes for name in cause.elements)}
     node = next((name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged), "")
-    is_checked = node and explanation.is_problem and world.network.power_switch_login
+    is_checked = node and world.network.power_switch_login
     for device in read_devices(cib, int(world.now)) if is_checked else ():
         if device.id in named and device.agent is not None:
             sim = Simulation(world)

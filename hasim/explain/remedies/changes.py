@@ -27,6 +27,7 @@ RANKS = (
     "remove-cli-constraint",
     "online",
     "ready",
+    "default",
     "start",
     "manage",
     "end-maintenance",
@@ -222,6 +223,15 @@ def set_meta_attribute(resource: str, name: str, value: str) -> RemedyChange:
     edit = partial(cib_edits.set_meta_attribute, resource=resource, name=name, value=value)
     fields = {"resource": resource, "value": value}
     return _build(_META_KEYS[name], "remedy.meta", edit, fields, target=resource, name=name)
+
+
+def set_default(name: str, value: str) -> RemedyChange:
+    """Set a meta-attribute in the resource defaults."""
+
+    def edit(cib: Cib) -> Cib:
+        return cib_edits.set_nvpair(cib, cib.rsc_defaults, "meta_attributes", name, value, "rsc-options")
+
+    return _build("default", "remedy.rsc_defaults", edit, {"name": name, "value": value}, pair=f"{name}={value}")
 
 
 def set_property(name: str, value: str) -> RemedyChange:
