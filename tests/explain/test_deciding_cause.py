@@ -37,14 +37,14 @@ def test_why_follows_colocation_and_group_and_covers_every_node() -> None:
     assert "d must run with" in explanation.cause
     text = str(explanation)
     assert "the constraint second favors n2, but not strongly enough" in text
-    assert "the constraint never bans g from n3" in text
+    assert "the constraint never bans b from n3" in text
     assert "n4 is in standby" in text
 
 
 def test_stopped_resource_has_reason_for_every_node() -> None:
     bans = "".join(f"location a-very-long-name-of-ban-{n} a -inf: n{n}\n" for n in range(1, 5))
     explanation = build_session(CHAIN + bans).why("d")
-    assert all(f"ban-{n} bans g from n{n}" in str(explanation) for n in range(1, 5))
+    assert all(f"ban-{n} bans a from n{n}" in str(explanation) for n in range(1, 5))
 
 
 def test_term_that_both_nodes_share_is_not_decisive() -> None:
