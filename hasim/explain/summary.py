@@ -41,7 +41,7 @@ def summarize_explanation(explanation: Explanation) -> str:
         return split_lead(explanation.cause, lang)[0]
     state = translate(key, lang, subject=explanation.subject, **explanation.fields)
     # What the cluster cannot see, or was told by mistake, matters more than the scheduler's reason.
-    decisive = explanation.hidden_cause or explanation.mistake or explanation.actual_state
+    decisive = explanation.hidden_cause or explanation.agent_error or explanation.mistake or explanation.actual_state
     reason = split_sentences(decisive)[0] if decisive else _summarize_cause(explanation)
     return join_sentences([state, reason], lang)
 
