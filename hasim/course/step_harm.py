@@ -12,6 +12,7 @@ from functools import cache
 from posixpath import basename, dirname
 from typing import Final
 
+from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import read_statuses
 from hasim.cluster.world import World
 from hasim.course.conditions import Finding
@@ -21,9 +22,12 @@ from hasim.course.survey import Aspect, Survey
 
 _ACTIVITY_KINDS: Final = ("online", "running", "served", "devices_running", "replication")
 """What depends on which of several equivalent faults the learner has chosen."""
+_MACHINE_KINDS: Final = ("page", "unit", "selinux", "disk_name")
+"""What only a running machine has."""
 _GAINED_KINDS: Final = ("allowed", "running", "served")
 """What the attempt must reach if the solution does, even if the start lacks it."""
 _OWN_AGENTS: Final = "/usr/lib/ocf/resource.d/local/"
+_CIB_PATH: Final = "/var/lib/pacemaker/cib/cib.xml"
 _FENCING_SECONDS: Final = 60
 
 
@@ -92,6 +96,12 @@ class StepBaseline(Baseline):
         }
         yield from self._find_losses(attempt, self._present, gained)
         yield from compare_files(attempt.world, solved.world, start.world, start.world)
+        if _has_saved_cib(solved.world) and not _has_saved_cib(attempt.world):
+            yield Aspect("configuration")
+        for node in attempt.world.nodes if any(aspect.kind == "served" for aspect in solved.qualities) else ():
+            machines = (each.world.machines[node] for each in (attempt, solved))
+            if [machine.is_blocking("80/tcp", http_client.ADDRESS) for machine in machines] == [True, False]:
+                yield Aspect("firewall_closed", "80", node)
         if solved.fence_setup and attempt.fence_setup not in (start.fence_setup, solved.fence_setup):
             for node in attempt.world.nodes:
                 if not _can_fence(attempt.world, node) and _can_fence(solved.world, node):
@@ -99,8 +109,11 @@ class StepBaseline(Baseline):
 
     def _is_intended(self, aspect: Aspect, attempt: Survey) -> bool:
         """Return whether a difference from the solution is a legitimate way to do the step."""
-        if self._injects_fault and (aspect.kind in _ACTIVITY_KINDS or aspect.node in attempt.powered_off):
+        is_unobservable = aspect.kind in _MACHINE_KINDS and aspect.node in attempt.powered_off
+        if self._injects_fault and (aspect.kind in _ACTIVITY_KINDS or is_unobservable):
             return True
+        if aspect.kind == "votes":  # Lowering them is one way to let a node run alone.
+            return bool(self._solved.powered_off)
         if aspect.kind == "parameter":  # A resource that the step repairs may be defined anew.
             changes = self._solved.qualities.items() ^ self._start.qualities.items()
             return any(each[:2] == aspect[:2] for each, _ in changes)
@@ -117,6 +130,10 @@ class StepBaseline(Baseline):
             return Finding(True)
         finding = super()._examine_reboot(present, lang)
         return finding if finding.met or self._is_solved() else Finding(True)
+
+
+def _has_saved_cib(world: World) -> bool:
+    return any(world.machines[node].files.is_file(_CIB_PATH) for node in world.nodes)
 
 
 def _list_faults(world: World) -> set[object]:
