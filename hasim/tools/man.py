@@ -7,7 +7,6 @@ from textwrap import fill
 
 from hasim.cib import Unsupported
 from hasim.cluster.agents import is_stub
-from hasim.cluster.fencing.stubs import find_fence_agent
 from hasim.cluster.support.agent_notices import describe_stub
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.i18n.notices import format_notice
@@ -50,10 +49,7 @@ def man(context: MachineContext, arguments: list[str]) -> int:
 def _find_agent(machine: Machine, page: str) -> str | None:
     """Return the full name of the installed agent that a page describes, or None."""
     if page.startswith("fence_"):
-        # Without an OS profile, a cluster node can use every fence agent.
-        has_all = not machine.os.is_stock and "pacemaker" in machine.packages
-        is_installed = machine.files.is_file(f"/usr/sbin/{page}") or (has_all and find_fence_agent(page))
-        return f"stonith:{page}" if is_installed else None
+        return f"stonith:{page}" if machine.files.is_file(f"/usr/sbin/{page}") else None
     provider, _, type_ = page.removeprefix("ocf_").partition("_")
     return f"ocf:{provider}:{type_}" if machine.files.is_file(get_agent_path("ocf", provider, type_) or "") else None
 

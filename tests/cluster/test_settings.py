@@ -150,7 +150,7 @@ def test_warning_depends_on_name_and_value(name: str, value: str, is_warned: boo
     [
         ("crm configure property load-threshold=50%", "load-threshold=50%"),
         ("pcs property set enable-acl=true", "enable-acl=true"),
-        ("crm_attribute -n default-resource-stickiness -v 100", "default-resource-stickiness=100"),
+        ("crm_attribute -n remove-after-stop -v true", "remove-after-stop=true"),
         ("crm_attribute -t op_defaults -n can_fail -v true", "can_fail=true"),
         ("crm configure rsc_defaults restart-type=restart", "restart-type=restart"),
         ("ssh node2 crm resource meta vip set restart-type restart", "restart-type=restart"),

@@ -21,6 +21,7 @@ _VALUE_CHECKS: dict[str, Callable[[str], object]] = {
     "score": re.compile(r"\s*[+-]?\d+\s*|[+-]?INFINITY").fullmatch,
     "integer": re.compile(r"\s*[+-]?\d+\s*").fullmatch,
 }
+_REMOVED_OPTIONS = {tag: names.split() for tag, names in load_table("schema", "removed options").items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +63,7 @@ def _check_element(element: Element) -> Iterator[str]:
         yield from _check_attributes(element, rule)
         yield from _check_children(element, rule)
         yield from _check_choices(element)
+        yield from _check_removed_options(element)
         yield from (line for child in element.children for line in _check_element(child))
 
 
@@ -80,6 +82,19 @@ def _check_children(element: Element, rule: _ElementRule) -> Iterator[str]:
     for child in element.children:
         if child.tag not in rule.children and not child.tag.startswith("#"):
             yield _line(element, f"Element {element.tag} has extra content: {child.tag}")
+
+
+def has_removed_options(configuration: Element) -> bool:
+    """Return whether a configuration has an option that only the schemas of Pacemaker 1.1 allow."""
+    return any(any(_check_removed_options(element)) for element in configuration.walk())
+
+
+def _check_removed_options(element: Element) -> Iterator[str]:
+    """Check the names of the cluster properties or meta-attributes that an element holds."""
+    removed = _REMOVED_OPTIONS.get(element.tag, ())
+    for block in element.all("cluster_property_set", "meta_attributes") if removed else ():
+        if any(pair.get("name") in removed for pair in block.all("nvpair")):
+            yield _line(block, f"Element {element.tag} has extra content: {block.tag}")
 
 
 _SIDES = {

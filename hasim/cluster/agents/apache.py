@@ -20,7 +20,6 @@ from hasim.linux.services import httpd
 _DIRECTIVE = re.compile(
     r"^[ \t]*(ServerRoot|PidFile|Include(?:Optional)?)\s+\"?([^\"\s]+)", re.IGNORECASE | re.MULTILINE
 )
-DEFAULT_FILE = "run/httpd.pid"
 _MAX_INCLUDE_DEPTH = 4
 _VOLATILE_DIRECTORIES = "/var/log/", "/run/", "/var/lib/pacemaker/"
 """Directories that change frequently and rarely hold configuration files."""
@@ -31,16 +30,16 @@ _cache: dict[tuple[str, str], tuple[FileSystem, tuple[str, ...], str]] = {}
 
 
 def find_pid_file(machine: Machine, config: str) -> str:
-    """Return the absolute path from the last PidFile directive.
+    """Return the absolute path from the last PidFile directive, or "" if there is none.
 
     Every monitor calls this function, so the result is cached while only logs and pid files change.
     """
     key = machine.name, config
     files, aside, path = _cache.get(key, (None, (), ""))
     if files is None or not files.has_same_entries(machine.files, *aside):
-        directives, read = {"serverroot": machine.os.apache.root, "pidfile": DEFAULT_FILE}, list[str]()
+        directives, read = {"serverroot": machine.os.apache.root, "pidfile": ""}, list[str]()
         _read(machine, config, directives, read, _MAX_INCLUDE_DEPTH)
-        path = _make_absolute(directives["pidfile"], directives["serverroot"])
+        path = directives["pidfile"] and _make_absolute(directives["pidfile"], directives["serverroot"])
         aside = (
             ()
             if any(f"{_resolve(machine, source)}/".startswith(_VOLATILE_DIRECTORIES) for source in read)
@@ -108,12 +107,21 @@ class Apache(ResourceAgent):
     def _config(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         return parameters.get("configfile") or machine.os.apache.config
 
+    def _find_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+        """Return the configured pid file, or else the agent's own, which a server started by systemd does not write.
+
+        The rule is that of `GetParams` in apache-conf.sh.
+        """
+        instance = "" if machine.dialect.has_legacy_agents else f"-{parameters.get('#id', '')}"
+        default = f"/var/run/{machine.os.apache.process}{instance}.pid"
+        return find_pid_file(machine, self._config(machine, parameters)) or default
+
     def pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
         """Return the process ID from the pid file if that process is alive, else 0."""
         path = self._config(machine, parameters)
         if machine.find_file(path) is None:
             return 0
-        file = machine.find_file(find_pid_file(machine, path))
+        file = machine.find_file(self._find_pid_file(machine, parameters))
         text = str(file.content).strip() if file else ""
         return int(text) if is_number(text) and machine.find_process(int(text)) is not None else 0
 
@@ -149,7 +157,7 @@ class Apache(ResourceAgent):
 
         The status is ERROR for an invalid status page and NO_RESPONSE without a response.
         """
-        process = call.machine.find_process(self.pid(call.machine, call.parameters))
+        process = call.machine.find_process(self.pid(call.machine, _identify(call)))
         if process is None:
             return NOT_RUNNING, None
         address, port = [("", 80), *getattr(process.data.get("server"), "listen", ())][-1]
@@ -180,11 +188,11 @@ class Apache(ResourceAgent):
         """
         if call.probe or call.machine.dialect.has_legacy_agents or len(call.phase) >= len("retry") + 5:
             return False
-        return call.machine.find_file(find_pid_file(call.machine, self._config(call.machine, call.parameters))) is None
+        return call.machine.find_file(self._find_pid_file(call.machine, _identify(call))) is None
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start httpd and wait until its status page responds or the operation times out."""
-        if not call.phase and self.pid(call.machine, call.parameters):
+        if not call.phase and self.pid(call.machine, _identify(call)):
             # The agent does not check the status page if httpd is already running.
             return ActionResult(OK, after=MONITOR_MS)
         state, seen = self._check_status(call)
@@ -199,17 +207,17 @@ class Apache(ResourceAgent):
             return ActionPending("check", FIRST_CHECK_MS, observation=Observation("error", error) if error else None)
         if state in (NOT_RUNNING, NO_RESPONSE):
             return ActionPending("check", CHECK_INTERVAL_MS)
-        kill(call.sim, call.node, self.pid(call.machine, call.parameters), KILL)
+        kill(call.sim, call.node, self.pid(call.machine, _identify(call)), KILL)
         return ActionResult(ERROR, "Failed to access httpd status page.", RETRY_INTERVAL_MS, observation=seen)
 
     def _arguments(self, call: AgentCall) -> list[str]:
         path = self._config(call.machine, call.parameters)
         options = call.parameters.get("options", "").split()
-        return ["-DSTATUS", *options, "-f", path, "-c", f"PidFile {find_pid_file(call.machine, path)}"]
+        return ["-DSTATUS", *options, "-f", path, "-c", f"PidFile {self._find_pid_file(call.machine, _identify(call))}"]
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server gracefully, then with SIGTERM, and finally terminate any orphaned workers."""
-        pid = self.pid(call.machine, call.parameters)
+        pid = self.pid(call.machine, _identify(call))
         if pid and not call.phase:
             kill(call.sim, call.node, pid, WINCH)
             return ActionPending("graceful", GRACEFUL_STOP_MS, (f"INFO: Attempting graceful stop of apache PID {pid}",))
@@ -241,6 +249,11 @@ class Apache(ResourceAgent):
         path = self._config(call.machine, call.parameters)
         named = call.machine.processes.find_by_name(call.machine.os.apache.process)
         return [process.pid for process in named if path in process.command]
+
+
+def _identify(call: AgentCall) -> Mapping[str, str]:
+    """Return the parameters of a call with the resource's ID, as `read_parameters` does."""
+    return {**call.parameters, "#id": call.request.resource}
 
 
 _SIGNALS: Mapping[str, tuple[str, int]] = {

@@ -7,28 +7,44 @@ from functools import lru_cache
 from hasim.cib import is_number
 from hasim.cluster.observation import Observation
 from hasim.cluster.world import Simulation
-from hasim.linux.network.reachability import ConnectFailure, http_get, resolve
-from hasim.linux.services.httpd import HttpResponse
+from hasim.linux.network.reachability import accept_connection, resolve
+from hasim.linux.services.httpd import HttpRequest, HttpResponse
 from hasim.util.posix_regex import PosixRegex, compile_pattern
 from hasim.util.posix_regex_parser import EGREP, PatternError
 
 
 def fetch_page(sim: Simulation, node: str, url: str) -> HttpResponse | None:
-    """Return the response for a URL, or None if the connection fails. An unknown host name means the local host."""
-    answer = http_get(sim, node, *_split_url(sim, node, url))
-    return None if isinstance(answer, ConnectFailure) else answer
+    """Return the response for a URL, or None if there is none. The simulated servers speak only plain HTTP.
+
+    The agents' clients bind to the loopback address (see http-mon.sh), so they reach only the node's own addresses.
+    """
+    scheme, address, port, path = _split_url(sim, node, url)
+    if scheme != "http" or not _is_local(sim, node, address):
+        return None
+    connection = accept_connection(sim, node, (address, port), "127.0.0.1", HttpRequest(path, ""))
+    return connection.response if connection else None
 
 
-def _split_url(sim: Simulation, node: str, url: str) -> tuple[str, int, str]:
-    authority, _, path = (url.partition("://")[2] or url).partition("/")
-    host, _, port = authority.partition(":")
-    return resolve(sim, node, host) or "127.0.0.1", int(port[:9]) if is_number(port) else 80, f"/{path}"
+def _is_local(sim: Simulation, node: str, address: str) -> bool:
+    return address.startswith("127.") or address in sim.machines[node].addresses
+
+
+def _split_url(sim: Simulation, node: str, url: str) -> tuple[str, str, int, str]:
+    """Return the scheme, address, port, and path of a URL. The address is "" if the host or the port is invalid."""
+    scheme, _, rest = url.partition("://") if "://" in url else ("http", "", url)
+    authority, _, path = rest.partition("/")
+    host, _, port = authority.rpartition("@")[2].partition(":")
+    port = port or ("443" if scheme.lower() == "https" else "80")
+    address = resolve(sim, node, host) if is_number(port) else None
+    return scheme.lower(), address or "", int(port[:9]) if address else 0, f"/{path}"
 
 
 def observe_failure(sim: Simulation, node: str, url: str, response: HttpResponse | None) -> Observation | None:
     """Classify the response to a request that has just failed the agent's test."""
-    address = _split_url(sim, node, url)[0]
-    if not address.startswith("127.") and address not in sim.machines[node].addresses:
+    scheme, address, _, _ = _split_url(sim, node, url)
+    if scheme != "http":
+        return Observation("status.scheme", url)
+    if address and not _is_local(sim, node, address):
         return Observation("status.foreign", url)
     if response is None:
         return Observation("status.refused", url)

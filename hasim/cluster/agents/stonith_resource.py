@@ -13,6 +13,7 @@ from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, Resourc
 from hasim.cluster.agents.base import FENCE_STUB
 from hasim.cluster.agents.ocf import ERROR, NOT_RUNNING, OK, UNIMPLEMENTED
 from hasim.cluster.daemons.daemon_state import ExecutorState
+from hasim.cluster.daemons.executor import MISSING
 from hasim.cluster.fencing.agents import (
     DEFAULT_RETRIES,
     FENCE_AGENTS,
@@ -20,6 +21,8 @@ from hasim.cluster.fencing.agents import (
     RETRY_DELAY_MS,
     FenceCall,
     FenceResult,
+    MissingFenceAgent,
+    is_fence_agent_missing,
 )
 from hasim.cluster.fencing.operation import log
 from hasim.cluster.fencing.stubs import find_fence_agent
@@ -67,6 +70,8 @@ class StonithResource(ResourceAgent):
         """Run the fence agent's monitor action, trying an unresponsive device up to `pcmk_monitor_retries` times."""
         kind = find_fence_agent(call.request.type, call.sim.stub_agents)
         assert kind is not None, f"no fence agent {call.request.type}"
+        if is_fence_agent_missing(call.sim, call.node, call.request.type):
+            kind = MissingFenceAgent(call.request.type)
         effect = kind.monitor(FenceCall(call.sim, call.node, call.parameters))
         if effect.reason and kind.checks and effect.after < HANG_MS:
             error = format_errors([effect.reason], to_local_time(call.sim.now, call.sim.timezone)).rstrip()
@@ -88,7 +93,7 @@ class StonithResource(ResourceAgent):
             return ActionResult(ERROR, NO_FENCER, NO_OP_MS, NOT_EXECUTED)
         effect = self._check(call)
         if effect.reason:
-            return _fail(effect)
+            return _fail(call, effect)
         self._mark(call, started=True)
         return ActionResult(OK, after=effect.after)
 
@@ -106,8 +111,11 @@ class StonithResource(ResourceAgent):
         if call.probe:
             return ActionResult(OK, after=NO_OP_MS)
         effect = self._check(call)
-        return _fail(effect) if effect.reason else ActionResult(OK, after=effect.after)
+        return _fail(call, effect) if effect.reason else ActionResult(OK, after=effect.after)
 
 
-def _fail(effect: FenceResult) -> ActionResult:
-    return ActionResult(ERROR, after=effect.after, observation=Observation("error", effect.reason.rstrip(".!")))
+def _fail(call: AgentCall, effect: FenceResult) -> ActionResult:
+    seen = Observation("error", effect.reason.rstrip(".!"))
+    if call.sim.dialect.explains_missing_agents and is_fence_agent_missing(call.sim, call.node, call.request.type):
+        return ActionResult(ERROR, effect.reason, effect.after, MISSING, observation=seen)
+    return ActionResult(ERROR, after=effect.after, observation=seen)

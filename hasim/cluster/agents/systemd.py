@@ -15,6 +15,8 @@ QUERY_MS, POLL_INTERVAL_MS = 30, 500
 """Duration in ms of a unit state query, and the interval in ms at which a job is polled."""
 _EXECUTOR_ERROR = 4
 """The execution status of an action that systemd refuses."""
+_MISSING = 7
+"""The execution status of an action whose unit does not exist."""
 
 
 def resolve_unit(machine: Machine, name: str) -> str:
@@ -61,6 +63,8 @@ class SystemdUnit(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the unit and wait for the job to finish."""
+        if self._unknown(call) and call.sim.dialect.explains_missing_agents:
+            return ActionResult(NOT_INSTALLED, f"systemd unit {call.request.type} not found", QUERY_MS, _MISSING)
         if self._unknown(call):
             return ActionResult(
                 NOT_INSTALLED, f"Unit {resolve_unit(call.machine, call.request.type)} not found.", QUERY_MS

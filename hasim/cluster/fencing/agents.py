@@ -20,6 +20,7 @@ from hasim.cluster.sbd.disk import CRASHDUMP, OFF, RESET, SbdDisk, find_initiali
 from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.linux.network.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.linux.os_profile import DEFAULT_PROFILE
+from hasim.linux.packages.fence_programs import lacks_fence_agent
 from hasim.linux.power import power_on
 
 if TYPE_CHECKING:
@@ -34,6 +35,7 @@ DEFAULT_RETRIES, RETRY_DELAY_MS = 2, 1000
 HANG_MS = 10**9
 """The duration in ms of an action that hangs until Pacemaker's timeout."""
 UNREACHABLE = "Unable to connect/login to fencing device"
+NOT_INSTALLED = "No such file or directory"
 NO_PLUG = "Failed: Unable to obtain correct plug status or plug is not available"
 
 
@@ -155,6 +157,22 @@ class FenceAgent:
         if action in ("on", "reboot"):
             power_on(use.sim, victim)
         return ""
+
+
+@dataclass(frozen=True)
+class MissingFenceAgent(FenceAgent):
+    """An agent that is not installed on the node that would run it."""
+
+    name: str
+
+    def find_parameter_error(self, use: FenceCall) -> str:
+        """Fail every action at once."""
+        return f"/usr/sbin/{self.name}: {NOT_INSTALLED}"
+
+
+def is_fence_agent_missing(sim: Simulation, node: str, type_: str) -> bool:
+    """Return whether a node lacks a fence agent. An imported cluster is assumed to have the agents that it uses."""
+    return f"stonith:{type_}" not in sim.stub_agents and lacks_fence_agent(sim.machines[node], type_)
 
 
 class PowerSwitchAgent(FenceAgent):

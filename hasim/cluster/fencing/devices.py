@@ -9,14 +9,21 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
 from hasim.cib import INFINITY, Cib, Element, is_number
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
 from hasim.cluster.daemons.backlog import is_frozen
-from hasim.cluster.fencing.agents import DEFAULT_RETRIES, FenceAgent, FenceCall
+from hasim.cluster.fencing.agents import (
+    DEFAULT_RETRIES,
+    NOT_INSTALLED,
+    FenceAgent,
+    FenceCall,
+    MissingFenceAgent,
+    is_fence_agent_missing,
+)
 from hasim.cluster.fencing.state import FenceAttempt, FenceOperation, list_fencers
 from hasim.cluster.fencing.stubs import find_fence_agent
 from hasim.cluster.world import Simulation
@@ -190,7 +197,15 @@ def list_registered_devices(sim: Simulation, node: str) -> list[FenceDevice]:
     """Return the devices that the fencer of a node has registered."""
     if sim.stacks[node].fencer is None:
         return []
-    return [device for device in list_configured_devices(sim, node) if node not in device.banned]
+    return [
+        _check_agent(sim, node, device) for device in list_configured_devices(sim, node) if node not in device.banned
+    ]
+
+
+def _check_agent(sim: Simulation, node: str, device: FenceDevice) -> FenceDevice:
+    """Return the device as a node can use it. The fencer also registers a device whose agent is not installed."""
+    is_missing = is_fence_agent_missing(sim, node, device.type)
+    return replace(device, agent=MissingFenceAgent(device.type)) if is_missing else device
 
 
 def find_device(sim: Simulation, node: str, name: str) -> FenceDevice | None:
@@ -235,7 +250,7 @@ def list_capable_devices(sim: Simulation, node: str, target: str) -> list[FenceD
 def find_device_problem(sim: Simulation, node: str, device: FenceDevice) -> str:
     """Return the reason a device's monitor fails, or "" if it succeeds."""
     agent = device.agent
-    return agent.monitor(build_call(sim, node, device)).reason if agent is not None else "No such file or directory"
+    return agent.monitor(build_call(sim, node, device)).reason if agent is not None else NOT_INSTALLED
 
 
 Steps = tuple[tuple[FenceAttempt, ...], ...]

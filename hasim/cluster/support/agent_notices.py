@@ -15,6 +15,7 @@ from hasim.cluster.agents.servers import MysqlAgent
 from hasim.cluster.agents.stub import read_promoted_max
 from hasim.cluster.fencing.agents import FENCE_AGENTS, BmcAgent, FenceCall
 from hasim.cluster.primitive_lookup import list_primitives, read_parameters
+from hasim.data import load_toml
 from hasim.i18n import translate
 from hasim.linux.network.interface_limits import format_interface_arguments
 from hasim.linux.network.reachability import is_internet_host, resolve
@@ -41,7 +42,10 @@ class AgentNotice:
 
 def find_agent_notices(sim: Simulation, node: str, cib: Cib) -> dict[str, AgentNotice]:
     """Return the notices by primitive id, except for the stubs that an import has already reported."""
-    notices = ((primitive.id, _find_notice(sim, node, primitive, cib.resources)) for primitive in list_primitives(cib))
+    notices = (
+        (primitive.id, _find_notice(sim, node, primitive, cib.resources) or _find_ignored(sim, node, primitive))
+        for primitive in list_primitives(cib)
+    )
     return {resource: notice for resource, notice in notices if notice is not None}
 
 
@@ -73,6 +77,16 @@ def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Elem
     if standard == "stonith":
         return find_missing_hardware(primitive.id, type_, FenceCall(sim, node, read_parameters(primitive)))
     return None
+
+
+def _find_ignored(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+    """Return a notice about the parameters that change what the real agent does, but not what its model does."""
+    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    agent, parameters = format_agent_name(standard, provider, type_), read_parameters(primitive)
+    names = [name for name in load_toml("ignored_parameters").get(agent, ()) if parameters.get(name)]
+    if not names or agent in sim.stub_agents or read_agent_script(sim.machines[node].files, provider, type_):
+        return None
+    return AgentNotice("ignored", {"resource": primitive.id, "names": ", ".join(names)})
 
 
 def _find_service_notice(sim: Simulation, node: str, service: str) -> AgentNotice | None:

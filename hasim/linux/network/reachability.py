@@ -231,7 +231,10 @@ def accept_connection(
         return None
     config = process.data["server"]
     if not isinstance(config, ServerConfig):
-        return ServerConnection(node, process, httpd.request(sim, node, *socket, request, source) if request else None)
+        response = httpd.request(sim, node, *socket, request, source) if request else None
+        if response is not None and config.unsimulated:
+            response = replace(response, unsimulated=config.unsimulated)
+        return ServerConnection(node, process, response)
     outcome = HttpResponse(0) if process.stopped else config.route(machine, socket, request)
     if not isinstance(outcome, Forward):
         return ServerConnection(node, process, outcome)

@@ -12,6 +12,7 @@ from hasim.linux.os_profile import OsProfile
 from hasim.linux.packages.agent_files import MODEL_RUNNER
 from hasim.linux.packages.config_files import PLACEHOLDER, render_service
 from hasim.linux.packages.distributions import list_entries
+from hasim.linux.packages.fence_programs import COMMON_PACKAGE, list_fence_programs
 from hasim.linux.packages.manager import Package
 from hasim.linux.services.servers import mysql
 from hasim.linux.services.unitfile import VENDOR
@@ -37,12 +38,6 @@ _VERSIONS = {
 }
 """Typical package versions by OS profile. The key "" holds the defaults."""
 
-_FENCE_AGENTS = """
-    apc apc_snmp aws azure_arm bladecenter cisco_ucs drac5 eaton_snmp gce idrac ilo ilo2 ilo3 ilo4 ilo5 imm ipmilan
-    kdump mpath pve redfish rhevm sbd scsi vbox virsh virt vmware_rest vmware_soap wti xvm
-"""
-"""The fence agents that are also installed as programs."""
-
 _NGINX_ROOTS = {"rhel": "/usr/share/nginx/html", "suse": "/srv/www/htdocs", "debian": "/var/www/html"}
 _DEBIAN_SETTINGS = "pid-file = /run/mysqld/mysqld.pid\nbind-address = 127.0.0.1\n"
 _MYSQL_CLIENTS = {"mysql": "mariadb", "mysqladmin": "mariadb-admin", "mysqldump": "mariadb-dump"}
@@ -59,9 +54,9 @@ def list_daemon_packages(dialect: Dialect, os: OsProfile) -> list[Package]:
     release = os.name or ("el7" if dialect.has_centos_7_programs else "")
     versions = {name: f"{table.get(release, table[''])}-1" for name, table in _VERSIONS.items()}
     daemons = list_entries(os, "daemons")
-    fence_agents = (*(f"/usr/sbin/fence_{name}" for name in _FENCE_AGENTS.split()), MODEL_RUNNER)
+    fence_agents = (*list_fence_programs(os, COMMON_PACKAGE), MODEL_RUNNER)
     return [
-        Package("fence-agents-common", "4.12.1-1", "extras", summary="Fence agents", programs=fence_agents),
+        Package(COMMON_PACKAGE, "4.12.1-1", "extras", summary="Fence agents", programs=fence_agents),
         _build_nginx(os, versions["nginx"]),
         _build_haproxy(os, versions["haproxy"]),
         *_build_databases(os, "mariadb", versions["mariadb"]),

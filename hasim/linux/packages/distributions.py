@@ -15,6 +15,7 @@ from typing import Any
 from hasim.data import load_toml, read_rootfs
 from hasim.linux.os_profile import OsProfile
 from hasim.linux.packages import config_files
+from hasim.linux.packages.fence_programs import list_fence_programs
 from hasim.linux.packages.manager import REPOS, Package
 from hasim.linux.services.unitfile import VENDOR
 
@@ -61,7 +62,7 @@ def get_package_name(os: OsProfile, generic_name: str) -> str:
 def adapt_catalog(generic: Sequence[Package], os: OsProfile) -> tuple[Package, ...]:
     """Return the catalog of a profile, with its package names, paths and installation behavior."""
     defined = {package.name for package in generic}
-    light = [*_iter_metapackages(os), *_list_release_packages(os)]
+    light = [*{package.name: package for package in _iter_metapackages(os)}.values(), *_list_release_packages(os)]
     absent = list_entries(os, "absent") + (["dnf"] if os.is_stock and os.installer == "yum" else [])
     packages = (*generic, *(package for package in light if package.name not in defined))
     kept = [package for package in packages if not any(fnmatchcase(package.name, glob) for glob in absent)]
@@ -74,7 +75,8 @@ def _iter_metapackages(os: OsProfile) -> Iterator[Package]:
     for entry in list_entries(os, "metapackages"):
         for name in entry["names"]:
             summary = f"Fence agent for {name[13:]}" if name.startswith("fence-agents-") else f"The {name} package"
-            yield Package(name, "1-1", "extras", summary=summary, requires=tuple(entry.get("requires", ())))
+            requires, programs = tuple(entry.get("requires", ())), list_fence_programs(os, name)
+            yield Package(name, "1-1", "extras", summary=summary, requires=requires, programs=programs)
 
 
 def _list_release_packages(os: OsProfile) -> Iterable[Package]:

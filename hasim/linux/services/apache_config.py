@@ -52,6 +52,8 @@ class ApacheConfig:
     listen: list[tuple[str, int]] = field(default_factory=list)
     modules: set[str] = field(default_factory=set)
     sections: list[ApacheSection] = field(default_factory=list)
+    unsimulated: tuple[str, ...] = ()
+    """The directives in use that would change the answers of a real server."""
 
     @property
     def workers(self) -> int:
@@ -158,6 +160,8 @@ class _ConfigParser:
         name, *arguments = _split_words(line)
         key = name.lower()
         self._check(name, key, arguments, position, sections)
+        if key in load_toml("apache")["unsimulated"] and name not in self.configuration.unsimulated:
+            self.configuration.unsimulated += (name,)
         if key in ("include", "includeoptional"):
             for path in self._included(arguments[0], position, key == "includeoptional"):
                 self.read(path)

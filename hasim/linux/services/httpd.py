@@ -279,6 +279,8 @@ class HttpResponse:
     server: str = "Apache"
     lacks_index: bool = False
     """Whether the request was refused because it names a directory without an index page."""
+    unsimulated: tuple[str, ...] = ()
+    """The directives that could have made a real server answer differently."""
 
 
 _REASONS = {200: "OK", 403: "Forbidden", 404: "Not Found"}

@@ -8,6 +8,8 @@ from math import inf
 
 from hasim.cib import Cib, CibError, Element
 from hasim.cib.ids import find_invalid_ids
+from hasim.cib.schema.enumerations import has_legacy_schema
+from hasim.cib.schema.structure import has_removed_options
 from hasim.cluster.agents import import_all as every_agent
 from hasim.cluster.corosync.conf import AUTHKEY, read_conf
 from hasim.cluster.corosync.qdevice import QDEVICE
@@ -23,6 +25,7 @@ from hasim.linux.network.state import GATEWAY
 from hasim.linux.os_profile import DEFAULT_PROFILE
 from hasim.linux.packages.base_image import boot_machine, install
 from hasim.linux.packages.catalog import PCS, REPOSITORY_PACKAGE
+from hasim.linux.packages.fence_programs import COMMON_PACKAGE
 from hasim.linux.power import without_power
 from hasim.linux.services.systemd import finish_jobs, reload_unit_files, start
 from hasim.replay.scenarios.bare_servers import build_machines, build_world
@@ -51,6 +54,7 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
         machine = boot_machine(without_power(machine.without_file(FIREWALL_LINK)))
     is_remote = machine.name in options.remotes
     machine = install(machine, REMOTE_PACKAGES, options.start) if is_remote else install(machine, now=options.start)
+    machine = install(machine, ("fence-agents" if machine.os.is_stock else COMMON_PACKAGE,), options.start)
     machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=options.start, mode=0o640)
     units = ["pacemaker_remote"] if is_remote else [*ENABLED_UNITS]
     if not is_remote:
@@ -199,7 +203,8 @@ def adopt_config(sim: Simulation, imported: Cib) -> Cib:
         configuration = _renumber_rules(configuration, renumbered)
     merged = current.with_section(configuration)
     # Otherwise, the tools would reject a configuration that matches no schema.
-    if imported.root.get("validate-with") == "none":
+    is_outdated = has_removed_options(configuration) and not has_legacy_schema(current)
+    if is_outdated or imported.root.get("validate-with") == "none":
         merged = merged.with_root_attributes({"validate-with": "none"})
     return _copy_dc_properties(merged, current)
 

@@ -78,7 +78,7 @@ def _show_metadata(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 def _validate(context: ProgramContext, parsed: ParsedArgs) -> int:
     agent = parsed.get("agent")
-    if agent in FENCE_AGENTS and FENCE_AGENTS[agent].checks:
+    if agent in _get_fence_agents() and agent in FENCE_AGENTS and FENCE_AGENTS[agent].checks:
         return _validate_parameters(context, parsed, agent)
     missing = f"Validation of {agent} failed\nAgent {agent} not found\n"
     output = Element("output", {"source": "stderr"}, (), f"Agent {agent} not found")

@@ -11,6 +11,7 @@ from typing import NoReturn
 from hasim.cib import Cib, Dialect
 from hasim.cib.cluster_connection import NotConnectedError
 from hasim.cib.schema.integrity import find_schema_violations
+from hasim.cib.schema.structure import has_removed_options
 from hasim.linux.programs.context import ProgramContext
 from hasim.linux.programs.registry import run_program
 from hasim.tools.common.cib_file import bump_version
@@ -95,7 +96,8 @@ class Invocation:
 
     def store(self, cib: Cib) -> None:
         """Store a changed CIB. Raises PcsError if it violates the schema or the cluster does not respond."""
-        if find_schema_violations(cib) or has_unknown_attributes(cib):
+        is_outdated = self.is_tolerant and has_removed_options(cib.configuration)  # Written for Pacemaker 1.1.
+        if find_schema_violations(cib, shape=not is_outdated) or has_unknown_attributes(cib):
             raise PcsError(f"Unable to update cib\n{_number_lines(bump_version(self.cib, cib))}\n{_REFUSED}\n\n")
         try:
             self.context.cluster.replace(cib, client="cibadmin", user=self.context.user)

@@ -91,6 +91,8 @@ def test_resource_avoids_node_where_stub_agent_was_removed() -> None:
 )
 def test_tutorial_fence_device_powers_off_node(device: str, power_switch: object) -> None:
     session = Session("two-servers", os="el9", power_switch=power_switch)  # type: ignore[arg-type]
+    for node in session.nodes:
+        session.run(node, "dnf install -y fence-agents-virsh")
     result = session.run("node1", f"pcs stonith create fence {device}")
     assert (result.exit, "cannot work" in result.stderr) == (0, False)
     session.settle()

@@ -265,5 +265,6 @@ def test_fence_agents_run_from_shell() -> None:
     assert 'power_switch="10.0.0.2"' in run_failing(session, "fence_ipmilan -P -a 10.0.0.2 -o status")
     run_for_stdout(session, "pcs stonith create vms fence_xvm pcmk_host_map='node1:vm1;node2:vm2'")
     run_for_stdout(session, "fence_xvm -o off -H vm2")
+    run_for_stdout(session, "dnf install -y fence-agents-virsh")
     result = session.run("node1", "fence_virsh -a 10.0.0.1 -l root -p secret -n node2 -o status")
     assert (result.exit, result.stdout) == (2, "Status: OFF\n")

@@ -40,6 +40,8 @@ def _fetch(context: MachineContext, url: str) -> tuple[str, int, HttpResponse | 
     answer = http_get(context.sim, context.node, address, port, path if path.startswith("/") else "/" + path, host)
     if answer is ConnectFailure.NO_ROUTE:
         context.wait(_NO_ROUTE_SECONDS)
+    if isinstance(answer, HttpResponse) and answer.unsimulated:
+        context.report_notice("apache-directives", names=", ".join(answer.unsimulated))
     return host, port, answer
 
 

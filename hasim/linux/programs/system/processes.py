@@ -184,8 +184,11 @@ def _read_pid_file(context: MachineContext, name: str, operand: str) -> int:
 
 
 def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) -> list[Process]:
+    advice = f"Try `{name} --help' for more information."
     if not parsed.operands and not parsed.has("u", "P", "F", "pidfile"):
-        raise CommandUsageError(f"{name}: no matching criteria specified\nTry `{name} --help' for more information.", 2)
+        raise CommandUsageError(f"{name}: no matching criteria specified\n{advice}", 2)
+    if len(parsed.operands) > 1:
+        raise CommandUsageError(f"{name}: only one pattern can be provided\n{advice}", 2)
     try:
         pattern = re.compile(parsed.operands[0] if parsed.operands else "")
     except re.error:

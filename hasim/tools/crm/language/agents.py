@@ -16,6 +16,7 @@ from hasim.cluster.agents.import_all import list_agents
 from hasim.cluster.agents.lsb import DIRECTORY as INIT_DIRECTORY
 from hasim.cluster.agents.script import run_metadata_action
 from hasim.cluster.agents.script_metadata import list_entries, parse_metadata
+from hasim.cluster.fencing.agents import is_fence_agent_missing
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.cluster.world import Simulation
 from hasim.data import load_toml, split_toml
@@ -23,6 +24,7 @@ from hasim.i18n.notices import format_notice
 from hasim.linux.machine import Machine
 from hasim.linux.packages.agent_files import list_agent_scripts, read_agent_script
 from hasim.linux.packages.executables import AGENTS
+from hasim.linux.packages.fence_programs import COMMON_PACKAGE, get_fence_package
 from hasim.linux.services.unitfile import list_units
 
 FENCING_PARAMETERS = (
@@ -151,17 +153,29 @@ def list_agent_names() -> list[str]:
     """Return the full names of all known agents, sorted."""
     machine = _get_machine()
     local = (*list_agent_scripts(machine.files), *_list_services(machine)) if machine is not None else ()
-    return sorted({*split_toml("agents"), *_list_simulated_agents(), *local})
+    packaged = (name for name in split_toml("agents") if not _is_missing_fence_agent(name))
+    return sorted({*packaged, *_list_simulated_agents(), *local})
+
+
+def _is_missing_fence_agent(name: str) -> bool:
+    current, (standard, _, type_) = _node.get(), name.partition(":")
+    return current is not None and standard == "stonith" and is_fence_agent_missing(*current, type_)
 
 
 def format_agent_hint(name: str, *, omit: str = "") -> str:
     """Return a notice that names the agent nearest to an unknown one, without the prefix `omit`, or "" if none is near.
+
+    For a fence agent that is merely not installed, the notice names its package.
 
     Examples
     --------
     >>> format_agent_hint("ocf:haertbeat:mysql")
     'hasim: did you mean ocf:heartbeat:mysql?'
     """
+    if (machine := _get_machine()) is not None and _is_missing_fence_agent(name):
+        package = get_fence_package(machine.os, agent := name.removeprefix("stonith:"))
+        package = "fence-agents" if package == COMMON_PACKAGE else package
+        return format_notice("fence-package", agent=agent, package=package) if agent.startswith("fence_") else ""
     names = {known.lower(): known for known in list_agent_names() if known.startswith(omit)}
     if name in names.values():
         return ""
@@ -198,6 +212,8 @@ def get_agent(name: str) -> AgentMetadata | None:
     path = get_agent_path(standard, *names) or "" if is_packaged else ""
     # A provider that is not installed keeps its metadata, which importing pcs commands relies on.
     if path and machine and machine.files.is_dir(path.rpartition("/")[0]) and machine.find_file(path) is None:
+        return None
+    if _is_missing_fence_agent(name):
         return None
     text = query_script_metadata(name)
     return get_packaged_agent(name) if text is None else _make_script_metadata(name, text)

@@ -15,6 +15,7 @@ from hasim.tools.pcs.errors import PcsError, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
 from hasim.tools.pcs.lookup import find_any_resource, find_node, find_parent_clone, format_not_found
 from hasim.tools.pcs.releases import PcsRelease
+from hasim.tools.pcs.resource.state import is_managed
 from hasim.tools.pcs.resource.wait import find_running_nodes, wait_for
 from hasim.tools.pcs.simulation import simulate_transition
 from hasim.tools.pcs.stonith.deprecation import warn_about_ability
@@ -178,6 +179,8 @@ def move(run: Invocation, words: list[str]) -> None:
 
 def _move(run: Invocation, id: str, node: str) -> None:
     _check_move(run, _require_resource(run, id), node)
+    if not is_managed(run, id):
+        raise PcsError(f"'{id}' is unmanaged")
     before = find_running_nodes(run, id)
     if not before:
         raise PcsError(f"It is not possible to move resource '{id}' as it is not running at the moment")

@@ -10,9 +10,11 @@ from hasim.cib.duration import read_duration
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cib.value_parsing import is_true
 from hasim.core.failcount import parse_name
+from hasim.core.resource import Group
+from hasim.core.scheduler.resource_attributes import iter_ancestry
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.tools.pcs.arguments import parse_allowed_assignments
-from hasim.tools.pcs.cib_edits import get_value, set_values_in_first_set
+from hasim.tools.pcs.cib_edits import set_values_in_first_set
 from hasim.tools.pcs.command_registry import command
 from hasim.tools.pcs.errors import PcsError, PcsExit, PcsUsageError
 from hasim.tools.pcs.invocation import Invocation
@@ -136,31 +138,21 @@ def set_meta_for_all(cib: Cib, ids: list[str], name: str, value: str) -> Cib:
 def warn_unmanaged(run: Invocation, ids: list[str]) -> None:
     """Write a warning for each of these resources that the cluster does not manage."""
     for id in ids:
-        element = get_resource(run.cib, id)
-        if not _is_managed(run.cib, element):
+        if not is_managed(run, id):
             run.warn(f"'{id}' is unmanaged")
 
 
-def _is_managed(cib: Cib, element: Element) -> bool:
-    """Return whether the cluster manages a resource, according to its configuration, its containers and its members."""
-    if get_value(cib.crm_config, "cluster_property_set", "maintenance-mode") in ("true", "yes", "on", "1", "y"):
-        return False
-    chain = [element]
-    while (outer := find_parent(cib, chain[-1])) is not None:
-        chain.append(outer)
-    if any(
-        is_true(get_value(candidate, "meta_attributes", "maintenance").lower())
-        for candidate in (*chain, *element.walk())
-    ):
-        return False
-    values = [text for candidate in chain if (text := get_value(candidate, "meta_attributes", "is-managed"))]
-    inside = [candidate for candidate in element.walk() if candidate.tag == "primitive" and candidate is not element]
-    if values and not is_true(values[0]):
-        return False
-    return not any(
-        get_value(candidate, "meta_attributes", "is-managed").lower() in ("false", "no", "off", "0")
-        for candidate in inside
-    )
+def is_managed(run: Invocation, id: str) -> bool:
+    """Return whether the status shows a resource, its members, and the clone or bundle around it as managed."""
+    from hasim.tools.common.working_set import unpack_working_set
+
+    cluster = unpack_working_set(run.cib, int(run.context.now), run.dialect)
+    for leaf in cluster.leaves():
+        ancestry = list(iter_ancestry(leaf))
+        is_selected = any(id in (each.id, each.configured_id) for each in ancestry)
+        if is_selected and not all(each.managed for each in ancestry if not isinstance(each, Group)):
+            return False
+    return True
 
 
 @command("resource enable", "<resource or tag id>...", options="--wait -f")
