@@ -43,6 +43,10 @@ DRILL: tuple[Mapping[str, Any], ...] = (
 PAGE_REQUEST = {"at": "node1", "run": "curl -fs -m 5 http://192.168.0.203/ | grep -c node", "match": "."}
 """A request that prints 1 if either node serves the page of the sample project."""
 FENCING_METHODS = ("virsh", "project")
+INTERRUPTED = 130
+"""The exit status of a script that Ctrl+C has stopped."""
+UNINTERRUPTED = r"else$|fi$|done$|#|until |export |unset |exit_if|cibadmin --query|crm configure|pcs -f|\w+ status$"
+"""The lines before which a stop is impossible or adds nothing, such as edits of the copy of the CIB."""
 
 
 def find_lessons(name: str) -> list[Lesson]:
@@ -134,7 +138,9 @@ def read_incident(name: str, tools: str) -> Lines:
 def read_script(tools: str, fencing: str) -> Lines:
     """Return the session that runs the exported script of the sample project on new servers.
 
-    As a learner would, it first edits the variables. `fencing` is the value of the variable FENCING.
+    As a learner would, it first edits the variables. `fencing` is the value of the variable FENCING. With the
+    default, each stage is interrupted at each of its stops in turn before it runs to the end. Otherwise, `create` is
+    interrupted at its password prompt.
     """
     sample = build_sample_project(tools)
     text = export_script(sample.world, tools, "en").text
@@ -145,15 +151,47 @@ def read_script(tools: str, fencing: str) -> Lines:
         text = re.sub(rf"(?m)^{name}=.*", f"{name}={value}", text)
     header = {"hasim": FORMAT_VERSION, "scenario": "bare", "os": sample.header["os"], "domains": [*domains.values()]}
     run = f"HACLUSTER_PASSWORD=practice SWITCH_PASSWORD=apc bash {FILE_NAME}"
+    text, stops = add_stops(text)
+
+    def repeat(node: str, stage: str) -> Lines:
+        command = f"{run} {stage} >> {stage}.log 2>&1"
+        interrupted = [f"STOP={number} {command}" for number in stops[stage]] if fencing == "virsh" else []
+        if fencing != "virsh" and stage == "create":
+            interrupted = [f"{command.replace(' SWITCH_PASSWORD=apc', '')} < /dev/null"]
+        return [{"at": node, "run": line} for line in (*interrupted, command)]
+
     inputs = [
         *({"at": node, "write": f"/root/{FILE_NAME}", "text": text} for node in sample.nodes),
-        *({"at": node, "run": f"{run} prepare > prepare.log 2>&1"} for node in sample.nodes),
-        {"at": "node1", "run": f"{run} create > create.log 2>&1"},
+        *(line for node in sample.nodes for line in repeat(node, "prepare")),
+        *repeat("node1", "create"),
         SETTLE,
+        *({"at": node, "run": f"{run} prepare"} for node in sample.nodes),
         PAGE_REQUEST,
     ]
     lines = [*_start_session(header, f"script-{tools}-{fencing}", "setup"), *_label(inputs, "script")]
     return add_drill(lines, PAGE_REQUEST)
+
+
+def add_stops(script: str) -> tuple[str, dict[str, list[int]]]:
+    """Make a script exit with `INTERRUPTED` before the command whose number is in the variable STOP.
+
+    Returns the new script, and the numbers of the commands of each stage. A compound command counts as one, and
+    so does a run of commands that `UNINTERRUPTED` matches, together with the command before it.
+    """
+    stops: dict[str, list[int]] = {}
+
+    def edit_stage(stage: re.Match[str]) -> str:
+        numbers = stops[stage[1]] = []
+
+        def add_stop(match: re.Match[str]) -> str:
+            if match[0].startswith("<<"):
+                return match[0]
+            numbers.append(len(numbers) + 1)
+            return f'    [ "${{STOP:-}}" != {numbers[-1]} ] || exit {INTERRUPTED}\n'
+
+        return re.sub(rf"(?ms)<<EOF$.*?^EOF$|^(?= {{4}}(?!{UNINTERRUPTED})\S)", add_stop, stage[0])
+
+    return re.sub(r"(?ms)^(prepare|create)\(\) \{$.*?^\}\n\n", edit_stage, script), stops
 
 
 def add_drill(lines: Lines, *checks: Mapping[str, Any]) -> Lines:

@@ -47,11 +47,12 @@ install_script() { { echo '#!/bin/sh'; cat; } >"$1"; chmod 755 "$1"; }
 # With the Debian profile, nothing is patched or renamed. The packages are already unpacked, so `apt-get install` only
 # starts their services, as their installation scripts do. Apache is installed from its real packages.
 if [ "$OS_PROFILE" = debian12 ]; then
-    rm -f /usr/sbin/policy-rc.d
+    rm -f /usr/sbin/policy-rc.d /var/lib/man-db/auto-update
     mkdir -p /var/log/corosync
     install_script /usr/local/bin/apt-get <<'END'
 conf=/etc/corosync/corosync.conf
 for name; do
+    [ ! -e "/var/lib/real-nodes/$name" ] || continue
     case $name in
     firewalld) systemctl -q enable --now firewalld ;;
     pacemaker | crmsh | pcs)
@@ -60,6 +61,7 @@ for name; do
         systemctl -q enable --now corosync pacemaker $([ "$name" != pcs ] || echo pcsd) ;;
     apache2) dpkg --force-depends -i /var/cache/real-nodes/apache2*.deb >/var/log/apache2-install.log 2>&1 ;;
     esac || exit
+    mkdir -p "/var/lib/real-nodes/$name"
 done
 END
     ln -s apt-get /usr/local/bin/apt

@@ -57,7 +57,7 @@ def read_settings(session: Session) -> set[tuple[str | None, ...]]:
 def test_script_builds_the_cluster_with_other_names_and_addresses(tools: str) -> None:
     sample, script = export_changed(tools)
     assert script.omissions == ()
-    assert len(script.text.splitlines()) < 135
+    assert len(script.text.splitlines()) < 185
     session = Session(
         "bare", os=sample.header["os"], nodes=["ash", "elm"], addresses=["10.0.0.5", "10.0.0.6"], domains=["b", "a"]
     )
@@ -68,7 +68,7 @@ def test_script_builds_the_cluster_with_other_names_and_addresses(tools: str) ->
         assert session.world.machines[node].on  # Fencing has restarted it.
         (active,) = session.running()["httpd"]
         assert session.run(node, "curl -s http://10.0.0.9/").stdout == f"{active}\n"
-    assert "already belongs to a cluster" in session.run("ash", "bash cluster.sh prepare").stderr
+    assert "already belongs to a cluster" in session.run("ash", "bash cluster.sh prepare").stdout
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -87,6 +87,64 @@ def test_script_reproduces_the_learners_changes(tools: str) -> None:
     assert read_settings(copy) == read_settings(original)
     assert [copy.run(node, "cat '/var/www/html/shop/a b.html'").stdout for node in copy.nodes] == [page, ""]
     assert [copy.run(node, "firewall-cmd --list-ports").stdout.strip() for node in copy.nodes] == ["", "8080/tcp"]
+
+
+def prepare_servers(tools: str, text: str) -> Session:
+    """Return new servers on which the first stage of a script has run."""
+    session = Session("bare", os=get_sample(tools).header["os"])
+    for node in session.nodes:
+        session.write(node, "/root/cluster.sh", text.replace("FENCING=virsh", "FENCING=project"))
+        assert session.run(node, f"{SECRETS} bash cluster.sh prepare").exit == 0
+    return session
+
+
+@pytest.mark.exhaustive(sample=2)
+@EACH_EDITION
+@pytest.mark.parametrize("stop", range(1, 11))
+def test_interrupted_creation_can_be_repeated(tools: str, stop: int) -> None:
+    text, stops = course.add_stops(export_changed(tools)[1].text)
+    if stop not in stops["create"]:
+        pytest.skip("not applicable: this edition has fewer commands")
+    session = prepare_servers(tools, text)
+    stopped = session.run("node1", f"STOP={stop} {SECRETS} bash cluster.sh create")
+    assert (stopped.exit, "did not finish" in stopped.stderr) == (course.INTERRUPTED, True)
+    key = session.run("node1", "md5sum /etc/corosync/authkey").stdout
+    assert session.run("node1", f"{SECRETS} bash cluster.sh create").exit == 0
+    assert session.run("node2", "md5sum /etc/corosync/authkey").stdout.startswith(key)
+    assert read_settings(session) == read_settings(get_sample(tools).fork())
+    for node in session.nodes:
+        session.run(node, "reboot")
+        session.settle()
+        assert "Online: [ node1 node2 ]" in session.run(node, "crm_mon -1").stdout
+
+
+@EACH_EDITION
+def test_creation_changes_nothing_before_it_has_the_passwords(tools: str) -> None:
+    session = prepare_servers(tools, export_changed(tools)[1].text)
+    assert session.run("node1", "HACLUSTER_PASSWORD=practice bash cluster.sh create < /dev/null").exit == 1
+    assert session.run("node1", "ls /etc/corosync/authkey /var/lib/pcsd/known-hosts").stdout == ""
+
+
+def test_creation_gives_up_without_quorum() -> None:
+    text = export_changed("crm")[1].text.replace("TIMEOUT_SECONDS=300", "TIMEOUT_SECONDS=30")
+    session = prepare_servers("crm", text)
+    session.run("node2", "firewall-cmd --remove-service=high-availability")
+    result = session.run("node1", f"{SECRETS} bash cluster.sh create")
+    assert (result.exit, "No quorum" in result.stderr) == (1, True)
+
+
+@pytest.mark.parametrize("addition", ["Timeout 30", "Timeout 30\nKeepAlive On"])
+def test_repeated_preparation_appends_once(addition: str) -> None:
+    path = "/etc/httpd/conf/httpd.conf"
+    original, script = export_changed("pcs", f"echo '{addition}' >> {path}")
+    session = prepare_servers("pcs", script.text)
+    assert session.run("node1", f"{SECRETS} bash cluster.sh prepare").exit == 0
+    assert session.run("node1", f"cat {path}").stdout == original.run("node1", f"cat {path}").stdout
+
+
+def test_script_installs_a_fence_agent_that_the_project_lacks() -> None:
+    _, script = export_changed("pcs", "pcs stonith create cloud fence_aws --force")
+    assert "fence-agents-aws" in script.text
 
 
 @EACH_EDITION
@@ -110,7 +168,7 @@ def test_script_has_no_secrets() -> None:
         "echo password=hunter4 > /etc/shop.conf",
     )
     assert not re.search("hunter|practice", script.text)
-    assert re.findall(r'read -rsp "(\w+)', script.text)[-2:] == ["SWITCH_PASSWORD", "SHARE_FAKE"]
+    assert re.findall(r'read -rsp "(\w+)', script.text)[-2:] == ["SHARE_FAKE", "SWITCH_PASSWORD"]
     assert script.omissions == ("/etc/shop.conf, which may contain a secret. Create it by hand.",)
 
 
@@ -168,7 +226,7 @@ def test_cell_exports_the_saved_project_or_else_the_sample(
     monkeypatch.setattr("hasim.lab.lesson.project.get_notebook_folder", lambda: tmp_path)
     export_project(lang="en", tools="pcs")
     output = capsys.readouterr().out
-    assert ("pcs resource create mine" in output) == ("the sample solution" not in output) == (state == "running")
+    assert ("resource create mine" in output) == ("the sample solution" not in output) == (state == "running")
     assert notice in output
     assert 'download="cluster.sh"' in output
 
@@ -179,8 +237,12 @@ def test_current_script_has_survived_the_drill_on_real_nodes(tools: str, fencing
     """After a change to the script or the sample project, record it again with ``play --script``."""
     session = course.read_script(tools, fencing)
     lines = read_recording(course.FOLDER / f"{session[0]['course']}-{course.compute_digest(session)}.session.jsonl")
-    assert [line["answer"]["exit"] for line in lines if "cluster.sh" in line.get("run", "")] == [0, 0, 0]
-    assert [read_evidence(line) for line in lines if "match" in line] == [["1"]] * (1 + len(course.DRILL))
+    runs = [(line["run"], line["answer"]["exit"]) for line in lines if "cluster.sh" in line.get("run", "")]
+    expected = [course.INTERRUPTED if run.startswith("STOP=") else int("/dev/null" in run) for run, _ in runs]
+    assert [status for _, status in runs] == expected
+    assert any(expected)
+    pages = [read_evidence(line) for line in lines if line.get("run") == course.PAGE_REQUEST["run"]]
+    assert pages == [["1"]] * (1 + len(course.DRILL))
     states = [line["state"] for line in lines if "state" in line]
     assert {tuple(state["resources"]["httpd"]) for state in states} == {("node1",), ("node2",)}
     assert states[-1]["nodes"] == {"node1": "online", "node2": "online"}

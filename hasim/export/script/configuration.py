@@ -38,6 +38,8 @@ class ConfigurationPart:
 class ConfigurationChanges:
     """The commands that turn a new cluster's CIB into a given one.
 
+    They edit the file that the variables ``DRAFT`` and ``CIB_file`` name.
+
     Attributes
     ----------
     services : ConfigurationPart
@@ -132,6 +134,7 @@ class ConfigurationChanges:
                 each for each in after.resources.walk() if each.tag == "op" and each.id not in referenced
             ):
                 lines = [re.sub(rf" id={re.escape(operation.id)}(?!\S)", "", line) for line in lines]
+            lines = [re.sub(r"^pcs ", f"pcs -f {refer_to('DRAFT')} ", line) for line in lines]  # It ignores CIB_file.
         return [self._writer.format_command(line) for line in lines]
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from hasim.cib.secrets import find_secrets
@@ -12,6 +12,7 @@ from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine
 from hasim.linux.network.firewall import get_default_zone, read_permanent_settings
 from hasim.linux.packages.catalog import get_catalog
+from hasim.linux.packages.fence_programs import COMMON_PACKAGE, get_fence_package, lacks_fence_agent
 from hasim.linux.packages.manager import Package, add_package
 
 INSTALL_COMMANDS: Final = {
@@ -70,6 +71,12 @@ class HostChanges:
         dependencies = {name for package in self._packages for name in package.requires}
         return [*required, *(each.name for each in self._packages if each.name not in {*dependencies, *required})]
 
+    def list_fence_packages(self, agents: Iterable[str]) -> list[str]:
+        """Return the separately packaged fence agents that the added packages do not provide."""
+        machine = self._installed[self._machines[0].name]
+        missing = {get_fence_package(machine.os, agent) for agent in agents if lacks_fence_agent(machine, agent)}
+        return sorted(missing - {COMMON_PACKAGE})
+
     def format_files(self) -> Commands:
         """Return the commands that write, link, and remove files."""
         paths = {
@@ -117,7 +124,7 @@ class HostChanges:
                 writer.omit("secret", path)
                 return []
             text = replace_word(text, machine.name, refer_to("THIS_NODE")) if is_personal else text
-            commands.append(writer.format_write(path, text, ">" if is_own else ">>"))
+            commands.append(writer.format_write(path, text, append=not is_own))
         default = old or FileEntry(mode=0o755 if new.kind is FileType.DIRECTORY else 0o644)
         if new.mode != default.mode:
             commands.append(f"chmod {new.mode:o} {quoted}")

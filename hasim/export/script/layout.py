@@ -1,4 +1,8 @@
-"""The layout of an exported script: its variables, the stages ``prepare`` and ``create``, and the final checks."""
+"""The layout of an exported script: its variables, the stages ``prepare`` and ``create``, and the final checks.
+
+Both stages can be interrupted and repeated. They ask for input first, never replace the key of a running Corosync, and
+load the whole configuration in one step.
+"""
 
 from __future__ import annotations
 
@@ -12,10 +16,10 @@ from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.world import World
 from hasim.export.script.configuration import ConfigurationChanges
 from hasim.export.script.hosts import INSTALL_COMMANDS, HostChanges
-from hasim.export.script.writer import ScriptWriter, indent, join_commands, refer_to
+from hasim.export.script.writer import APPEND_FUNCTION, BREAK, ScriptWriter, indent, join_commands, refer_to
 from hasim.i18n import translate
 from hasim.replay.scenarios import build_initial_world
-from hasim.tools.equivalents.verbs import CRM, get_verb
+from hasim.tools.equivalents.verbs import CRM
 from hasim.tools.pcs.cluster.config import list_setup_options
 from hasim.tools.pcs.cluster.corosync_conf import PATH as COROSYNC_CONF
 from hasim.tools.pcs.cluster.corosync_conf import format_conf
@@ -24,7 +28,16 @@ FILE_NAME: Final = "cluster.sh"
 _PACKAGES: Final = {"crm": ("pacemaker", "corosync", "crmsh"), "pcs": ("pacemaker", "pcs")}
 _VIRSH_PACKAGES: Final = {"apt": "fence-agents", "dnf": "fence-agents-virsh"}
 _CIB_FOLDER: Final = "/var/lib/pacemaker/cib"
-_WAIT_FOR_QUORUM: Final = "until crm_mon -1 2>&1 | grep 'with quorum'; do sleep 2; done"
+_FINISH_INSTALLATION: Final = "dpkg --configure -a || apt-get install -y --fix-broken"
+"""The command without which apt refuses to continue after an interrupted installation."""
+_KEY: Final = "/etc/corosync/authkey"
+_DESTROY_COMMANDS: Final = {
+    "crm": f"systemctl stop pacemaker corosync; rm {_CIB_FOLDER}/*",
+    "pcs": "pcs cluster destroy",
+}
+_TIMEOUT_SECONDS: Final = 300
+_IS_CONFIGURED: Final = f'grep -qsw "ring0_addr:.$NODE1_ADDRESS" {COROSYNC_CONF}'
+"""The command that tests whether a node has this cluster's corosync.conf, rather than none or the packaged one."""
 _IF_VIRSH: Final = 'if [ "$FENCING" = virsh ]; then'
 
 
@@ -77,20 +90,29 @@ class _ScriptLayout:
         header = {"scenario": "bare", "os": self._os.name, "dialect": world.dialect.value, "nodes": list(world.nodes)}
         new = build_initial_world(header).machines
         self._hosts = HostChanges([world.machines[node] for node in world.nodes], new, writer)
+        elements = viewpoint.cib.resources.walk()
+        self._fence_agents = {each.get("type") or "" for each in elements if each.get("class") == "stonith"}
         self._cib = ConfigurationChanges(viewpoint.cib, world.nodes, tools, world.dialect, writer)
 
     def build(self) -> ClusterScript:
         writer = self._writer
-        body = [*self._format_settings(), "", *self._format_prepare(), "", *self._format_create(), ""]
+        stages = [*self._format_prepare(), "", *self._format_create()]
         omissions = [f"#   * {text}" for text in writer.omissions]
         lines = [
             "#!/bin/bash",
             *writer.comment("header", os=self._os.release.replace(" release", "").partition(" (")[0].partition(".")[0]),
             *(writer.comment("header.ssh") if self._tools == CRM else ()),
+            "#",
+            *writer.comment("recovery", command=_DESTROY_COMMANDS[self._tools]),
             *(("#", *writer.comment("omitted"), *omissions) if omissions else ()),
             "set -eu",
             "",
-            *body,
+            *self._format_settings(),
+            "",
+            *stages,
+            "",
+            *self._format_helpers(),
+            "",
             *self._format_main(),
         ]
         return ClusterScript(join_commands(lines), tuple(writer.omissions))
@@ -109,11 +131,15 @@ class _ScriptLayout:
             *_format_assignments(virsh),
             *(comment("devices") if devices.variables else ()),
             *_format_assignments(devices.variables),
+            "",
+            *comment("timeout"),
+            f"TIMEOUT_SECONDS={_TIMEOUT_SECONDS}",
         ]
 
     def _format_prepare(self) -> list[str]:
         comment, hosts, installer = self._writer.comment, self._hosts, self._os.installer
-        packages = dict.fromkeys(hosts.list_packages([*_PACKAGES[self._tools], _VIRSH_PACKAGES[installer]]))
+        required = [*_PACKAGES[self._tools], _VIRSH_PACKAGES[installer], *hosts.list_fence_packages(self._fence_agents)]
+        packages = dict.fromkeys(hosts.list_packages(required))
         install = self._writer.format_command(f"{INSTALL_COMMANDS[installer]} {shlex.join(packages)}")
         names = [
             f'grep -qwF "${node}_ADDRESS" /etc/hosts || echo "${node}_ADDRESS ${node}" >> /etc/hosts'
@@ -122,13 +148,18 @@ class _ScriptLayout:
         key = [
             '[ -f "$FENCE_KEY" ] || ssh-keygen -q -t ed25519 -N "" -f "$FENCE_KEY"',
             'ssh-copy-id -i "$FENCE_KEY" "root@$HYPERVISOR"',
-            *(f'fence_virsh -a "$HYPERVISOR" -l root -k "$FENCE_KEY" -o status -n "${n}_DOMAIN"' for n in self._nodes),
         ]
+        tests = [
+            f'fence_virsh -a "$HYPERVISOR" -l root -k "$FENCE_KEY" -o status -n "${n}_DOMAIN"' for n in self._nodes
+        ]
+        update = ["apt-get update", _FINISH_INSTALLATION] if installer == "apt" else []
         return _format_function(
             "prepare",
-            [*comment("packages"), *(["apt-get update"] if installer == "apt" else ()), install, *names],
-            [*comment("files"), *hosts.format_files(), *hosts.format_units(), *hosts.format_firewall()],
+            [*comment("input"), *_format_prompts(self._list_login_secrets())],
             [*comment("key"), _IF_VIRSH, *indent(key), "fi"],
+            [*comment("packages"), *update, install, *names],
+            [*comment("files"), *hosts.format_files(), *hosts.format_units(), *hosts.format_firewall()],
+            [*comment("test"), _IF_VIRSH, *indent(tests), "fi"],
             self._format_corosync_conf() if self._tools == CRM else self._format_pcsd(),
         )
 
@@ -158,68 +189,114 @@ class _ScriptLayout:
         return [
             *self._writer.comment("pcsd"),
             *([] if has_unit else ["systemctl enable --now pcsd"]),
-            *self._format_prompts(["HACLUSTER_PASSWORD"]),
             'echo "hacluster:$HACLUSTER_PASSWORD" | chpasswd',
         ]
 
     def _format_create(self) -> list[str]:
-        comment, cib, verb = self._writer.comment, self._cib, get_verb("cluster.property")
-        pause, resume = (
-            verb.format(self._tools, {"name": "maintenance-mode", "value": on}) for on in ("true", "false")
-        )
+        comment, cib = self._writer.comment, self._cib
+        prompts = _format_prompts([*self._list_login_secrets(), *cib.services.secrets])
+        prompts += _format_prompts(cib.devices.secrets, unless='[ "$FENCING" = virsh ] || ')
         fencing = cib.virsh.commands
         if cib.devices.commands:
-            own = [*self._format_prompts(cib.devices.secrets), *cib.devices.commands]
-            fencing = [_IF_VIRSH, *indent(fencing), "else", *indent(own), "fi"]
+            fencing = [_IF_VIRSH, *indent(fencing), "else", *indent(cib.devices.commands), "fi"]
+        wait = [
+            "deadline=$((SECONDS + TIMEOUT_SECONDS))",
+            "until crm_mon -1 2>&1 | grep 'with quorum'; do",
+            *indent([f'[ "$SECONDS" -lt "$deadline" ] ||{BREAK}{self._format_failure("quorum")}', "sleep 2"]),
+            "done",
+        ]
+        draft = ['cibadmin --query > "$DRAFT"', 'exit_if_configured "$DRAFT"', 'export CIB_file="$DRAFT"']
+        load = ["unset CIB_file", 'cibadmin --replace --scope configuration --xml-file "$DRAFT"']
         return _format_function(
             "create",
-            [*comment("start"), *self._format_start(), _WAIT_FOR_QUORUM],
+            [*comment("input"), *prompts],
+            *(self._format_manual_start() if self._tools == CRM else [self._format_pcs_start()]),
+            [*comment("quorum"), *wait],
+            [*comment("draft"), *draft],
             [*comment("fence"), *fencing, *cib.properties.commands],
-            [*comment("services"), *self._format_prompts(cib.services.secrets), pause, *cib.services.commands, resume],
-            ["crm_resource --wait", f"{self._tools} status"],
+            [*comment("services"), *cib.services.commands],
+            [*comment("load"), *load, 'crm_resource --wait --timeout="${TIMEOUT_SECONDS}s"', f"{self._tools} status"],
         )
 
-    def _format_start(self) -> list[str]:
-        if self._tools == CRM:
-            others = [f'"root@${node}_ADDRESS"' for node in list(self._nodes)[1:]]
-            return [
-                "corosync-keygen",
-                *(f"scp -p /etc/corosync/authkey {other}:/etc/corosync/" for other in others),
-                "systemctl start corosync pacemaker",
-                *(f"ssh {other} systemctl start corosync pacemaker" for other in others),
-            ]
-        conf = self._adapt_conf(self._conf)
+    def _format_manual_start(self) -> list[list[str]]:
+        comment = self._writer.comment
+        others = [f'"root@${node}_ADDRESS"' for node in list(self._nodes)[1:]]
+        remotes = [f"ssh {other} " for other in others]
+        checks = [
+            f"{prefix}{_IS_CONFIGURED} ||{BREAK}{self._format_failure('unprepared')}" for prefix in ("", *remotes)
+        ]
+        copies = [
+            line
+            for other in others
+            for line in (
+                f"if ! ssh {other} systemctl is-active --quiet corosync; then",
+                *indent([f"scp -p {_KEY} {other}:{_KEY}"]),
+                "fi",
+            )
+        ]
+        return [
+            [*comment("prepared"), *checks],
+            [*comment("authkey"), f"[ -s {_KEY} ] || corosync-keygen", *copies],
+            [*comment("start"), *(f"{prefix}systemctl start corosync pacemaker" for prefix in ("", *remotes))],
+        ]
+
+    def _format_pcs_start(self) -> list[str]:
+        writer, conf = self._writer, self._adapt_conf(self._conf)
         nodes = [word for node in self._nodes for word in (refer_to(node), f"addr={refer_to(f'{node}_ADDRESS')}")]
         name = conf.first("totem").keys.get("cluster_name", "cluster")
-        setup = ["pcs", "cluster", "setup", name, *nodes, *list_setup_options(conf), "--start"]
-        setup += ["--enable"] if self._hosts.list_cluster_units() else []
+        auth = ["pcs", "host", "auth", *nodes, "-u", "hacluster", "-p", refer_to("HACLUSTER_PASSWORD")]
+        setup = ["pcs", "cluster", "setup", name, *nodes, *list_setup_options(conf)]
         return [
-            *self._format_prompts(["HACLUSTER_PASSWORD"]),
-            self._writer.format_command(
-                shlex.join(["pcs", "host", "auth", *nodes, "-u", "hacluster", "-p", refer_to("HACLUSTER_PASSWORD")])
-            ),
-            self._writer.format_command(shlex.join(setup)),
+            *writer.comment("setup"),
+            writer.format_command(shlex.join(auth)),
+            f"if ! {_IS_CONFIGURED}; then",
+            *indent([writer.format_command(shlex.join(setup))]),
+            "fi",
+            *(["pcs cluster enable --all"] if self._hosts.list_cluster_units() else ()),
+            "pcs cluster start --all",
         ]
 
-    def _format_prompts(self, secrets: Iterable[str]) -> list[str]:
-        return [f'[ -n "${{{name}:-}}" ] || {{ read -rsp "{name}: " {name}; echo; }}' for name in secrets]
+    def _list_login_secrets(self) -> list[str]:
+        return [] if self._tools == CRM else ["HACLUSTER_PASSWORD"]
+
+    def _quote_message(self, key: str) -> str:
+        return shlex.quote(translate(f"script.error.{key}", self._writer.lang))
+
+    def _format_failure(self, key: str) -> str:
+        return f"fail {self._quote_message(key)}"
+
+    def _format_helpers(self) -> list[str]:
+        notice = f"echo {self._quote_message('configured')}"
+        return [
+            *self._writer.comment("helpers"),
+            'fail() { echo "$1" >&2; exit 1; }',
+            *(APPEND_FUNCTION if self._writer.has_appended else ()),
+            *_format_function(
+                "exit_if_configured",
+                ["if grep -qs '<primitive' \"$1\"; then", *indent([notice, "ADVICE=", "exit"]), "fi"],
+            ),
+        ]
 
     def _format_main(self) -> list[str]:
-        def refuse(key: str) -> str:
-            return f"echo {shlex.quote(translate(f'script.error.{key}', self._writer.lang))} >&2; exit 1"
-
-        first, *others = self._nodes
-        stages = " | ".join(f'"prepare ${node}"' for node in (first, *others))
+        first = next(iter(self._nodes))
+        stages = " | ".join([*(f'"prepare ${node}"' for node in self._nodes), f'"create ${first}"'])
         return [
             *self._writer.comment("main"),
-            f"if grep -qs '<primitive' {_CIB_FOLDER}/cib.xml; then",
-            *indent([refuse("configured")]),
-            "fi",
             "THIS_NODE=$(uname -n)",
             'case "${1:-} $THIS_NODE" in',
-            *indent([f"{stages}) prepare ;;", f'"create ${first}") create ;;', f"*) {refuse('usage')} ;;"]),
+            *indent([f"{stages}) ;;", f"*) {self._format_failure('usage')} ;;"]),
             "esac",
+            f"exit_if_configured {_CIB_FOLDER}/cib.xml",
+            "DRAFT=$(mktemp)",
+            f"ADVICE={self._quote_message('stopped')}",
+            """trap 'rm -f "$DRAFT"; [ -z "$ADVICE" ] || echo "$ADVICE" >&2' EXIT""",
+            '"$1"',
+            "ADVICE=",
         ]
+
+
+def _format_prompts(secrets: Iterable[str], unless: str = "") -> list[str]:
+    return [f'until {unless}[ -n "${{{name}:-}}" ]; do read -rsp "{name}: " {name}; echo; done' for name in secrets]
 
 
 def _format_assignments(variables: Mapping[str, str]) -> list[str]:

@@ -13,6 +13,18 @@ INDENT: Final = "    "
 LINE_CHARACTERS: Final = 96
 _CONTINUATION: Final = "\0"
 """Marks a line break within a command until `join_commands` writes it."""
+BREAK: Final = _CONTINUATION + INDENT
+"""Continues a command on an indented line."""
+APPEND_FUNCTION: Final = (
+    "append_once() {",
+    INDENT + "text=$(cat)",
+    INDENT + r"""case $'\n'"$(cat "$1")"$'\n' in""",
+    INDENT * 2 + r"""*$'\n'"$text"$'\n'*) ;;""",
+    INDENT * 2 + r"""*) printf '%s\n' "$text" >> "$1" ;;""",
+    INDENT + "esac",
+    "}",
+)
+"""A shell function that appends its input to a file, unless the file already has these lines."""
 _REFERENCE: Final = re.compile(r"@@(\w+)@@(?=(\w?))")
 _WORD: Final = re.compile(r"""(?:\$'(?:\\.|[^'\\])*'|'[^']*'|"'"|[^\s'"])+""")
 """Matches a word that `quote_command` has quoted."""
@@ -48,6 +60,7 @@ class ScriptWriter:
         self.lang = lang
         self.values = values
         self.omissions: list[str] = []
+        self.has_appended = False
 
     def comment(self, key: str, **fields: object) -> list[str]:
         """Return the message ``script.KEY`` as comment lines."""
@@ -79,11 +92,12 @@ class ScriptWriter:
                 rows.append(word)
             else:
                 rows[-1] += f" {word}"
-        return (_CONTINUATION + INDENT).join(rows)
+        return BREAK.join(rows)
 
-    def format_write(self, path: str, text: str, operator: str = ">") -> str:
-        """Return the command that writes a text to a file, or appends it if `operator` is ``>>``."""
-        lines, target = text.split("\n"), f"{operator} {self.quote(path)}"
+    def format_write(self, path: str, text: str, append: bool = False) -> str:
+        """Return the command that writes a text to a file, or appends it with `APPEND_FUNCTION`."""
+        self.has_appended |= append
+        lines, target = text.split("\n"), f"{'| append_once' if append else '>'} {self.quote(path)}"
         if len(lines) == 2 and not lines[1]:
             return f"printf '%s\\n' {self.quote(lines[0])} {target}"
         if lines[-1] or not text:
@@ -91,7 +105,8 @@ class ScriptWriter:
         end = "EOF"
         while end in lines:
             end += "_"
-        return f"cat {target} <<{end}\n{self._expand(text)}{end}"
+        command = target.removeprefix("| ") if append else f"cat {target}"
+        return f"{command} <<{end}\n{self._expand(text)}{end}"
 
     def _insert_references(self, text: str) -> str:
         for variable, value in self.values.items():

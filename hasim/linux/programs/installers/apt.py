@@ -146,6 +146,8 @@ _VERBS: dict[str, Callable[[MachineContext, ParsedOptions, list[str]], int]] = {
 @command("dpkg", "dpkg-query")
 def dpkg(context: MachineContext, arguments: list[str]) -> int:
     """Query or install Debian packages (``dpkg -l|-L|-s|-S|-i|--print-architecture``)."""
+    if arguments in (["--configure", "-a"], ["--configure", "--pending"]):
+        return 0  # A simulated installation is never left half finished.
     long = ("list", "listfiles", "status", "search", "install", "get-selections", "print-architecture")
     parsed = getopt("dpkg", arguments, "lLsSi", long, refused="r P W remove purge configure", status=2)
     names = parsed.operands
