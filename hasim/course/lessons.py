@@ -5,17 +5,18 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from hasim.course.checkpoints import SUFFIX as CHECKPOINTS_SUFFIX
 from hasim.course.checkpoints import get_builtin_path
-from hasim.course.errors import ExerciseError
+from hasim.course.errors import ExerciseError, describe_unknown
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.variants import Text
 from hasim.host_files import read_text
+from hasim.session import Session
 from hasim.tools.equivalents.verbs import CRM
 
 COMPILED_FOLDER: Final = Path(__file__).with_name("compiled")
@@ -59,6 +60,8 @@ class Lesson:
         The archive of the activities' earlier definitions.
     incidents : sequence of str
         The ids of the library's incidents in the lesson.
+    clusters : mapping of str to dict
+        The setup tables of the clusters that `~hasim.lab.switch_cluster` can open by name.
     minutes : int
         The expected duration, including the exercises. The course index lists the notebooks that have one.
     prerequisite : int or None
@@ -81,6 +84,7 @@ class Lesson:
     demos: Mapping[str, Any] = field(repr=False)
     revisions: Mapping[str, Any] = field(repr=False)
     incidents: Sequence[str] = ()
+    clusters: Mapping[str, Any] = field(default_factory=dict, repr=False)
     minutes: int = 0
     prerequisite: int | None = None
     is_core: bool = False
@@ -107,6 +111,16 @@ class Lesson:
     def editions(self) -> list[Edition]:
         """Every combination of a language and a tool, starting with the original."""
         return [Edition(lang, tools) for tools in self.tools for lang in self.languages]
+
+    def create_cluster(self, name: str, lang: str) -> Session:
+        """Create one of `clusters`. The inputs of its setup are part of its history, as those of a cell are."""
+        if name not in self.clusters:
+            raise ExerciseError(describe_unknown("cluster", name, self.clusters))
+        setup = ExerciseSetup.from_table(self.clusters[name])
+        session = replace(setup, inputs=()).create_session(lang)
+        for entry in setup.inputs:
+            session.apply(entry)
+        return session
 
     def get_notebook_name(self, edition: Edition) -> str:
         """Return a notebook's name without its extension. The built-in editions differ by their folders instead."""

@@ -320,6 +320,7 @@ def describe_lesson() -> Schema:
         "tools": _describe_list(_describe_choice("tool", TOOLS)) | nonempty_set,
         "topics": _describe_list(STRING | {"pattern": "^[A-Za-z0-9_-]+$"}) | nonempty_set,
         "setup": setup | {"then": describe_table(setup["then"]["properties"] | {"exercise": STRING})},
+        "clusters": {"type": "object", "additionalProperties": SETUP},
         "pause_seconds": _NUMBER,
         "is_core": BOOLEAN,
         **dict.fromkeys(("minutes", "prerequisite"), _INTEGER),

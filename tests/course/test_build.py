@@ -139,6 +139,7 @@ def test_copy_has_its_own_ids_and_is_never_replaced(options: list[str]) -> None:
         ("```{run} node1\n:predikt: dc\nls\n```", 2, "did you mean 'predict'"),
         ("Hi\n```{run} node1\n:predict: where htpd\nls\n```", 2, "httpd"),
         ("Hi\n```{code-cell}\n1 / 0\n```", 2, "ZeroDivisionError"),
+        ("```{code-cell}\nfrom hasim.lab import switch_cluster\nswitch_cluster('three')\n```", 1, "cluster 'three'"),
         ("```{code-cell}\nsession = session.fork()\n```", 1, "switch_cluster"),
         ("```{code-cell}\nsession.wait(1)\n```\n```{code-cell}\nsession.undo()\n```", 4, "undoes"),
         ("```{lesson}\n\nlanguage = 1\n```", 3, "languages"),

@@ -14,6 +14,7 @@ VIP = "pcs resource create vip ocf:heartbeat:IPaddr2 ip=192.168.0.203"
 HELPER = "crm configure primitive helper ocf:local:Worker"
 AGENT = "/usr/lib/ocf/resource.d/local/Worker"
 CLEANUP = "crm resource cleanup httpd"
+EXPIRE = "crm resource meta web1 set failure-timeout 60s"
 THRESHOLD = "crm resource meta httpd set migration-threshold"
 STABLE_NAME = "/dev/disk/by-id/wwn-0x6001405000000000000000000000000"
 
@@ -75,6 +76,12 @@ ATTEMPTS = [
     ("remote/reconnect", "crm resource cleanup app", False),
     ("remote/retry", [{"at": "node2", "run": "crm resource param web1 set reconnect_interval 90"}], True),
     ("remote/retry", [{"at": "node2", "run": "crm resource param web1 set reconnect_interval 10min"}], False),
+    ("remote/retry", [{"at": "node2", "run": EXPIRE}], True),
+    (
+        "remote/retry",
+        [{"at": "node2", "run": f"crm resource param web1 set reconnect_interval 10min; {EXPIRE}"}],
+        False,
+    ),
     ("tuning/threshold-one", [f"{THRESHOLD} 1", CLEANUP], False),
     ("tuning/threshold-one", [CLEANUP, f"{THRESHOLD} 2"], False),
     ("tuning/expire", CLEANUP, False),

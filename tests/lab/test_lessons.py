@@ -49,11 +49,16 @@ def code(lang: str, lesson: str) -> list[tuple[str, str]]:
     return [(c["id"], "".join(c["source"])) for c in read(lang, lesson)["cells"] if c["cell_type"] == "code"]
 
 
+def remove_plot_labels(cells: list[tuple[str, str]]) -> list[tuple[str, str]]:
+    labels = re.compile(r"^(ax\.(set|legend)\(|import matplotlib_fontja).*\n", re.MULTILINE)
+    return [(cell_id, labels.sub("", source).strip()) for cell_id, source in cells]
+
+
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_each_language_has_the_same_code(lesson: str) -> None:
-    for lang in LESSON_LANGUAGES:
-        assert code(lang, lesson) == code("en", lesson)
-        assert code(f"{lang}-pcs", lesson) == code("en-pcs", lesson)
+def test_each_language_has_the_same_code_except_for_plot_labels(lesson: str) -> None:
+    for folder in FOLDERS:
+        original = "en-pcs" if folder.endswith("-pcs") else "en"
+        assert remove_plot_labels(code(folder, lesson)) == remove_plot_labels(code(original, lesson))
 
 
 @pytest.mark.parametrize("lesson", LESSONS)

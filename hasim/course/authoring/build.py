@@ -132,7 +132,7 @@ class LessonBuild(Build):
                 with self._source.demo_blocks[name].locate_errors():
                     verify_demo(table, lesson.tools)
         steps = [("activities", name) for name, table in lesson.activities.items() if classify_table(table) == "step"]
-        has_changed = self._has_changed(("lesson", "setups"), ("lesson", "pause_seconds"), *steps)
+        has_changed = self._has_changed(*(("lesson", key) for key in ("setups", "clusters", "pause_seconds")), *steps)
         for tools in lesson.setups:
             if has_changed or not self._has_recorded_cells(tools):
                 report(f"{self.path}: running the cells and steps with {tools}")

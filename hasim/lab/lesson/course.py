@@ -98,7 +98,7 @@ def _read_own_lesson(name: str, lang: str) -> Lesson:
         raise UsageError(translate("lesson.not_built", lang, file=name + COMPILED_SUFFIX)) from error
 
 
-def switch_cluster(session: Session) -> tuple[Session, Board]:
+def switch_cluster(session: Session | str) -> tuple[Session, Board]:
     """Continue a lesson on another cluster, with a Board of its own.
 
     Assign the result to ``session, board``. The cells below belong to the new cluster, and the cells above still
@@ -106,8 +106,9 @@ def switch_cluster(session: Session) -> tuple[Session, Board]:
 
     Parameters
     ----------
-    session : Session
-        The new cluster. The Board's tab is named after the variable that holds it.
+    session : Session or str
+        The new cluster, or its name in the ``clusters`` setting of the lesson. The Board's tab shows that name, or the
+        name of the variable that holds the cluster.
 
     Returns
     -------
@@ -120,20 +121,24 @@ def switch_cluster(session: Session) -> tuple[Session, Board]:
     ------
     IPython.core.error.UsageError
         If `start_lesson` has not been called.
+    hasim.course.ExerciseError
+        If the lesson has no cluster of that name.
 
     Examples
     --------
     >>> session, board = start_lesson(7, lang="en")
     {...}
-    >>> session, board = switch_cluster(Session("two-servers", nodes=["a", "b", "c"]))
+    >>> session, board = switch_cluster("three")
     {...}
     >>> session.nodes
-    ('a', 'b', 'c')
+    ('node1', 'node2', 'node3')
     """
-    if not isinstance(kernel.CURRENT.lesson, LessonFollower):
-        raise kernel.NoSessionError(translate("magic.no_session", session.lang))
-    title = find_variable_name(session, session.name or session.scenario)
-    return _display(kernel.CURRENT.lesson.open_board(session, title))
+    follower, lang = kernel.CURRENT.lesson, language() if isinstance(session, str) else session.lang
+    if not isinstance(follower, LessonFollower):
+        raise kernel.NoSessionError(translate("magic.no_session", lang))
+    if isinstance(session, str):
+        return _display(follower.open_board(follower.lesson.create_cluster(session, lang), session))
+    return _display(follower.open_board(session, find_variable_name(session, session.name or session.scenario)))
 
 
 def _display(board: Board) -> tuple[Session, Board]:

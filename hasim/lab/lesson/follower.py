@@ -111,6 +111,11 @@ class LessonFollower:
         """The open steps, by the index of their cell. All but the first are paused."""
         self._timer: asyncio.TimerHandle | None = None
 
+    @property
+    def lesson(self) -> Lesson:
+        """The open lesson."""
+        return self._lesson
+
     def open_board(self, session: Session, title: str) -> Board:
         """Create the Board of a cluster that the running cell starts."""
         index = self._running_index

@@ -17,6 +17,10 @@ def test_mean_outage_is_half_of_monitor_interval(lessons: LessonRunner, edition:
     for interval, _, mean, longest in rows:
         assert mean == pytest.approx(interval / 2, rel=0.3)
         assert 0.8 * interval <= longest <= interval + 1
+    (table,) = (cell.outputs[0].data["text/plain"] for cell in notebook.cells if cell.id == "grid")
+    intervals = [float(value) for value in table.splitlines()[0].split()[1:]]
+    for threshold, *totals in (map(float, line.split()) for line in table.splitlines()[2:]):
+        assert totals == pytest.approx([interval * threshold for interval in intervals], rel=0.15)
     assert re.search(r"\b4[45]\.\d seconds", get_cell_output(notebook, "crash"))
     assert "not running on any node" in get_cell_output(notebook, "two-crashes")
     assert "not running on any node" in get_cell_output(notebook, "no-room")
