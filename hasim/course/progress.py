@@ -109,25 +109,24 @@ class ClusterProgress:
 
     # Decisions
 
-    def decide_entry(self, index: int, session: Session, *, is_attended: bool, may_ask: bool = False) -> Entry:
+    def decide_entry(self, index: int, session: Session, *, is_attended: bool) -> Entry:
         """Decide how a cell starts on the learner's session, which is not changed.
 
-        Only a learner who is present (`is_attended`) gets credit. With `may_ask`, a card opens but applies no input.
+        With `is_attended`, the learner can get credit, and a card waits for them instead of applying its inputs.
         """
         checkpoint = self._checkpoints.get(self._locate(index)[0])
         if not self.is_own(session):
             return Reset(checkpoint, is_in_use=True)
-        if keep := self._try_keeping(index, session, may_ask=may_ask and is_attended):
+        if keep := self._try_keeping(index, session, may_ask=is_attended):
             return keep
         start = self._count_reached(session)
         before = _rewind(session, start)
-        has_worked = summarize_state(before.world) != summarize_state(session.world)
-        if has_worked and is_attended and self._try_keeping(index, before, may_ask=False):
+        if is_attended and self._try_keeping(index, before, may_ask=False):
             if entry := self._follow(index, session, start):
                 return entry
-        follows_solution = self._accepted_status == summarize_status(session.world) and self._is_accepted(
-            index, session
-        )
+        has_accepted_status = self._accepted_status == summarize_status(session.world)
+        follows_solution = has_accepted_status and self._is_accepted(index, session)
+        has_worked = summarize_state(before.world) != summarize_state(session.world)
         has_undone = start < len(self._reached)
         return Reset(checkpoint, follows_solution, has_worked or has_undone or follows_solution)
 
@@ -214,8 +213,7 @@ class ClusterProgress:
 
     def _is_accepted(self, index: int, session: Session) -> bool:
         """Return whether a session has the configuration of a correct answer to the cells before `index`."""
-        accepted = _read_accepted(session).get(str(self._locate(index)[0]))
-        return accepted is not None and accepted == hash_configuration(session.world)
+        return _read_accepted(session).get(str(self._locate(index)[0])) == hash_configuration(session.world)
 
     def enter(self, index: int, session: Session, entry: Entry) -> None:
         """Note that a cell has started as `entry` says. After a `Reset`, `session` is the restored one."""

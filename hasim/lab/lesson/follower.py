@@ -154,7 +154,7 @@ class LessonFollower:
                 self.define_names(index)
             self._select_cluster(index)
             if is_unedited and not self.is_project and self._cells[index].uses_lesson_cluster:
-                self.entry = entry = self._decide_entry(index, may_ask=True)
+                self.entry = entry = self._decide_entry(index)
                 # The page opens a card when it comes into view, which must not take a cluster from the learner.
                 if isinstance(entry, Reset) and entry.is_in_use and is_unrequested():
                     return
@@ -268,7 +268,7 @@ class LessonFollower:
     def _prepare_answer(self, index: int, answer: str) -> bool:
         self.leave_steps(index)
         self._select_cluster(index)
-        was_reset = self._enter(index, self._decide_entry(index, may_credit=False))
+        was_reset = self._enter(index, self._decide_entry(index, may_wait=False))
         return not (was_reset and answer) or answer in self._get_progress(self._find_opening(index)).list_answers(index)
 
     def _claim_credit(self, index: int) -> Credit | None:
@@ -316,13 +316,13 @@ class LessonFollower:
             self._progress[opening] = ClusterProgress(self._cells, opening, session)
         return self._progress[opening]
 
-    def _decide_entry(self, index: int, *, may_ask: bool = False, may_credit: bool = True) -> Entry:
+    def _decide_entry(self, index: int, *, may_wait: bool = True) -> Entry:
         opening = self._find_opening(index)
         session = self._boards[opening].session
         if self.find_step_start(session, index) is not None:  # The step resumes where the learner left it.
             return Keep(session.fork())
-        is_attended = may_credit and os.environ.get(PREDICT_ENV_VAR) != "off"
-        return self._get_progress(opening).decide_entry(index, session, is_attended=is_attended, may_ask=may_ask)
+        is_attended = may_wait and os.environ.get(PREDICT_ENV_VAR) != "off"
+        return self._get_progress(opening).decide_entry(index, session, is_attended=is_attended)
 
     def _enter(self, index: int, entry: Entry) -> bool:
         """Carry out a decision, and return whether the learner was told that the cluster has been reset."""
