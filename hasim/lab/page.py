@@ -34,10 +34,10 @@ def choose_board(key: str) -> None:
 
 
 def skip_card() -> None:
-    """Skip the open step, and run the cell of the open question without an answer."""
+    """Run the cell of the open question without an answer, and skip the open step."""
+    run_pending_cell()  # A question that is open together with a step comes before it.
     if isinstance(kernel.CURRENT.lesson, LessonFollower):
         kernel.CURRENT.lesson.skip_step()
-    run_pending_cell()
 
 
 def set_resuming(enabled: bool) -> None:

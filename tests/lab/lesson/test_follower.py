@@ -143,6 +143,10 @@ class NotebookLearner(RuleBasedStateMachine):
     @rule(is_skipped=st.booleans())
     def give_up(self, is_skipped: bool) -> None:
         if is_skipped or not self.can_click("show"):
+            # The page offers Skip only on the last open card.
+            for call in self.steps.call_args_list:
+                if (step := call.args[0]).status == "open" and step._index > self.index:
+                    self.card, self.position = step, self.indexes.index(step._index) + 1
             skip_card()
         else:
             self.card.card.click("show")

@@ -256,6 +256,14 @@ def test_skip_applies_solution_without_notice(lesson: LessonKernel) -> None:
     assert "Skipped" not in panel.card.html
 
 
+def test_skip_of_step_is_not_undone_by_earlier_question(lesson: LessonKernel) -> None:
+    open_step(lesson, "kill-node2-2")
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run("kill-3")
+    skip_card()
+    assert lesson.session.view().failcounts["httpd"] == {"node1": 3, "node2": 2}
+
+
 def test_question_stays_open_until_later_cell_runs(lesson: LessonKernel) -> None:
     with patch.dict(os.environ, HASIM_PREDICT="on"):
         lesson.run("kill-3", "kill-1")
