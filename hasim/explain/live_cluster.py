@@ -185,6 +185,7 @@ def _explain_from(
     error = next(filter(None, (describe_agent_error(world, failure, facts, lang) for failure in failures)), "")
     explanation = replace(explanation, agent_error="" if explanation.mistake else error)
     hidden, stray = "", [node for node in actual or () if facts.missing_nodes.get(node) == "software"]
+    stray = [node for node in stray if world.stacks[node].remoted is None]  # A remote node has no cluster services.
     if stray and not cluster.options.fencing_enabled and explanation.situation == "running":
         hidden = translate("hidden_cause.stray", lang, resource=explanation.subject, node=stray[0])
     unknown = [node for node in actual or () if node not in explanation.nodes and node in viewpoint.members]

@@ -1,8 +1,11 @@
 """Tests for the short start of an explanation."""
 
+from itertools import takewhile
+
 import pytest
 
 from hasim import Session
+from hasim.course import checkpoints
 from hasim.explain.summary import MAX_LEAD_WIDTH, split_lead, summarize_explanation
 from hasim.i18n import LANGUAGES, split_sentences
 from hasim.i18n.display import measure_width
@@ -40,3 +43,12 @@ def test_panel_starts_with_two_short_sentences_and_folds_the_rest(line: str, exp
 def test_long_second_sentence_is_folded() -> None:
     second = "あ" * MAX_LEAD_WIDTH + "。"
     assert split_lead(f"故障しました（理由。詳細）。{second}", "ja") == ("故障しました（理由。詳細）。", second)
+
+
+def test_connected_remote_node_is_not_said_to_be_down() -> None:
+    cells = checkpoints.parse_cells(checkpoints.get_builtin_path("19-remote", "crm").read_text(encoding="utf-8"))
+    session = Session.from_header(cells[0].header)
+    for data in (data for cell in takewhile(lambda cell: cell.id != "web-dies", cells) for data in cell.inputs):
+        session.apply(data)
+    assert session.running()["app"] == ["web1"]
+    assert "are down" not in session.why("app").cause

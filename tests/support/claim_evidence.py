@@ -258,6 +258,7 @@ class Evidence:
         groups = [group for cib in self.cibs for group in cib.resources.walk() if group.tag == "group"]
         names = {name}.union(*(ids for group in groups if name in (ids := {item.id for item in group.children})))
         results = self.select("operation", "monitor-failed", node=origin, failed=True, until=start.time)
+        results = [item for item in results if item.interval or item.result not in ("ok", "promoted")]  # Not probes.
         counts = (view.failcounts for view in read_statuses(self.before).values())
         if any(item.resource in names for item in results) or any(
             origin in table.get(each, ()) for table in counts for each in names
@@ -280,9 +281,11 @@ class Evidence:
             {node for view in statuses.values() for node in view.resources.get(name, ())} for name in claim.resources
         ]
         unclean = {name for view in statuses.values() for name, state in view.nodes.items() if state == "unclean"}
-        if key in (*STARTS, "result.returned", "result.running", "result.single", "result.single.spread"):
+        if key in (*STARTS, "result.returned", "result.single", "result.single.spread") or key.startswith(
+            "result.running"
+        ):
             # A clone may also run on nodes that the claim does not name.
-            is_exact = key == "started" or all(len(place) == 1 for place in places)
+            is_exact = key == "started" or key.startswith("result.running") or all(len(place) == 1 for place in places)
             if not (is_exact and nodes <= set().union(*places) and all(place & nodes for place in places)):
                 return False
             pairs = [

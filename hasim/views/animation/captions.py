@@ -257,7 +257,8 @@ class EventCaptioner:
         if task == "stop" and not record.failed:
             self.running.get(name, set()).discard(record.node)
         if record.failed:
-            self.failures.add((name, record.node))
+            if task != "monitor" or record.rc not in PROBE_STATES:
+                self.failures.add((name, record.node))
             if task not in REPORTED_OPERATIONS:
                 return None
             has_own_message = task in ("start", "stop")
@@ -340,6 +341,9 @@ def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Claim:
 
 REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")
 """The operations whose failure is captioned. Failed probes and monitors appear as fail counts."""
+
+PROBE_STATES: Final = (0, 7, 8)
+"""The OCF exit codes with which a probe reports a healthy state, even if the cluster expected another one."""
 
 RESET_REASONS: Final[Mapping[str, str]] = {
     **dict.fromkeys(("quorum", "alone"), "quorum"),

@@ -21,7 +21,7 @@ from hasim.views.animation.captions import drop_outdated_count
 from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.animation.episodes import find_last_episode
 from hasim.views.animation.narrative import Narrative, build_narrative
-from hasim.views.animation.results import RUNNING_KEYS, find_client_impact, list_results, merge_results
+from hasim.views.animation.results import find_client_impact, list_results, merge_results, restate_start
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
@@ -87,31 +87,33 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     """Return the most detailed headline that fits and has all essential clauses, falling back to the most compact."""
     episode = find_last_episode(narrative)
     causes, results, is_abridged = _list_causes(episode), list_results(episode, narrative), episode is not narrative
-    if causes and not causes[0].key.startswith("fail"):  # Merged failures are dated at the last one.
-        results = [
-            replace(item, key="result.running") if item.key in RUNNING_KEYS and item.time < causes[0].time else item
-            for item in results
-        ]
     if not causes and not results:
         return Headline("", (), ())
     impact, candidates = find_client_impact(narrative, with_downtime=not is_abridged), []
+    starts = [claim for claim in episode.claims if claim.key in START_KEYS]
     for across_nodes, max_names in ((False, MAX_NAMES), (True, MAX_NAMES), (True, 2), (True, 1)):
         merged = merge_results(results, across_nodes=across_nodes)
         context = replace(narrative.context, max_names=max_names)
-        headline = _fit_headline(Headline("", causes, merged, impact, is_abridged), context, lang)
+        headline = _fit_headline(Headline("", causes, merged, impact, is_abridged), starts, context, lang)
         omitted = sum(len(result.resources) for result in merged if result not in headline.results)
         essential = sum(cause.priority >= RESULT for cause in headline.causes)
         candidates.append(((measure_width(headline.text) > MAX_WIDTH, max_names == 1, omitted, -essential), headline))
     return min(candidates, key=lambda candidate: candidate[0])[1]
 
 
-def _fit_headline(full: Headline, context: CaptionContext, lang: str) -> Headline:
-    """Select the main cause, the main result, and as many other clauses as fit."""
+def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionContext, lang: str) -> Headline:
+    """Select the main cause, the main result, and as many other clauses as fit.
+
+    A resource with one of its `starts` before the first selected cause is only said to be running.
+    """
     causes, results = full.causes, full.results
 
     def compose(selected: Sequence[Claim], remark: str = "") -> Headline:
         selected = _add_rejoins(selected, results)
         first, second = ([item for item in items if item in selected] for items in (causes, results))
+        if first and not first[0].key.startswith("fail"):  # Merged failures are dated at the last one.
+            early = {name for start in starts if start.time < first[0].time for name in start.resources}
+            second = [item if early.isdisjoint(item.resources) else restate_start(item) for item in second]
         sentences = [
             format_sentence(first, context, lang, "" if second else remark, is_abridged=full.is_abridged),
             format_sentence(second, context, lang, remark),

@@ -29,6 +29,8 @@ PROBLEM_KEYS: Final = (
 )
 """The results that need attention, which take precedence over moves."""
 RUNNING_KEYS: Final = (*START_KEYS, "result.returned", "result.single")
+SPREAD_KEYS: Final = ("result.single", "result.running")
+"""The results with a separate message for resources that are on different nodes."""
 DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
@@ -47,7 +49,7 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
     if episode is not narrative:
         named = {name for result in results for name in result.resources}
         results += [
-            replace(item, key="result.running" if item.key in RUNNING_KEYS else item.key, time=narrative.last.time)
+            replace(restate_start(item), time=narrative.last.time)
             for item in _list_resource_results(narrative)
             if item.priority > MINOR and named.isdisjoint(item.resources)
         ]
@@ -64,6 +66,13 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
     return sorted(results, key=lambda claim: claim.time)
 
 
+def restate_start(result: Claim) -> Claim:
+    """Reduce a start that the stated causes did not lead to, to the fact that the resource is running."""
+    if result.key not in RUNNING_KEYS:
+        return result
+    return replace(result, key="result.running.spread" if result.is_spread else "result.running")
+
+
 def merge_results(results: Sequence[Claim], *, across_nodes: bool) -> list[Claim]:
     """Merge equivalent results for the same nodes or, with `across_nodes`, for any nodes."""
     groups: dict[object, list[Claim]] = {}
@@ -76,7 +85,7 @@ def merge_results(results: Sequence[Claim], *, across_nodes: bool) -> list[Claim
         merged.append(
             replace(
                 group[-1],
-                key="result.single.spread" if is_spread and group[0].key == "result.single" else group[0].key,
+                key=group[0].key + (".spread" if is_spread and group[0].key in SPREAD_KEYS else ""),
                 resources=tuple(dict.fromkeys(name for result in group for name in result.resources)),
                 nodes=tuple(dict.fromkeys(node for result in group for node in result.nodes)),
                 is_spread=is_spread,

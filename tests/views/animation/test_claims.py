@@ -123,6 +123,11 @@ def test_command_is_captioned_with_what_it_did(line: str, expected: str) -> None
     assert not [event.text for frame in animation.frames for event in frame.events if "killed" in event.text]
 
 
+def test_probe_that_finds_a_running_resource_is_not_a_failure() -> None:
+    summary = animate(Session("tutorial"), *run_and_settle("kill -9 $(pidof pacemaker-controld)")).summary
+    assert "vip and httpd moved to node2" in summary
+
+
 def test_resource_that_leaves_a_healthy_node_has_not_failed_over() -> None:
     primitives = "".join(f"primitive {name} ocf:pacemaker:Dummy\n" for name in ("db", "app"))
     configure = f"property stonith-enabled=false\n{primitives}location home db 100: node3"
