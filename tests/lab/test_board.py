@@ -93,6 +93,14 @@ def test_move_button_skips_the_node_of_a_partly_running_group(board: Board) -> N
     assert board.view.toolbar._move.description == "Move to node2"
 
 
+def test_move_button_is_disabled_for_a_clone_that_runs_on_every_node(board: Board) -> None:
+    button = board.view.toolbar._move
+    board.controller.select("ping")
+    assert (button.disabled, button.tooltip) == (True, "clone_ping already runs on every node")
+    board.controller.select("httpd")
+    assert not button.disabled
+
+
 def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
     board.auto = False
     board.kill("httpd", "node1")

@@ -31,11 +31,16 @@ def find_kill_node(session: Session, resource: str) -> str | None:
     return next((target.node for target in promoted or targets), None)
 
 
-def choose_move_target(session: Session, resource: str) -> str:
-    """Return a node on which the resource does not run, preferring one that is online."""
-    definition, view, running = read_resources(session.world).get(resource), session.view(), session.running()
+def find_active_nodes(session: Session, resource: str) -> set[str]:
+    """Return the nodes on which the resource or any of its members runs."""
+    definition, running = read_resources(session.world).get(resource), session.running()
     names = [leaf.configured_id for leaf in definition.leaves()] if definition else [resource]
-    active = {node for name in names for node in running.get(name, ())}
+    return {node for name in names for node in running.get(name, ())}
+
+
+def choose_move_target(session: Session, resource: str) -> str:
+    """Return a node on which the resource does not run if there is one, preferring one that is online."""
+    active, view = find_active_nodes(session, resource), session.view()
     return min(session.nodes, key=lambda node: (node in active, view is None or view.nodes.get(node) != "online"))
 
 

@@ -12,7 +12,13 @@ from hasim.i18n import translate
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.kill_and_move_targets import choose_move_target, choose_resource, find_kill_node, list_movable
+from hasim.lab.model.kill_and_move_targets import (
+    choose_move_target,
+    choose_resource,
+    find_active_nodes,
+    find_kill_node,
+    list_movable,
+)
 from hasim.lab.widgets.base import ClickHandler, ObservingView, create_button, set_disabled, set_options, update_traits
 from hasim.replay.admin_node import read_resources
 from hasim.session import SessionError
@@ -142,7 +148,10 @@ class Toolbar(ObservingView):
         no_resource = "" if self._selected else translate("disabled.resource", lang)
         for control in (self._resource, self._cleanup):
             set_disabled(control, no_resource)
-        set_disabled(self._move, no_resource, tip=translate("toolbar.move.tip", lang))
+        moved = self._find_moved_resource()
+        is_everywhere = self._target in find_active_nodes(controller.session, moved)
+        no_target = translate("disabled.move", lang, resource=moved) if is_everywhere else ""
+        set_disabled(self._move, no_resource or no_target, tip=translate("toolbar.move.tip", lang))
         is_killable = find_kill_node(controller.session, self._selected) is not None
         no_process = "" if is_killable else translate("disabled.kill", lang, resource=self._selected)
         set_disabled(self._kill, no_resource or no_process)
