@@ -184,3 +184,12 @@ def test_index_shows_current_progress_when_reopened_or_brought_to_front(lab_page
     page.click(".lm-DockPanel-tabBar .lm-TabBar-tab:has-text('00-index')")
     page.wait_for_selector(".jp-OutputArea-output td:has-text('Lesson 8')")
     lab_page.save_screenshot("index")
+
+
+@pytest.mark.exhaustive
+def test_simulated_url_in_an_output_cannot_be_clicked(lab_page: LabPage) -> None:
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    lab_page.page.get_by_role("button", name="Start", exact=True).click()
+    lab_page.wait_for_board()
+    link = lab_page.run_cell("treacherous").locator("a[href='http://192.168.0.203/']")
+    assert link.evaluate("(element) => getComputedStyle(element).pointerEvents") == "none"

@@ -528,6 +528,8 @@
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
 .hasim-shell .jp-InputArea .cm-line span { color: inherit; font-weight: inherit; font-style: inherit; }
+/* JupyterLab links the URLs in an output, but a simulated address may belong to a real host. */
+.hasim-shell .jp-RenderedText pre a:any-link { color: inherit; pointer-events: none; }
 .hasim-unbroken { white-space: nowrap; }
 .hasim-withheld { display: none !important; }
 
