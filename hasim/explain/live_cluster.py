@@ -301,7 +301,7 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
     else:
         sentence = translate("actual_state.separate", lang, cause=obstacles[0].describe(lang))
         if any(key.startswith(MEMBERSHIP_CAUSES) for key in keys):
-            explanation = replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], lang))
+            explanation = replace(explanation, hidden_cause=join_sentences([explanation.hidden_cause, sentence], lang))
         else:
             explanation = replace(explanation, actual_state=join_sentences([explanation.actual_state, sentence], lang))
         explanation = replace(explanation, find_remedies=lambda: [*original.remedies, *fixes])

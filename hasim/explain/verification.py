@@ -134,7 +134,7 @@ class Verifier:
             if repairs := [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]:
                 steps = repairs[:1]  # What else is needed can be tried only after the repair.
             first, key = steps[0], tuple(steps)
-            is_shared = first.key.startswith("join.") and bool(first.crm)
+            is_shared = first.key.startswith("join.") and bool(first.crm) and first.key != "join.packaged"
             is_shared |= self._viewpoint is None and first.key in ("start-node", "power-on")
             if repairs:
                 known = prepared.get(group := (first.key, first.fields["resource"], first.fields["text"]))

@@ -17,7 +17,7 @@ from tests.explain.test_common_mistakes import APACHE, APP, DB, STATUS_CONF, UNI
         (APACHE, f"mv {STATUS_CONF} /tmp/saved", f"mv /tmp/saved {STATUS_CONF}", "404 Not Found"),
         (UNIT, "systemctl mask httpd", "systemctl unmask httpd", "is masked"),
         (APACHE, "echo Lisen 80 > /etc/httpd/conf.d/a.conf", "rm /etc/httpd/conf.d/a.conf", "Invalid command"),
-        (APACHE.replace("127.0.0.1", "192.168.0.50"), "true", "ip addr add 192.168.0.50/24 dev lo", "did not have"),
+        (APACHE.replace("127.0.0.1", "192.168.0.50"), "true", "ip addr add 192.168.0.50/24 dev ens33", "did not have"),
         (APACHE.replace(" op ", " testregex=absent op "), "true", f"rm {STATUS_CONF}", "did not match testregex"),
     ],
 )
