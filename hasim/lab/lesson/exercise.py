@@ -489,7 +489,9 @@ class ExercisePanel:
         # A ticket or an exam task states its own requirements, and needs the room for the terminal.
         is_permanent = self.feedback is FeedbackLevel.ALL and not self._is_incident
         if self.result is not None and self.feedback and (is_permanent or not self._is_outdated):
-            return render_checklist(self.result.goals, self._observations, self.lang)
+            # Without a Check button, the learner has not claimed to be done, so an unmet goal is neutral.
+            goals = [(text, (is_met or None) if self._is_live else is_met) for text, is_met in self.result.goals]
+            return render_checklist(goals, self._observations, self.lang)
         if not (is_permanent and isinstance(self.exercise, Task)):
             return ""
         return render_checklist([(goal.text.render(self.lang), None) for goal in self.exercise.goals], (), self.lang)

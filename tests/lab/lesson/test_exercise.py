@@ -26,7 +26,7 @@ def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:
     panel = exercise("failover/bring-back", lang=lang)
     assert (panel.card.html.count("○"), "check" in panel.card.actions) == (5, False)
     panel.board.controller.wait(1)
-    assert panel.card.html.count("✘") == 2
+    assert [panel.card.html.count(mark) for mark in "○✘"] == [2, 0]
     assert hint not in panel.card.html
     panel.card.click("next_hint")
     assert hint in panel.card.html
@@ -63,7 +63,9 @@ def test_board_does_not_reveal_setup(name: str) -> None:
     for key in ("terminal", "events", "inputs"):
         board.view.panels.open(key)
     panes = TerminalPanel(board.controller, "en").panes
-    assert [(pane.text, pane.state["history"]) for pane in panes] == [("", []), ("", [])]
+    assert [pane.state["history"] for pane in panes] == [[], []]
+    # The diagram also shows that a node is off.
+    assert [line for pane in panes for line in pane.text.splitlines() if "is not running" not in line] == []
     assert list(iter_event_rows(session)) == []
     assert find_last_equivalents(session) == ()
     assert "crm " not in render_history(session, "en")
