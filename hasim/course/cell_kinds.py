@@ -13,7 +13,7 @@ CARD_KINDS: Final = ("step", "question")
 _PATTERNS: Final[dict[CellKind, str]] = {
     "setup": r"from hasim\.lab import [\w, ]+(; (session, board = )?\w+\(.*\))?$",
     "step": r"your_turn\(.*\)$",
-    "exercise": r"(exercise|incident)\(\"[\w/-]+\"(, \w+=\w+)*\)$",
+    "exercise": r"(exercise|incident)\(\"[\w/-]+\"(, \w+=\w+)*\)$|on_call\(\)$",
     "question": r"%%predict ",
     "shell": r"%%(on|write) ",
 }

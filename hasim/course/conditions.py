@@ -512,9 +512,9 @@ class ConditionChecker:
         yield self._report(met, "ran" if met else "not_run")
 
     def check_answer(self, match: str | list[str], last: bool = False) -> Iterator[Finding]:
-        """Check that the answer file has the time and the groups of a match in the journals of the initial cluster."""
+        """Check that the answer has the time and the groups of a match in the journals of the initial cluster."""
         expected = log_answers.find_answer(self._session.initial_world, match, last).words
-        given = log_answers.read_answer(self._session.world)
+        given = log_answers.read_answer(self._session.history)
         met = log_answers.matches_answer(given, expected)
         key = "answer" if met else "wrong_answer" if len(given) == len(expected) else "answer_format"
         yield self._report(met, key, command=log_answers.format_template(len(expected)))

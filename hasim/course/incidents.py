@@ -98,12 +98,14 @@ class Incident:
 
     def collect_evidence(self, tools: str = "crm") -> list[Evidence]:
         """Run the revealing commands on a copy of the broken cluster, and return their relevant lines."""
-        evidence = [Evidence(self.answer.node, "journalctl", [self.answer.line])] if self.answer else []
+        evidence = []
         for item in list_items(self._variant.get("evidence", [])):
             node, command = item.get("at", self._home), select_variant(item["run"], tools=tools)
             result = Sandbox(self.start.world).run(node, command)
             lines = (result.stdout + result.stderr).splitlines()
             evidence.append(Evidence(node, command, [line for line in lines if re.search(item["match"], line)]))
+        if self.answer and not any(self.answer.line in lines for _, _, lines in evidence):
+            evidence.insert(0, Evidence(self.answer.node, "journalctl", [self.answer.line]))
         return evidence
 
     def measure_added_downtime(self, attempt: Session) -> float:

@@ -1,4 +1,4 @@
-"""Questions whose answer is in the logs. The learner answers by writing a few words to a file on any node."""
+"""Questions whose answer is in the logs. The learner answers with an ``echo`` command on any node."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ from typing import Final, NamedTuple
 from hasim.cluster.world import World
 from hasim.course.errors import ExerciseError
 from hasim.linux.programs.system.timespec import parse_log_time
+from hasim.replay.inputs import RunAction
+from hasim.replay.steps import Step
 
-ANSWER_PATH: Final = "/root/answer"
 _TOLERANCE_SECONDS: Final = 1
 """Several daemons log the same event, and the clock can tick between their messages."""
 _SECONDS_PER_DAY: Final = 86_400
@@ -58,7 +59,7 @@ def _list_stamps(lines: Sequence[tuple[str, str]]) -> set[str]:
 
 def format_command(words: Sequence[str]) -> str:
     """Return the command that gives an answer."""
-    return f"echo {' '.join(words)} > {ANSWER_PATH}"
+    return f"echo {' '.join(words)}"
 
 
 def format_template(count: int) -> str:
@@ -66,11 +67,16 @@ def format_template(count: int) -> str:
     return format_command(["HH:MM:SS", *["NAME"] * (count - 1)])
 
 
-def read_answer(world: World) -> list[str]:
-    """Return the words of the answer that was written last."""
-    files = [file for machine in world.machines.values() if (file := machine.find_file(ANSWER_PATH))]
-    text = str(max(files, key=lambda file: file.mtime).content) if files else ""
-    return text.replace(",", " ").split()
+def read_answer(history: Sequence[Step]) -> list[str]:
+    """Return the words of the last ``echo`` command that contains a time of day."""
+    for step in reversed(history):
+        action = step.input.action
+        if isinstance(action, RunAction) and (echo := re.match(r"\s*echo\s([^>]*)", action.line)):
+            # A redirected command prints nothing, but its arguments are still an answer.
+            words = (step.result.stdout or echo[1]).replace(",", " ").split()
+            if any(_parse_clock(word) is not None for word in words):
+                return words
+    return []
 
 
 def matches_answer(given: Sequence[str], expected: Sequence[str]) -> bool:

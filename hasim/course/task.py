@@ -24,6 +24,9 @@ from hasim.session import Session, SessionError
 if TYPE_CHECKING:
     from hasim.course.harm import Baseline
 
+_SENTENCE = re.compile(r"(?:“[^”]*”|「[^」]*」|`[^`]*`|.)+?(?:\. |。|$)", re.DOTALL)
+"""Matches a sentence. A period in a quoted command does not end it."""
+
 _LEARNER_ERRORS: Final = (LookupError, SessionError)
 """The errors of conditions that indicate a missing or stopped part of the learner's cluster."""
 
@@ -291,7 +294,7 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
         text = ""
         if not is_met:
             count = 2 if goal.examine(session, lang).trial else 1  # A test is described before its result.
-            text = "".join(re.split(r"(?<=\. )|(?<=。)", goal.explain(session, lang))[:count]).strip()
+            text = "".join(_SENTENCE.findall(goal.explain(session, lang))[:count]).strip()
         observations.append("" if any(text in earlier for earlier in observations) else text)
     return observations + [result.hint] * (len(result.goals) - len(task.goals))  # What else was harmed.
 

@@ -6,8 +6,11 @@ from typing import Any
 import pytest
 
 from hasim.course import Question, get_exercise, load_exercises
+from hasim.course.activity import build_task
 from hasim.course.feedback import explain_answer
 from hasim.course.question import KINDS, ClusterQuestion, describe_truth, is_correct, list_choices
+from hasim.course.schema import compile_activity
+from hasim.course.task import list_observations
 from hasim.i18n import LANGUAGES
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
@@ -147,3 +150,19 @@ def test_no_reason_is_given_without_a_running_cluster() -> None:
     after = simulate(before, *({"fault": "power-off", "node": node} for node in before.nodes), settle=False)
     assert explain_answer(ClusterQuestion("fail_count", "httpd", "node1"), "1", before, after, "en") == ""
     assert explain_answer(ClusterQuestion("where", "httpd"), "node1", before, after, "en") == "node1 is powered off."
+
+
+@pytest.mark.parametrize(
+    ("lang", "expected"),
+    [
+        ("en", "On node1, check the output of “. /etc/os-release; true”."),
+        ("ja", "node1 で「. /etc/os-release; true」の出力を確認してください。"),
+    ],
+)
+def test_observation_is_not_cut_inside_a_command(lang: str, expected: str) -> None:
+    probe = {"run": ". /etc/os-release; true", "on": "node1", "output": "missing"}
+    goal = {"text": "t", "hint": "Some advice.", "probe": probe}
+    table = {"title": "t", "text": "t", "setup": {"scenario": "tutorial"}, "solution": "true", "goals": [goal]}
+    task = build_task("test/quoted", compile_activity("test/quoted", table))
+    session = task.setup.create_session()
+    assert list_observations(task, session, task.evaluate(session, lang=lang), lang) == [expected]

@@ -27,8 +27,8 @@ def test_repair_alone_does_not_pass() -> None:
     attempt, repaired = open_incident()
     result = attempt.exercise.evaluate(repaired)
     assert [met for _, met in result.goals] == [True, False, True, True]
-    assert "`echo HH:MM:SS NAME > /root/answer`" in result.hint
-    assert "`echo HH:MM:SS NAME > /root/answer`" in attempt.exercise.text.render("ja")
+    assert "`echo HH:MM:SS NAME`" in result.hint
+    assert "`echo HH:MM:SS NAME`" in attempt.exercise.text.render("ja")
 
 
 TIME = "$(journalctl | grep -m 1 'active on 2' | cut -d ' ' -f 3)"
@@ -37,22 +37,30 @@ TIME = "$(journalctl | grep -m 1 'active on 2' | cut -d ' ' -f 3)"
 @pytest.mark.parametrize(
     ("line", "is_correct"),
     [
-        (f"echo {TIME} pe-error-0 > answer", True),
-        (f"echo $(ls /var/lib/pacemaker/pengine/pe-error-0*), {TIME} > answer", True),
-        (f"echo 00:00:00 x > answer; sleep 1; echo {TIME} pe-error-0 | ssh PEER tee answer", True),
-        (f"echo {TIME} pe-error-0 | ssh PEER tee answer; sleep 1; echo 00:00:00 x > answer", False),
-        (f"echo {TIME} pe-input-0 > answer", False),
-        (f"echo {TIME} > answer", False),
-        (f"echo {TIME} $(ls /var/lib/pacemaker/pengine) > answer", False),
-        ("echo $(date +%T) pe-error-0 > answer", False),
-        ("journalctl > answer", False),
-        ("mkdir answer", False),
+        (f"echo {TIME} pe-error-0", True),
+        (f"echo $(ls /var/lib/pacemaker/pengine/pe-error-0*), {TIME}", True),
+        (f"echo 00:00:00 x\necho {TIME} pe-error-0", True),
+        (f"echo {TIME} pe-error-0\necho $?\ndate", True),
+        (f"echo {TIME} pe-error-0\necho 00:00:00 x", False),
+        (f"echo {TIME} pe-input-0", False),
+        (f"echo {TIME}", False),
+        (f"echo {TIME} $(ls /var/lib/pacemaker/pengine)", False),
+        ("echo $(date +%T) pe-error-0", False),
+        ("echo $(journalctl)", False),
+        ("journalctl", False),
     ],
 )
 def test_only_the_exact_answer_is_accepted(line: str, is_correct: bool) -> None:
     attempt, repaired = open_incident()
-    run = {"at": attempt.values["home"], "run": line.replace("PEER", attempt.values["peer"])}
-    assert attempt.exercise.goals[1].is_met(simulate(repaired, run, settle=False)) is is_correct
+    runs = [{"at": attempt.values["home"], "run": command} for command in line.splitlines()]
+    assert attempt.exercise.goals[1].is_met(simulate(repaired, *runs, settle=False)) is is_correct
+
+
+def test_evidence_shows_the_line_of_the_answer_once() -> None:
+    incident = open_incident()[0].exercise.incident
+    assert incident
+    assert incident.answer
+    assert [line for _, _, lines in incident.collect_evidence() for line in lines].count(incident.answer.line) == 1
 
 
 def test_post_mortem_requires_a_question() -> None:

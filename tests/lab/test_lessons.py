@@ -147,3 +147,9 @@ def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str
             for choice in KINDS["downtime"].labels:
                 assert is_correct(choice, crm_seconds) == is_correct(choice, pcs_seconds)
     assert crm == pcs
+
+
+def test_incident_library_does_not_withhold_the_end_of_its_lesson() -> None:
+    """The page waits at the open card of any code cell other than an exercise."""
+    (library,) = (cell for cell in read("en", "15-incidents.ipynb")["cells"] if cell["id"] == "library")
+    assert library["metadata"] == {"hasim": {"kind": "exercise"}, "hasim_title": "On call"}

@@ -11,7 +11,7 @@ const PATTERNS: [CellKind, RegExp][] = [
     /^from hasim\.lab import [\w, ]+(; (session, board = start_lesson|show_progress|practice|short_test|open_sandbox|demo)\([\w"=, -]*\))?$/,
   ],
   ["step", /^your_turn\("[\w/-]+"\)$/],
-  ["exercise", /^(exercise|incident)\("[\w/-]+"(, \w+=\w+)*\)$/],
+  ["exercise", /^((exercise|incident)\("[\w/-]+"(, \w+=\w+)*\)|on_call\(\))$/],
   ["question", /^%%predict /],
   ["shell", /^%%(on|write) /],
 ];

@@ -53,6 +53,8 @@ def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) ->
         title = select_variant(source.get_table(cell.block, call[1]).get("title", ""), *edition)
         if "{" not in title:  # The page shows it on the cell's button, before a variant is chosen.
             data["metadata"]["hasim_title"] = title
+    elif cell.source == "on_call()":
+        data["metadata"]["hasim_title"] = translate("on_call.title", edition.lang)
     return data | {"cell_type": "code", "execution_count": None, "outputs": []}
 
 
