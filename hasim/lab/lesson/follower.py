@@ -349,7 +349,8 @@ class LessonFollower:
         if controller.branches.name != main and main in controller.branches.names:
             experiment = controller.branches.name
             controller.switch_branch(main)
-        has_only_waited = progress.has_only_waited(index, board.session)
+        # A reader who starts in the middle of the lesson has nothing that the reset would replace.
+        has_only_waited = any(progress.has_only_waited(cell, board.session) for cell in (opening + 1, index))
         if not (experiment and progress.can_continue(index, board.session)):
             if progress.has_own_work(board.session):
                 name = keep_experiment(controller)

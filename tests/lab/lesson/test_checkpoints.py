@@ -81,6 +81,12 @@ def test_skipping_and_repeating_cells_creates_no_branch(lesson: LessonKernel) ->
     assert lesson.board.controller.branches.names == ("main",)
 
 
+def test_starting_in_the_middle_causes_no_notice() -> None:
+    with open_kernel(FAILOVER) as lesson:
+        assert NOTICE not in lesson.run("start", "kill-3")
+        assert get_fail_counts(lesson.session) == {"node1": 3}
+
+
 @pytest.mark.parametrize("cell_id", ["kill-3", "added"])
 def test_edited_or_added_cell_runs_on_current_cluster(lesson: LessonKernel, cell_id: str) -> None:
     lesson.board.cleanup("httpd")
