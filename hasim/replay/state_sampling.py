@@ -38,6 +38,7 @@ from hasim.cluster.status.service_availability import (
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.linux.machine import Machine
+from hasim.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.replay.inputs import RunAction
 from hasim.replay.node_states import NodeStateReader
 from hasim.replay.steps import Step, apply_input
@@ -110,7 +111,7 @@ class StateSampler:
         for node, machine in world.machines.items():
             state, running = self._inspect(machine)
             devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
-            activity[node] = state._replace(serving=state.serving | devices)
+            activity[node] = state._replace(serving=(state.serving | devices) - _find_diskless(world, node, catalog))
             workers.update({(name, node): True for name in sorted((state.serving & servers) - running)})
             for name in sorted(running | devices):
                 role = "Promoted" if name in state.promoted else "Unpromoted"
@@ -178,6 +179,19 @@ class StateSampler:
             running = frozenset(part.id for part in serving if part.is_running(machine))
         self._machines[machine.name] = machine, activity, running
         return activity, running
+
+
+def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfiguration) -> set[str]:
+    """Return the primitives that cannot serve data on a node, because it has lost the connection to their disk."""
+    if not world.storage.lost:
+        return set()
+    sim = Simulation(world) if isinstance(world, World) else world
+    devices = {part.id: part.instances[0].get("device", "") for part in catalog.parts}
+    return {
+        name
+        for name, device in devices.items()
+        if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device))
+    }
 
 
 def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:

@@ -25,3 +25,15 @@ def test_events_and_scores_keep_dtypes_without_cluster() -> None:
         assert empty.empty
         assert not filled.empty
         assert empty.dtypes.equals(filled.dtypes)
+
+
+def test_downtime_includes_lost_disk_that_no_monitor_detects() -> None:
+    session = Session("two-servers")
+    session.run("node1", "mkdir -p /srv/web; mkfs.xfs /dev/sdb1; crm configure property stonith-enabled=false")
+    session.run("node1", "crm configure primitive fs Filesystem params device=/dev/sdb1 directory=/srv/web fstype=xfs")
+    session.settle()
+    session.fault("disk-lost", node="node1", disk="/dev/sdb")
+    session.wait(600)
+    session.fault("disk-found", node="node1", disk="/dev/sdb")
+    session.wait(5)
+    assert (session.running()["fs"], session.downtime("fs").seconds.tolist()) == (["node1"], [600])
