@@ -8,17 +8,26 @@ attempt has changed what they test.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from functools import cache
 from posixpath import basename, dirname
 from typing import Final
 
+from hasim.cluster.corosync.conf import PATH, ConfError, CorosyncConf, read_conf
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import read_statuses
+from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord
 from hasim.cluster.world import World
 from hasim.course.conditions import Finding
 from hasim.course.damage import compare_files
-from hasim.course.harm import Baseline, Harm, apply_inputs
-from hasim.course.survey import Aspect, Survey
+from hasim.course.harm import Baseline, Harm, apply_inputs, describe_harm
+from hasim.course.predicates import has_rebooted
+from hasim.course.solutions import is_wait
+from hasim.course.survey import Aspect, Survey, read_corosync
+from hasim.explain.hazards.machines import find_corosync_hazards
+from hasim.i18n import join_sentences, translate
+from hasim.replay.sandbox import simulate
+from hasim.session import Session, SessionError, Step
 
 _ACTIVITY_KINDS: Final = ("online", "running", "served", "devices_running", "replication")
 """What depends on which of several equivalent faults the learner has chosen."""
@@ -26,6 +35,8 @@ _MACHINE_KINDS: Final = ("page", "unit", "selinux", "disk_name")
 """What only a running machine has."""
 _GAINED_KINDS: Final = ("allowed", "running", "served")
 """What the attempt must reach if the solution does, even if the start lacks it."""
+_FENCING_KINDS: Final = ("fence_monitor", "fence_action")
+"""What fencing must have if the attempt sets it up."""
 _OWN_AGENTS: Final = "/usr/lib/ocf/resource.d/local/"
 _CIB_PATH: Final = "/var/lib/pacemaker/cib/cib.xml"
 _FENCING_SECONDS: Final = 60
@@ -94,6 +105,7 @@ class StepBaseline(Baseline):
             if aspect.kind in _GAINED_KINDS
             and (aspect.kind == "served" or Aspect("resource", aspect.name) in attempt.qualities)
         }
+        gained |= {aspect for aspect in attempt.qualities if aspect.kind in _FENCING_KINDS}
         yield from self._find_losses(attempt, self._present, gained)
         yield from compare_files(attempt.world, solved.world, start.world, start.world)
         if _has_saved_cib(solved.world) and not _has_saved_cib(attempt.world):
@@ -124,12 +136,84 @@ class StepBaseline(Baseline):
         return aspect.kind == "program" and aspect.name.startswith(_OWN_AGENTS)
 
     def _examine_reboot(self, present: Survey, lang: str) -> Finding:
-        # A step that takes nodes out of service may also keep them from rejoining.
-        is_in_service = not self._injects_fault and read_statuses(self._solved.world)
-        if not (is_in_service and _has_own_files(present.world, self._solved.world)):
+        if not _has_own_files(present.world, self._solved.world):
             return Finding(True)
-        finding = super()._examine_reboot(present, lang)
+        if not self._injects_fault and read_statuses(self._solved.world):
+            finding = super()._examine_reboot(present, lang)
+        else:  # A step that takes nodes out of service may keep them from rejoining, so a reboot proves nothing.
+            text = next(self._describe_boot_harm(present, lang), "")
+            finding = Finding(not text, text)
         return finding if finding.met or self._is_solved() else Finding(True)
+
+    def _describe_boot_harm(self, attempt: Survey, lang: str) -> Iterator[str]:
+        """Describe the harm that the files of each node would do at its next boot."""
+        for node in attempt.world.nodes:
+            unit = Aspect("unit", "pacemaker.service", node)
+            if attempt.qualities.get(unit) is False and all(each.qualities.get(unit) for each in self._present):
+                yield translate("harm.boot", lang, node=node)
+            own, *others = (_read_saved_conf(each.world, node) for each in (attempt, *self._present))
+            if len(references := [conf for conf in others if conf]) < len(others):
+                continue
+            if own is None:
+                yield translate("harm.corosync_conf", lang, node=node)
+                continue
+            qualities = dict(read_corosync([own]))
+            harms: list[Harm] = [key for key, value in read_corosync(references) if qualities.get(key, 0) < value]
+            known = {hazard.key for hazard in find_corosync_hazards(references)}
+            harms += [hazard for hazard in find_corosync_hazards([own]) if hazard.key not in known]
+            for harm in harms:
+                yield join_sentences([translate("harm.saved", lang, node=node), describe_harm(harm, lang)], lang)
+
+
+def examine_crashes(attempt: Session, solved: Session, meets_goals: Callable[[Session], bool], lang: str) -> Finding:
+    """Return whether an attempt also meets the goals without the inputs that made a node or a cluster daemon fail.
+
+    A failure that only tests the result is therefore accepted, and so is any failure if the solution causes one or
+    reboots a node.
+    """
+    crashes = _find_crashes(attempt.history)
+    if not crashes or _find_crashes(solved.history):
+        return Finding(True)
+    if any(has_rebooted(solved, node) for node in solved.nodes) or not meets_goals(solved):
+        return Finding(True)
+    start = attempt.fork()
+    start.reset()
+    inputs = (step.input.to_json() for index, step in enumerate(attempt.history) if index not in crashes)
+    with suppress(SessionError):  # A later input needs the failure.
+        if not meets_goals(simulate(start, *inputs)):
+            return Finding(False, translate("harm.crashed", lang, node=crashes[min(crashes)]))
+    return Finding(True)
+
+
+def _find_crashes(history: Sequence[Step]) -> dict[int, str]:
+    """Return the node that each input made fail, by the index of the input.
+
+    Fencing takes a while. It is attributed to the last fault or, if there was none, to the last input.
+    """
+    crashes: dict[int, str] = {}
+    last_input, last_fault = None, None
+    for index, step in enumerate(history):
+        if not is_wait(step.input.to_json()):
+            last_input = index
+        for record in step.records:
+            match record:
+                case FaultRecord(fault="power-off" | "crash" | "broken") | KillRecord(pid=None) if record.node:
+                    if index == last_input:  # Otherwise, it is a consequence.
+                        crashes[index], last_fault = record.node, index
+                case FaultRecord(fault="cut" | "unplug"):
+                    last_fault = index
+                case FenceSuccessRecord() if (cause := last_input if last_fault is None else last_fault) is not None:
+                    crashes[cause] = record.target
+    return crashes
+
+
+def _read_saved_conf(world: World, node: str) -> CorosyncConf | None:
+    """Return the configuration that Corosync would start with, or None if it is missing or invalid."""
+    machine = world.machines[node]
+    with suppress(ConfError):
+        if file := machine.find_file(PATH):
+            return read_conf(str(file.content), machine.dialect)
+    return None
 
 
 def _has_saved_cib(world: World) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import cached_property, reduce
 from itertools import combinations, permutations, product
 from typing import Any, Final, NamedTuple
@@ -13,6 +13,7 @@ from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.agents.pgsql import DEFAULT_PGDATA
+from hasim.cluster.corosync.conf import CorosyncConf
 from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
@@ -174,14 +175,9 @@ class Survey:
         return [*setup, cluster.options.values.get("stonith-watchdog-timeout")]
 
     def _read_corosync(self) -> Iterator[Quality]:
-        if not (confs := [member.conf for member in self._members]):
-            return
-        if all(conf.cipher != "none" for conf in confs):
-            yield Aspect("encryption"), True
-        yield Aspect("wait_for_all"), all(conf.wait_for_all or conf.device for conf in confs)
-        yield Aspect("votes"), min(member.expected for member in self._members)
-        yield Aspect("logging"), all(conf.logfile for conf in confs)
-        yield Aspect("links"), min(conf.links for conf in confs)
+        if self._members:
+            yield from read_corosync([member.conf for member in self._members])
+            yield Aspect("votes"), min(member.expected for member in self._members)
 
     def _read_resources(self) -> Iterator[Quality]:
         for name, leaf in self._services.items():
@@ -363,6 +359,15 @@ class Survey:
             data = get_parameters(leaf).get("pgdata", DEFAULT_PGDATA)
             if leaf.type == "pgsql" and postgres.list_standbys(sim, machine.name, data):
                 yield Aspect("replication", name), True
+
+
+def read_corosync(confs: Sequence[CorosyncConf]) -> Iterator[Quality]:
+    """Yield the qualities that the Corosync configurations of one or more nodes have in common."""
+    if all(conf.cipher != "none" for conf in confs):
+        yield Aspect("encryption"), True
+    yield Aspect("wait_for_all"), all(conf.wait_for_all or conf.device for conf in confs)
+    yield Aspect("logging"), all(conf.logfile for conf in confs)
+    yield Aspect("links"), min(conf.links for conf in confs)
 
 
 def _remove_node_attributes(cib: Cib) -> Cib:

@@ -23,6 +23,7 @@ from hasim.session import Session, SessionError
 
 if TYPE_CHECKING:
     from hasim.course.harm import Baseline
+    from hasim.course.step_harm import StepBaseline
 
 _SENTENCE = re.compile(r"(?:“[^”]*”|「[^」]*」|`[^`]*`|.)+?(?:\. |。|$)", re.DOTALL)
 """Matches a sentence. A period in a quoted command does not end it."""
@@ -163,6 +164,7 @@ class Task:
     misconceptions: tuple[Misconception, ...] = ()
     incident: Incident | None = None
     _baselines: list[tuple[World, Baseline]] = field(default_factory=list, init=False, compare=False)
+    _step_baselines: list[tuple[World, StepBaseline, Session]] = field(default_factory=list, init=False, compare=False)
 
     def __repr__(self) -> str:
         return f"<Task {self.name!r}>"
@@ -260,7 +262,7 @@ class Task:
         return self._baselines[0][1].examine(session.world, lang)
 
     def _examine_step_harm(self, session: Session, lang: str) -> Finding:
-        from hasim.course.step_harm import StepBaseline
+        from hasim.course.step_harm import StepBaseline, examine_crashes
 
         if "solution" not in self.variant:  # There is nothing to compare the attempt with.
             return Finding(True)
@@ -271,16 +273,21 @@ class Task:
             a.items() >= b.items() for a, b in zip(applied, commands, strict=False)
         ):
             return Finding(True)  # The attempt is the solution.
-        if not self._baselines or self._baselines[0][0] is not session.initial_world:
+        if not self._step_baselines or self._step_baselines[0][0] is not session.initial_world:
             start = session.fork()
             start.reset()
             solved = start
             with suppress(SessionError):  # An input does not fit the learner's cluster.
                 solved = simulate(start, *solution)
-            goals = [replace(goal) for goal in self.goals]  # The copies leave the attempt's results cached.
-            baseline = StepBaseline(start.world, solved.world, lambda: all(goal.is_met(solved) for goal in goals))
-            self._baselines[:] = [(start.world, baseline)]
-        return self._baselines[0][1].examine(session.world, lang)
+            baseline = StepBaseline(start.world, solved.world, partial(self._meets_goals, solved))
+            self._step_baselines[:] = [(start.world, baseline, solved)]
+        _, baseline, solved = self._step_baselines[0]
+        finding = baseline.examine(session.world, lang)
+        return examine_crashes(session, solved, self._meets_goals, lang) if finding.met else finding
+
+    def _meets_goals(self, session: Session) -> bool:
+        # The copies leave the attempt's results cached.
+        return all(replace(goal).is_met(session) for goal in self.goals)
 
     def evaluate_since(self, session: Session, since: int) -> ExerciseResult:
         """Evaluate a step that began when the history of `session` had the length `since`."""

@@ -8,6 +8,7 @@ from functools import lru_cache
 from itertools import product
 from typing import Final
 
+from hasim.cluster.corosync.conf import CorosyncConf
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
@@ -60,12 +61,12 @@ def find_machine_hazards(world: World, cluster: WorkingSet | None) -> Iterator[C
         yield build_hazard("msgwait")
     if any(disk.times.msgwait > 2 * MAX_DETECTION_SECONDS for disk in world.disks.values()):
         yield build_hazard("slow_sbd")
-    yield from _find_corosync_hazards(world, machines)
-
-
-def _find_corosync_hazards(world: World, machines: Sequence[Machine]) -> Iterator[ConfigError]:
     stacks = (world.stacks.get(machine.name) for machine in machines)
-    confs = [stack.corosync.conf for stack in stacks if stack and stack.corosync]
+    yield from find_corosync_hazards([stack.corosync.conf for stack in stacks if stack and stack.corosync])
+
+
+def find_corosync_hazards(confs: Sequence[CorosyncConf]) -> Iterator[ConfigError]:
+    """Yield the hazards of the Corosync configurations of some nodes."""
     for conf in confs:
         if conf.token + conf.consensus > MAX_DETECTION_SECONDS * 1000:
             yield build_hazard("slow_token")
