@@ -181,6 +181,8 @@ def _list_symptoms(session: Session, slip: Slip) -> set[str]:
     for step in session.history:
         if isinstance(action := step.input.action, RunAction):
             is_error = step.result.stderr and (step.result.exit or "| tail" in action.line)
+            # A node that fences itself closes the connection, although the command has worked.
+            is_error = is_error and not ("fence" in action.line and "closed by remote host" in step.result.stderr)
             if not is_error:
                 succeeded.add(action.line)
             is_in_place = (slip.kind == "twice" and action.line in succeeded) or ALREADY.search(step.result.stderr)
