@@ -41,7 +41,7 @@ def settle(sim: Simulation) -> bool:
         due = sim.peek_time()
         if due is None:
             return True
-        was_idle = was_idle or (due > halfway and _is_only_monitoring(sim))
+        was_idle = was_idle or (due > halfway and is_only_monitoring(sim))
         if due > started_at + SETTLE_TIMEOUT_MS:
             sim.run_until(started_at + SETTLE_TIMEOUT_MS)
             # An idle cluster also reaches the time limit if a monitor interval exceeds it or slow monitors always
@@ -56,7 +56,7 @@ def is_busy(sim: Simulation) -> bool:
     return sim.has_pending(BACKGROUND_EVENTS) or any(systemd.is_busy(sim, node) for node in sim.machines)
 
 
-def _is_only_monitoring(sim: Simulation) -> bool:
+def is_only_monitoring(sim: Simulation) -> bool:
     """Return whether recurring monitors are the only activity."""
     executors = (stack.executor for stack in sim.stacks.values() if stack.executor is not None)
     monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}

@@ -201,9 +201,10 @@ class _Explainer:
     def _explain_promoted(self, node: str) -> Iterator[str]:
         search, promoted = self._search(node), measurements.list_promoted_nodes(self.after, self.resource)
         leaf, self.actual = self._find_leaf(search, node), self.after.running().get(self.resource, [])
-        if node not in self.actual:
+        is_promotable = leaf.in_clone and leaf.in_clone.promotable
+        if node not in self.actual and (is_promotable or self.question.kind == "role"):
             yield from self._explain_where(node)
-        elif not (leaf.in_clone and leaf.in_clone.promotable):
+        elif not is_promotable:
             yield self._say("not_promotable")
         elif node not in promoted and (causes := list(search.find_blockers(leaf, promoted=True))):
             yield self._say("not_promoted", node=node, causes=self._join(causes[:1]))

@@ -117,7 +117,9 @@ def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]
             yield name, "software"
         else:
             is_new = corosync is not None and not (corosync.ring[1] and stack.corosync.ring[1])
-            yield name, "joining" if is_new or can_communicate(Simulation(world), node, name) else "network"
+            # One member that cannot reach the node is enough to keep it out.
+            is_reachable = all(can_communicate(Simulation(world), member, name) for member in corosync.members)
+            yield name, "joining" if is_new or is_reachable else "network"
 
 
 def _count_votes(world: World, node: str) -> QuorumVotes | None:

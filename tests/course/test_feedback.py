@@ -166,3 +166,16 @@ def test_observation_is_not_cut_inside_a_command(lang: str, expected: str) -> No
     task = build_task("test/quoted", compile_activity("test/quoted", table))
     session = task.setup.create_session()
     assert list_observations(task, session, task.evaluate(session, lang=lang), lang) == [expected]
+
+
+def test_primitive_is_not_promoted_because_it_is_not_promotable() -> None:
+    before, after = play("kill")
+    reason = explain_answer(ClusterQuestion("promoted", "httpd"), "node2", before, after, "en")
+    assert reason.startswith("httpd is not a promotable clone")
+
+
+def test_node_that_one_member_cannot_reach_is_not_said_to_be_joining() -> None:
+    before = Session(**CLUSTERS["trio"])
+    after = simulate(before, {"fault": "cut", "between": ["node2", "node3"]})
+    reason = explain_answer(ClusterQuestion("highest_score", "db"), "node3", before, after, "en")
+    assert "network partition" in reason

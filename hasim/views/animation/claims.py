@@ -1,4 +1,4 @@
-"""The claims that a claim consists of, before they are formatted as text."""
+"""The claims that a caption consists of, before they are formatted as text."""
 
 from __future__ import annotations
 
@@ -14,6 +14,16 @@ CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
 START_KEYS: Final = ("started", "restarted", "failed_over", "moved", "also_started", "migrated")
 SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
 """The caption keys for events that cause a node to leave the cluster cleanly."""
+STATE_KEYS: Final = (
+    "result.running",
+    "result.inactive",
+    "result.undetected",
+    "result.blocked",
+    "result.awaiting_fencing",
+    "result.split_brain",
+    "result.multiple_active",
+)
+"""The key prefixes of the results that may be older than the stated causes, and so must not read as a change."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -22,7 +23,11 @@ def find_last_episode(narrative: Narrative) -> Narrative:
     """
     start, has_reacted = 0, False
     for index, claim in enumerate(narrative.claims):
-        if claim.priority == CAUSE and has_reacted and _is_idle(narrative, claim):
+        if (
+            has_reacted
+            and _is_cause(narrative.claims[start:index], narrative.claims[index:])
+            and _is_idle(narrative, claim)
+        ):
             start, has_reacted = index, False
         elif claim.key.startswith(RECOVERY_KEYS) and not any(map(narrative.context.is_background, claim.resources)):
             has_reacted = True
@@ -35,6 +40,14 @@ def find_last_episode(narrative: Narrative) -> Narrative:
         before = replay_snapshots(before, steps[cause.step].input, ends[-1:]).get(ends[-1], before)
     claims = narrative.claims[start:]
     return replace(narrative, before=before, steps=steps[cause.step :], claims=claims, first=build_cluster_view(before))
+
+
+def _is_cause(earlier: Sequence[Claim], rest: Sequence[Claim]) -> bool:
+    """Return whether `rest` begins with an input, or with an episode's first attribute change that leads to a stop."""
+    if rest[0].key != "attribute":
+        return rest[0].priority == CAUSE
+    following = next((claim.key for claim in rest if claim.key != "attribute"), "")
+    return following == "stops" and all(claim.key != "attribute" for claim in earlier)
 
 
 def _is_idle(narrative: Narrative, cause: Claim) -> bool:

@@ -12,7 +12,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
-from hasim.cluster import World
+from hasim.cluster import Simulation, World
+from hasim.cluster.settle import is_only_monitoring
 from hasim.i18n import join_sentences
 from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
@@ -89,7 +90,13 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     causes, results, is_abridged = _list_causes(episode), list_results(episode, narrative), episode is not narrative
     if not causes and not results:
         return Headline("", (), ())
+    has_input = any(claim.priority == CAUSE for claim in episode.claims)
+    if has_input and not is_abridged and not is_only_monitoring(Simulation(narrative.before)):
+        # The cluster was still reacting to something else, which may be the real cause.
+        results = [restate_start(result) for result in results]
     impact, candidates = find_client_impact(narrative, with_downtime=not is_abridged), []
+    if impact and impact.key == "impact.down" and not results and not ((old := narrative.first.client) and old.served):
+        impact = None  # Next to the causes alone, an older outage would read as their result.
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
     for across_nodes, max_names in ((False, MAX_NAMES), (True, MAX_NAMES), (True, 2), (True, 1)):
         merged = merge_results(results, across_nodes=across_nodes)

@@ -150,7 +150,8 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
             yield make("result.single", RESULT, nodes=nodes)
         elif own_starts or nodes != old_nodes:
             start_key = "started" if old_key == "result.inactive" else _name_start(own_starts, nodes == old_nodes)
-            yield make(start_key, RESULT, nodes=nodes)
+            is_elsewhere = old_key == "running" and nodes != old_nodes
+            yield make("started" if start_key == "restarted" and is_elsewhere else start_key, RESULT, nodes=nodes)
 
 
 def _name_start(starts: Sequence[Claim], is_same_node: bool) -> str:

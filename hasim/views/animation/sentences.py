@@ -8,7 +8,7 @@ from typing import Final
 
 from hasim.i18n import get_template, join_sentences, translate
 from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.claims import Claim
+from hasim.views.animation.claims import STATE_KEYS, Claim
 
 MAX_WIDTH: Final = 128
 """The length of two lines in a narrow panel, in half-width characters."""
@@ -42,7 +42,8 @@ def format_sentence(
     groups: list[list[str]] = []
     previous = None
     for number, claim in enumerate(claims, 1):
-        clause = _complete_clause(claim.format(context, lang), lang, is_last=number == len(claims), remark=remark)
+        ending = "continued" if number < len(claims) else "state" if claim.key.startswith(STATE_KEYS) else "final"
+        clause = _complete_clause(claim.format(context, lang), lang, ending, remark if number == len(claims) else "")
         template = get_template(f"caption.{claim.key}", lang)
         field = "what" if claim.resources else "node"
         prefix = translate("caption.clause.subject", lang, subject=claim.format_fields(context, lang)[field])
@@ -59,14 +60,12 @@ def format_sentence(
     return CJK_SPACE.sub("", translate("caption.abridged", lang, text=text) if is_abridged else text)
 
 
-def _complete_clause(clause: str, lang: str, *, is_last: bool, remark: str) -> str:
+def _complete_clause(clause: str, lang: str, ending: str, remark: str) -> str:
     """Add the ending to a clause unless it is a complete sentence."""
     if clause.endswith(translate("sentence.end", lang)):
         return clause
     stem, _, note = clause.partition("|")
-    if is_last:
-        return translate("caption.clause.final", lang, stem=stem, remark=note + remark)
-    return translate("caption.clause.continued", lang, stem=stem, remark=note)
+    return translate(f"caption.clause.{ending}", lang, stem=stem, remark=note + remark)
 
 
 def _join(clauses: Sequence[str], last_key: str, lang: str) -> str:

@@ -173,3 +173,37 @@ def test_change_of_viewpoint_is_not_a_configuration_change() -> None:
     session.settle()
     frames = animate(session, {"at": "node1", "run": "systemctl stop pacemaker"}).frames
     assert [event.text for frame in frames for event in frame.events if "batch-limit" in event.text] == []
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("pkill -9 httpd; sleep 30; crm node standby node2", "httpd は node1 で稼働中です。"),
+        ("crm resource stop httpd; sleep 20; crm node standby node2", "httpd は停止中です（サービス停止中）。"),
+    ],
+)
+def test_result_of_an_earlier_episode_is_a_state_in_japanese(line: str, expected: str) -> None:
+    assert animate(Session("tutorial"), *run_and_settle(line), lang="ja").summary.endswith(expected)
+
+
+def test_reaction_in_progress_is_not_credited_to_a_later_input() -> None:
+    session = Session("tutorial")
+    animate(session, {"fault": "power-off", "node": "node1"}, {"wait": 0.5})
+    summary = animate(session, *run_and_settle("crm_attribute -n batch-limit -v 5", "node2")).summary
+    assert "vip and httpd are running on node2" in summary
+
+
+def test_resource_on_a_new_node_has_not_restarted() -> None:
+    session = start_session("tutorial 2.1")
+    session.settle()
+    summary = animate(session, *run_and_settle("ip link set ens33 down", "node2")).summary
+    assert "restarted" not in summary
+
+
+def test_late_effect_of_a_lost_gateway_is_not_blamed_on_a_recovered_failure() -> None:
+    session = start_session("four 2.1")
+    session.settle()
+    animate(session, {"fault": "host-down", "host": "192.168.0.1"}, {"wait": 2.5})
+    summary = animate(session, *run_and_settle("pkill -9 httpd")).summary
+    assert summary.startswith("After earlier events, default_ping_set")
+    assert "website" not in animate(session, *run_and_settle("kill -9 $(pidof pacemaker-based)", "node2")).summary
