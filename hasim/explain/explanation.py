@@ -233,9 +233,9 @@ class Explanation:
 
     @property
     def details(self) -> list[str]:
-        """The warnings that `cause` omits, followed by the notes."""
+        """The warnings and the notes that `cause` omits."""
         cause = self.cause
-        return list(dict.fromkeys([*(text for text in self.warnings if text not in cause), *self.notes]))
+        return list(dict.fromkeys(text for text in (*self.warnings, *self.notes) if text not in cause))
 
     def _describe_situation(self) -> str:
         lang = self.lang

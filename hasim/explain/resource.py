@@ -283,17 +283,18 @@ class ResourceExplainer:
             return Explanation(status.leaf.name, "removed", lang=lang)
         causes, is_proven = self.find_causes()
         nodes = status.state.planned if status.situation in ("waiting", "unpromoted") else status.state.current
-        fields = {"nodes": format_list(list(nodes), lang)}
+        fields = {"nodes": format_list(self._list_affected(nodes), lang)}
         situation = status.situation if causes else f"{status.situation}.unknown"
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
             causes = self._find_cycle() or causes
         cycle = [cause for cause in causes if cause.key == "ordering-cycle"]
         if situation == "instance" and status.leaf.active_on:
-            situation, fields = (
-                "instance.stops",
-                {"nodes": format_list([node.name for node in status.leaf.active_on], lang)},
+            hosts = [node.name for node in status.leaf.active_on]
+            situation = (
+                "stopping.impossible" if causes and self._facts.fencing.keys() >= set(hosts) else "instance.stops"
             )
+            fields = {"nodes": format_list(hosts, lang)}
         is_certain = any(not cause.nodes and not cause.is_uncertain for cause in causes)
         if not is_certain and any(cause.is_uncertain for cause in causes):
             situation = "undetermined.promotion" if status.situation == "unpromoted" else "undetermined"
@@ -309,6 +310,13 @@ class ResourceExplainer:
             find_evidence=lambda: evidence.find_lines(causes, lang),
             find_remedies=lambda: self.find_remedies(causes) or list_single_remedies(cycle, self._scheduler.cib, lang),
         )
+
+    def _list_affected(self, nodes: Iterable[str]) -> list[str]:
+        """Omit the nodes of the managed instances if only some instances of a clone are unmanaged."""
+        name = self._status.leaf.configured_id
+        leaves = (leaf for leaf in self._decision.cluster.leaves() if leaf.configured_id == name)
+        unmanaged = {node.name for leaf in leaves if not leaf.managed for node in leaf.active_on}
+        return [node for node in nodes if self._status.situation != "unmanaged" or node in unmanaged] or list(nodes)
 
     def _find_cycle(self) -> list[Cause]:
         """Return the ordering cycle that keeps a planned stop from running, if any."""

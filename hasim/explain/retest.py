@@ -6,9 +6,11 @@ import re
 from dataclasses import dataclass, replace
 
 from hasim.cib.duration import parse_duration
+from hasim.cluster.agents import ocf
 from hasim.cluster.observation import Observation
 from hasim.cluster.status.cluster_status import unpack_cached
 from hasim.cluster.status.http_client import ADDRESS_AGENTS
+from hasim.cluster.status.records import OperationResultRecord
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
@@ -20,6 +22,8 @@ from hasim.explain.trial import Trial, TrialStep, run_trial
 
 GENEROUS_TIMEOUT_S = 120
 """The least timeout with which an operation that timed out is tried again."""
+_PROBE_ERROR = ("monitor", 0, ocf.ERROR, 0)
+"""The operation, interval, exit status, and execution status of a probe that returns a generic error."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +55,8 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
         steps.append(TrialStep(viewpoint.node, f"crm_standby --node {node} --update on"))
     trial = run_trial(world, steps)
     result = _judge_trial(trial, leaf, node, must_stop=must_stop)
-    for failed in trial.list_failures(resource, node)[:1] if result and result.error is None else ():
+    decisive = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
+    for failed in decisive[:1] if result and result.error is None else ():
         operation = leaf.operation_by_key.get((failed.operation, failed.interval))
         if failed.status == TIMED_OUT and operation is not None:
             old = operation.get("timeout")
@@ -63,9 +68,19 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
     return result
 
 
+def _list_decisive_failures(trial: Trial, resource: str, node: str, *, must_stop: bool) -> list[OperationResultRecord]:
+    """Return the failures that decide a retest. After a failed stop, a probe may only trip over what the stop left."""
+    failures = trial.list_failures(resource, node)
+    return [
+        item
+        for item in failures
+        if not (must_stop and (item.operation, item.interval, item.rc, item.status) == _PROBE_ERROR)
+    ]
+
+
 def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -> Retest | None:
     name, world = leaf.configured_id, trial.world
-    if (failed := next(iter(trial.list_failures(name, node)), None)) is None:
+    if (failed := next(iter(_list_decisive_failures(trial, name, node, must_stop=must_stop)), None)) is None:
         done = {
             item.operation for item in trial.list_results(name, node) if item.interval or item.operation != "monitor"
         }
@@ -79,6 +94,8 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
         key, text, error = "repair.bind", provider, Observation("bind", provider)
     elif error and error.kind.startswith("status."):
         key = "repair.status"
+    elif error and error.kind == "subnet":
+        key = "repair.subnet"
     elif failed.rc == NOT_INSTALLED:
         key = "install.manually"
     else:

@@ -314,6 +314,8 @@ class Verifier:
         if explanation.primitive and explanation.is_problem:
             if any(key == "ordering-cycle" for key, _ in addressed):  # The goal may be a stop.
                 return all(key != "ordering-cycle" for key, _ in remaining)
+            if explanation.situation == "blocked" and after and after.cause_keys == {"target-role"}:
+                return after.situation == "stopped"  # The stop that was requested has succeeded.
             return after is not None and _is_working(after, trial)
         fixes = [(change.key, change.fields) for change in remedy.changes]
         if any(fix in _list_fixes(trial.world) for fix in fixes):

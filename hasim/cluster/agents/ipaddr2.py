@@ -10,6 +10,7 @@ from hasim.cib import is_number
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
+from hasim.cluster.observation import Observation
 from hasim.linux.events import NetworkChanged
 from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
 
@@ -134,7 +135,10 @@ class IPaddr2(ResourceAgent):
         is_removable = call.request.operation == "stop" and self._find_holder(call.machine, call.parameters)
         if is_removable or _find_route(call.machine, call.parameters):
             return None
-        return ActionResult(ERROR, LOOKUP_FAILED, PROBE_MS, log=("ERROR: Unable to find nic or netmask.",))
+        address = "/".join(filter(None, (call.parameters.get("ip"), _get_netmask(call.parameters))))
+        is_misplaced = all(interface.up for interface in call.machine.interfaces)  # Otherwise, a route may be missing.
+        log, seen = ("ERROR: Unable to find nic or netmask.",), Observation("subnet", address) if is_misplaced else None
+        return ActionResult(ERROR, LOOKUP_FAILED, PROBE_MS, log=log, observation=seen)
 
     def check_label(self, call: AgentCall) -> ActionResult | None:
         """Check that the label fits in an interface name."""

@@ -8,6 +8,7 @@ from dataclasses import replace
 from hasim.cib import Cib
 from hasim.cluster.fencing.devices import build_call, read_devices
 from hasim.cluster.status.records import FenceRequestRecord
+from hasim.cluster.support.agent_notices import find_missing_hardware
 from hasim.cluster.world import Simulation, World
 from hasim.engine import EventRecord
 from hasim.explain.explanation import Explanation
@@ -15,11 +16,26 @@ from hasim.i18n import join_sentences, translate
 
 
 def add_device_fault(explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib) -> Explanation:
-    """Start an explanation with a fence device that it concerns and that has a wrong login or a wrong target."""
-    sentence = _describe_wrong_login(explanation, world, cib) or _describe_wrong_victim(
-        explanation, world, records, cib
+    """Start an explanation with a fence device that it concerns and that has a wrong address, login, or target."""
+    sentence = (
+        _describe_wrong_address(explanation, world, cib)
+        or _describe_wrong_login(explanation, world, cib)
+        or _describe_wrong_victim(explanation, world, records, cib)
     )
     return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], explanation.lang))
+
+
+def _describe_wrong_address(explanation: Explanation, world: World, cib: Cib) -> str:
+    """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
+    named = {name for cause in explanation.causes if cause.key.endswith("-failed") for name in cause.elements}
+    named |= {explanation.primitive} if "start-failed" in explanation.cause_keys else set()
+    node = next((name for name in world.nodes if world.machines[name].on), "")
+    for device in read_devices(cib, int(world.now)) if named and node else ():
+        if device.id in named:
+            notice = find_missing_hardware(device.id, device.type, build_call(Simulation(world), node, device))
+            if notice is not None:
+                return notice.describe(explanation.lang)
+    return ""
 
 
 def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> str:
@@ -38,14 +54,22 @@ def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> s
 
 
 def _describe_wrong_victim(explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib) -> str:
-    """Name a device that switches another machine than the target of the last fencing, if a node is missing."""
+    """Name a device that switches no machine or the wrong one for the last fencing, if a node is missing."""
     is_affected = any(key.startswith(("offline", "unclean", "unfenced", "no-quorum")) for key in explanation.cause_keys)
     requests = [record for record in records if isinstance(record, FenceRequestRecord)] if is_affected else []
     for request in requests[-1:]:
         for device in read_devices(cib, int(world.now)):
             if device.agent is None or request.target not in (device.hosts or device.aliases):
                 continue
-            victim = device.agent.find_victim(build_call(Simulation(world), request.asker, device, request.target))
+            call = build_call(Simulation(world), request.asker, device, request.target)
+            victim = device.agent.find_victim(call)
+            has_failed = any(
+                device.id in cause.elements and device.agent.no_plug in cause.fields.get("reason", "")
+                for cause in explanation.causes
+            )
+            if has_failed and not victim and device.agent.lists and not device.agent.find_problem(call):
+                fields = {"device": device.id, "node": request.target, "plug": call.plug}
+                return translate("hidden_cause.no-plug", explanation.lang, **fields)
             if victim and victim != request.target:
                 fields = {"device": device.id, "node": request.target, "victim": victim}
                 return translate("hidden_cause.wrong-victim", explanation.lang, **fields)

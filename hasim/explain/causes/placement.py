@@ -132,6 +132,9 @@ def explain_placement(
             situation, nodes = "promotes", [instance.assigned.name]
     if situation == "running" and (change := _explain_other_change(search, instances, failed, lang)):
         situation, nodes, parts = change
+    unclean = {node.name for node in decision.cluster.nodes if node.unclean}
+    if situation == "instance.leaves" and unclean.issuperset(nodes):  # Only fencing ends it there, and that may fail.
+        situation = "instance.leaves.unclean"
     parts = [part for part in parts if part] or [
         translate("placement_reason.clone" if len(state.planned) > 1 else "placement_reason.single_node", lang)
     ]
