@@ -219,7 +219,7 @@ class _Explainer:
         return self._explain_where(node) if self.answer == "Stopped" else self._explain_promoted(node)
 
     def _explain_fail_count(self, node: str) -> Iterator[str]:
-        search, old = self._search(), self.question.solve(self.before) or "0"
+        search, old = self._search(node), self.question.solve(self.before) or "0"
         leaf = self._find_leaf(search, node)
         changes = self._select(records.FailCountRecord, resource=self.resource, node=node)
         results = self._select(records.OperationResultRecord, resource=self.resource, node=node)
@@ -258,6 +258,9 @@ class _Explainer:
         self.events, time = [event for event in session.records() if start <= event.time <= end], start
         if end > self.world.time:  # The rest of the outage has been simulated on a copy.
             yield self._say("recovers", seconds=format_seconds((end - self.world.time) / 1000))
+            return
+        if start == round(self.before.time * 1000) and measurements.is_down(self.before, self.resource):
+            yield self._say("already_down")  # Its cause precedes the question, so later events do not explain it.
             return
         yield self._say("longest", count=len(outages)) if outages[1:] else ""
         if sign := self._find_detection():

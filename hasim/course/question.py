@@ -9,6 +9,7 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
+from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.course import measurements
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
@@ -207,13 +208,18 @@ def _solve_online(question: ClusterQuestion, session: Session, _: Session | None
     return _join(node for node, state in view.nodes.items() if state == "online") if view else ""
 
 
+def _get_own_view(question: ClusterQuestion, session: Session) -> ClusterStatus | None:
+    """Prefer the status on the node in question, because another partition cannot see what happens there."""
+    return (session.view(question.node) if question.node in session.nodes else None) or session.view()
+
+
 def _solve_role(question: ClusterQuestion, session: Session, _: Session | None) -> str:
-    view = session.view()
+    view = _get_own_view(question, session)
     return view.resources.get(question.resource, {}).get(question.node, "Stopped") if view else ""
 
 
 def _solve_fail_count(question: ClusterQuestion, session: Session, _: Session | None) -> str:
-    view = session.view()
+    view = _get_own_view(question, session)
     return format_score(view.failcounts.get(question.resource, {}).get(question.node, 0)) if view else ""
 
 

@@ -83,7 +83,7 @@ def play(story: str) -> tuple[Session, Session]:
         ("maintenance", "fail_count httpd node1", "1", "no monitor operation has detected this one"),
         ("kill", "downtime", "0", "The monitor operation of httpd, which runs every 10 s"),
         ("power", "downtime web", "manual", "to detect the loss of node1"),
-        ("standby", "downtime web", "0", "no failure to detect"),
+        ("standby", "downtime web", "0", "includes no detection time"),
         ("stop", "downtime", "0", "target-role=Stopped"),
         ("unplug", "quorum", "node3", "The partition with node3 has 1 of 3 votes, and quorum requires 2."),
         ("split", "quorum", "node1", "with two_node, one vote is enough"),
@@ -92,7 +92,7 @@ def play(story: str) -> tuple[Session, Session]:
         ("power", "online node2", "node1,node2", "node1 is powered off"),
         ("split", "fenced", "node2", "Fencing is disabled"),
         ("crash", "highest_score db", "node1", "On node3, db scores 100, from location constraint home"),
-        ("third-kill", "score httpd node1", "0", "A ban scores -INFINITY"),
+        ("third-kill", "score httpd node1", "0", "ruled out scores -INFINITY"),
         ("crash", "restarted", "db", "app starts only after db"),
         ("stop-app", "restarted", "app,db", "db kept running because it does not depend on"),
         ("power", "restarted", "httpd,vip", "ping was running on node1 and went down there"),
@@ -179,3 +179,23 @@ def test_node_that_one_member_cannot_reach_is_not_said_to_be_joining() -> None:
     after = simulate(before, {"fault": "cut", "between": ["node2", "node3"]})
     reason = explain_answer(ClusterQuestion("highest_score", "db"), "node3", before, after, "en")
     assert "network partition" in reason
+
+
+@pytest.mark.parametrize("node", ["node1", "node2"])
+def test_role_and_fail_count_are_read_in_the_partition_of_the_node(node: str) -> None:
+    after = simulate(play("split")[1], *run("pkill -9 httpd", node))
+    assert ClusterQuestion("role", "ping", node).solve(after) == "Started"
+    assert ClusterQuestion("fail_count", "httpd", node).solve(after) == "1"
+
+
+def test_offline_node_is_not_said_to_be_banned() -> None:
+    reason = explain_answer(ClusterQuestion("score", "vip", "node1"), "0", *play("power"), "en")
+    assert "-INFINITY" in reason
+    assert "ban" not in reason
+
+
+def test_earlier_outage_is_not_blamed_on_the_event_that_ended_it() -> None:
+    _, before = play("split")
+    after = simulate(before, {"wait": 5}, {"fault": "power-off", "node": "node2"})
+    reason = explain_answer(ClusterQuestion("downtime"), "0", before, after, "en")
+    assert reason == "The outage had begun before the question, and only the time since then is counted."
