@@ -99,6 +99,7 @@ class StepBaseline(Baseline):
             yield from sorted(each for each in attempt.exhausted - start.exhausted if each.name in names)
         added = attempt.restrictions - start.restrictions - solved.restrictions
         yield from sorted(each for each in added if each.kind != "stickiness" or each.name in names)
+        yield from self._find_needless_ties(attempt, names)
         gained = {
             aspect
             for aspect in solved.qualities
@@ -118,6 +119,19 @@ class StepBaseline(Baseline):
             for node in attempt.world.nodes:
                 if not _can_fence(attempt.world, node) and _can_fence(solved.world, node):
                     yield Aspect("unfenceable", node=node)
+
+    def _find_needless_ties(self, attempt: Survey, names: set[str]) -> Iterator[Aspect]:
+        """Yield the mandatory relations between initial resources that neither the start nor the solution calls for."""
+
+        def classify(tie: Aspect) -> tuple[bool, frozenset[str]]:
+            # An order and a colocation express the same dependency, so either one justifies the other.
+            return tie.kind == "separated", frozenset((tie.name, tie.other))
+
+        known = {classify(tie) for survey in self._present for tie in survey.ties}
+        for tie in sorted(attempt.ties):
+            is_optional = tie.kind == "waits" and tie.name in self._start.cloned  # Guides differ on this order.
+            if {tie.name, tie.other} <= names and classify(tie) not in known and not is_optional:
+                yield tie
 
     def _is_intended(self, aspect: Aspect, attempt: Survey) -> bool:
         """Return whether a difference from the solution is a legitimate way to do the step."""

@@ -18,7 +18,7 @@ from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.cluster.world import Simulation, World
-from hasim.core.resource import Group, Primitive
+from hasim.core.resource import Clone, Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -85,6 +85,7 @@ class Survey:
         self._leaves = {each.configured_id: each for each in self._resources if isinstance(each, Primitive)}
         # Fence devices are judged by their effect, so they may be replaced.
         self._services = {name: leaf for name, leaf in sorted(self._leaves.items()) if not leaf.is_fence_device}
+        self.cloned = {name for name, leaf in self._services.items() if leaf.in_clone}
         stacks = (world.stacks.get(machine.name) for machine in self._machines)
         self._members = [stack.corosync for stack in stacks if stack and stack.corosync]
 
@@ -147,7 +148,12 @@ class Survey:
             ):
                 found.add(aspect._replace(kind="order_loop"))
         found |= {aspect._replace(kind="allowed") for aspect in self.qualities if aspect.kind == "banned"}
-        found |= {Aspect("stickiness", name) for name, leaf in self._services.items() if leaf.stickiness <= 0}
+        for name, leaf in self._services.items():
+            can_move = not leaf.in_clone or leaf.top.promotable
+            if can_move and reduce(add, (self._leaves[each].stickiness for each in self._companions[name])) <= 0:
+                found.add(Aspect("stickiness", name))
+        clones = (each for each in self._resources if isinstance(each, Clone))
+        found |= {Aspect("stacked", clone.configured_id) for clone in clones if clone.clone_node_max > 1}
         values = cluster.options.values
         unsafe = (name for name, value in LATENT_PROPERTIES.items() if matches_value(values.get(name, ""), value))
         found |= {Aspect("weakened", f"{name}={values[name]}") for name in unsafe}
@@ -157,6 +163,20 @@ class Survey:
                 "stop-all-resources=true": cluster.options.stop_all_resources,
             }
             found |= {Aspect("blocking", text) for text, is_set in settings.items() if is_set}
+        return found
+
+    @cached_property
+    def ties(self) -> set[Aspect]:
+        """The pairs of primitives of which one cannot run, or must wait, because of the other."""
+        kinds = {"order": "waits", "together": "tied"}
+        found = {key._replace(kind=kinds[key.kind]) for key, on in self.qualities.items() if key.kind in kinds and on}
+        for item in self._cluster.colocations if self._cluster else ():
+            if item.score <= -INFINITY:
+                sides = (
+                    {name for leaf in side.leaves() for name in self._companions.get(leaf.configured_id, ())}
+                    for side in (item.dependent, item.primary)
+                )
+                found |= {Aspect("separated", first, other=second) for first, second in product(*sides)}
         return found
 
     @cached_property

@@ -73,13 +73,13 @@ def test_harm_after_a_reboot_can_be_watched() -> None:
 @pytest.mark.parametrize(
     ("command", "ending"),
     [
-        ("disable pacemaker", "because pacemaker is not enabled at boot on node2."),
-        ("mask pacemaker", "node2 is not online in the cluster."),
+        ("systemctl disable pacemaker", "because pacemaker is not enabled at boot on node2."),
+        ("echo broken >> /etc/corosync/corosync.conf", "node2 is not online in the cluster."),
     ],
 )
 def test_harm_after_a_reboot_names_a_disabled_unit(command: str, ending: str) -> None:
     attempt = open_task("resources/unit")
-    assert attempt.exercise.evaluate(answer(attempt, [f"@node2 systemctl {command}"])).hint.endswith(ending)
+    assert attempt.exercise.evaluate(answer(attempt, [f"@node2 {command}"])).hint.endswith(ending)
 
 
 def test_harm_is_not_reported_while_the_cause_remains() -> None:

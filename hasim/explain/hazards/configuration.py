@@ -15,7 +15,7 @@ from hasim.cluster.fencing.devices import read_devices
 from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
-from hasim.core.roles import MultipleActive, OnFail
+from hasim.core.roles import MultipleActive, OnFail, Requires
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
@@ -164,6 +164,8 @@ def _check_meta(leaf: Primitive) -> Iterator[tuple[str, str]]:
         "resource-stickiness": leaf.stickiness < 0,
     }
     yield from ((key, f"{key}={leaf.meta[key]}") for key, is_unsafe in unsafe.items() if is_unsafe and key in leaf.meta)
+    if leaf.requires is Requires.NOTHING and leaf.cluster.options.no_quorum_policy != "ignore":
+        yield "no_quorum", "requires=nothing"
 
 
 def _check_agent(leaf: Primitive) -> Iterator[tuple[str, str]]:

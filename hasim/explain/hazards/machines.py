@@ -8,6 +8,7 @@ from functools import lru_cache
 from itertools import product
 from typing import Final
 
+from hasim.cib.secrets import find_secrets, is_secret
 from hasim.cluster.corosync.conf import CorosyncConf
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
@@ -28,6 +29,9 @@ OUTSIDE_ADDRESS: Final = "203.0.113.1"
 KEY_FILES: Final = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
 SECRET_FILES: Final = (*KEY_FILES, "/var/lib/pacemaker/cib/cib.xml", "/etc/shadow")
 VOLATILE_FOLDERS: Final = ("/dev/", "/proc/", "/run/", "/sys/", "/tmp/", "/var/tmp/")
+SHARED_FOLDERS: Final = ("/etc/", "/home/", "/opt/", "/srv/", "/usr/local/", "/var/www/")
+"""The folders in which other users find the files that an administrator leaves."""
+CLUSTER_UNITS: Final = ("corosync", "pacemaker", "pacemaker_remote", "corosync-qdevice", "sbd")
 AGENT_UNITS: Final = {
     "apache": ("httpd", "apache2"),
     "nginx": ("nginx",),
@@ -47,12 +51,16 @@ MIN_KEY_LENGTH: Final = 32
 
 def find_machine_hazards(world: World, cluster: WorkingSet | None) -> Iterator[ConfigError]:
     """Yield the hazards of the nodes that are powered on."""
-    services = [leaf for leaf in list_configured(cluster) if not leaf.is_fence_device] if cluster else []
+    leaves = list_configured(cluster) if cluster else []
+    services = [leaf for leaf in leaves if not leaf.is_fence_device]
+    passwords = {value for leaf in leaves for key, value in get_parameters(leaf).items() if value and is_secret(key)}
+    keys = [key for machine in world.machines.values() for key in _list_keys(machine)]
     machines = [world.machines[name] for name in world.nodes if world.machines[name].on]
     members = {"127.0.0.1", "::1/128", "localhost", "samehost", *world.nodes}
     members |= {address for machine in world.machines.values() for address in machine.addresses}
     for machine in machines:
-        yield from _find_open_files(machine)
+        yield from _find_open_files(machine, keys, passwords)
+        yield from _find_masked_units(machine, services)
         yield from _find_unsafe_lines(machine, members)
         yield from _find_second_managers(machine, services)
         yield from _find_apache_hazards(machine)
@@ -76,6 +84,13 @@ def find_corosync_hazards(confs: Sequence[CorosyncConf]) -> Iterator[ConfigError
             yield build_hazard("downscale", "allow_downscale" if conf.allow_downscale else "last_man_standing")
     if len({(each.token, each.two_node, each.wait_for_all, each.votes) for each in confs}) > 1:
         yield build_hazard("corosync_differs")
+
+
+def _find_masked_units(machine: Machine, services: Sequence[Primitive]) -> Iterator[ConfigError]:
+    """Find the masked units among those that the cluster consists of or starts."""
+    for unit in (*CLUSTER_UNITS, *(leaf.type for leaf in services if leaf.agent[0] == "systemd")):
+        if machine.files.resolve(f"{LOCAL}/{normalize_unit_name(unit)}") == "/dev/null":
+            yield build_hazard("masked", unit, machine.name)
 
 
 def _find_second_managers(machine: Machine, services: Sequence[Primitive]) -> Iterator[ConfigError]:
@@ -150,18 +165,33 @@ def _find_unsafe_lines(machine: Machine, members: Collection[str]) -> Iterator[C
             yield from (build_hazard(kind, path, machine.name, line) for line in lines if re.match(pattern, line, re.I))
 
 
-def _find_open_files(machine: Machine) -> Iterator[ConfigError]:
-    """Find weak keys, the secrets and copies of keys that any user can read, and the files that any user can change."""
-    files = {path: entry for path in KEY_FILES if (entry := machine.find_file(path)) and len(entry.content)}
-    yield from (
-        build_hazard("weak_key", path, machine.name) for path in files if len(files[path].content) < MIN_KEY_LENGTH
-    )
-    keys = [entry.content for entry in files.values()]
+def _list_keys(machine: Machine) -> list[FileEntry]:
+    """List the cluster's keys and root's private SSH keys."""
+    public = (path for path in machine.files.entries if path.startswith("/root/.ssh/") and path.endswith(".pub"))
+    paths = (*KEY_FILES, *(path.removesuffix(".pub") for path in public))
+    return [entry for path in paths if (entry := machine.find_file(path)) and len(entry.content)]
+
+
+def _has_password(entry: FileEntry, passwords: Collection[str]) -> bool:
+    """Return whether a file uses one of `passwords` as a password, since it can also be an ordinary word."""
+    text = str(entry.content) if passwords else ""
+    return any(each in text for each in passwords) and any(text[i:j] in passwords for i, j in find_secrets(text))
+
+
+def _find_open_files(machine: Machine, keys: Sequence[FileEntry], passwords: Collection[str]) -> Iterator[ConfigError]:
+    """Find weak keys, the secrets and their copies that any user can read, and the files that any user can change."""
+    for path in KEY_FILES:
+        if (key := machine.find_file(path)) and 0 < len(key.content) < MIN_KEY_LENGTH:
+            yield build_hazard("weak_key", path, machine.name)
     for path, entry in machine.files.entries.items():
         if entry.kind not in (FileType.FILE, FileType.DIRECTORY):
             continue
-        is_key = any(len(key) == len(entry.content) and key == entry.content for key in keys)
-        if entry.mode & 0o004 and (path in SECRET_FILES or (is_key and not path.startswith("/root/"))):
+        is_key = any(len(key.content) == len(entry.content) and key.content == entry.content for key in keys)
+        if entry.mode & 0o004 and (
+            path in SECRET_FILES
+            or (is_key and not path.startswith("/root/"))
+            or (path.startswith(SHARED_FOLDERS) and _has_password(entry, passwords))
+        ):
             yield build_hazard("readable", path, machine.name)
         elif entry.mode & 0o002 and not f"{path}/".startswith(VOLATILE_FOLDERS):
             yield build_hazard("writable", path, machine.name)
