@@ -35,7 +35,7 @@ STATED_RESULTS = {
     },
     "19-remote": {
         "wish": "app runs on web1",
-        "web-dies": "app is still down, and will have been down for 964.2 seconds",
+        "web-dies": "app is still down, and will have been down for 964.2 seconds when it recovers",
         "web-back": "node1 reports node1 and node2 as online",
         "host-dies": "web1 was stopped or restarted",
     },
