@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -18,6 +19,7 @@ EXPECTED_SITUATIONS = (
     *("instance.leaves", "node-", "removed"),
 )
 """The prefixes of the situations that are not problems."""
+_ROUTINE_OPERATIONS = re.compile(r"(?: op (?!monitor )\S+ interval=0s? timeout=\S+(?= op | meta |$)){2,}")
 REQUESTED_CAUSES = frozenset(
     ("target-role", "standby", "maintenance-mode", "unmanaged", "offline-power", "offline-software")
 )
@@ -280,7 +282,11 @@ class Explanation:
         lang, lines = self.lang, [self.cause, *self.details]
         lines += [] if self.is_proven else [translate("explanation.unproven", lang)]
         if self.evidence:
-            lines += ["", translate("explanation.evidence", lang), *(f"  {line}" for line in self.evidence)]
+            lines += [
+                "",
+                translate("explanation.evidence", lang),
+                *(f"  {_abbreviate(line)}" for line in self.evidence),
+            ]
         if self.remedies:
             lines += ["", translate("explanation.remedies", lang)]
             lines += [f"  {line}" for remedy in self.remedies for line in remedy.format_lines(lang)]
@@ -293,6 +299,11 @@ class Explanation:
 
     def __repr__(self) -> str:
         return f"<Explanation: {truncate(self.cause, MAX_HEADLINE_LENGTH)}>"
+
+
+def _abbreviate(statement: str) -> str:
+    """Elide the runs of operations that have only a timeout, which pcs adds to every resource."""
+    return _ROUTINE_OPERATIONS.sub(" ...", statement)
 
 
 def describe_links(causes: Iterable[Cause], lang: str) -> list[str]:

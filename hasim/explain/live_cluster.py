@@ -28,7 +28,12 @@ from hasim.explain.causes.membership import (
     diagnose_quorum,
     is_starting,
 )
-from hasim.explain.causes.unnoticed_failure import describe_enabled_unit, describe_hidden_cause, find_unnoticed_failure
+from hasim.explain.causes.unnoticed_failure import (
+    describe_enabled_unit,
+    describe_extra_copy,
+    describe_hidden_cause,
+    find_unnoticed_failure,
+)
 from hasim.explain.explanation import Explanation
 from hasim.explain.node import explain_fencing, explain_scheduled_node
 from hasim.explain.remedies import Remedy
@@ -190,7 +195,7 @@ def _explain_from(
         hidden = translate("hidden_cause.stray", lang, resource=explanation.subject, node=stray[0])
     unknown = [node for node in actual or () if node not in explanation.nodes and node in viewpoint.members]
     if unknown and explanation.situation == "running" and explanation.actual_state:
-        hidden = hidden or translate("hidden_cause.outside", lang, resource=explanation.subject, node=unknown[0])
+        hidden = hidden or describe_extra_copy(world, cib, explanation.primitive, unknown[0], lang)
     hidden = hidden or ("" if error else _describe_wait(explanation, records))
     explanation = replace(explanation, hidden_cause="" if explanation.mistake else hidden)
     explanation = _add_writer(explanation, world, cib, facts)
@@ -198,7 +203,8 @@ def _explain_from(
         return _add_restart(explanation, world, records)
     if explanation.situation != "running":
         return explanation
-    explanation = replace(explanation, hidden_cause=describe_hidden_cause(world, cib, name, lang) or hidden)
+    hidden = describe_hidden_cause(world, cib, name, lang) or ("" if explanation.mistake and unknown else hidden)
+    explanation = replace(explanation, hidden_cause=hidden)
     if not explanation.actual_state:  # Otherwise, the cluster's reasons matter less than what it does not know.
         explanation = _add_history(explanation, world, records)
     return _add_fenced_instances(explanation, world, records, cib, facts.missing_nodes)

@@ -50,6 +50,7 @@ HEALTHY_SITUATIONS = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
 REPAIRABLE_CAUSES = (
     "restarted",
+    "recovered",
     "recovers",
     "recovers-repeatedly",
     "failures",

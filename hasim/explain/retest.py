@@ -13,11 +13,14 @@ from hasim.cluster.status.http_client import ADDRESS_AGENTS
 from hasim.cluster.status.records import OperationResultRecord
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import World
+from hasim.core.node import Node
 from hasim.core.resource import Primitive
+from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.causes.agent_error import read_logged_error
 from hasim.explain.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.remedies import RemedyChange, changes
+from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.trial import Trial, TrialStep, run_trial
 
 GENEROUS_TIMEOUT_S = 120
@@ -45,13 +48,15 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
         return None
     lines = [f"crm_resource --cleanup --resource {resource} --node {node}"]
     lines += [f"crm_standby --node {node} --delete"] if host.standby else []
+    failures = (item for item in cluster.failures if item.resource.configured_id == resource and item.node is host)
+    must_stop = any(item.operation.operation == "stop" for item in failures)
+    lines += [] if must_stop else _list_enabling_commands(leaf, host)
     if leaf.in_clone is None and leaf.bundle is None:
         others = (other.name for other in cluster.nodes if other is not host and other.online)
         lines.append(f"crm_resource --clear --resource {leaf.top.id}")
         lines += (f"crm_resource --ban --resource {leaf.top.id} --node {other}" for other in others)
     steps = [TrialStep(viewpoint.node, "; ".join(lines))]
-    failures = (item for item in cluster.failures if item.resource.configured_id == resource and item.node is host)
-    if must_stop := any(item.operation.operation == "stop" for item in failures):
+    if must_stop:
         steps.append(TrialStep(viewpoint.node, f"crm_standby --node {node} --update on"))
     trial = run_trial(world, steps)
     result = _judge_trial(trial, leaf, node, must_stop=must_stop)
@@ -66,6 +71,20 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
             if _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest():
                 return Retest(longer, Observation("timeout", f"op {failed.operation} timeout={old}") if old else None)
     return result
+
+
+def _list_enabling_commands(leaf: Primitive, host: Node) -> list[str]:
+    """Return the commands that lift the requests under which the cluster would not start a primitive on a node."""
+    options = leaf.cluster.options
+    properties = {"maintenance-mode": options.maintenance_mode, "stop-all-resources": options.stop_all_resources}
+    lines = [f"crm_attribute --name {name} --update false" for name, is_set in properties.items() if is_set]
+    lines += [f"crm_attribute --node {host.name} --name maintenance --update false"] if host.maintenance else []
+    for resource in iter_lineage(leaf):
+        wanted = {"target-role": "Started"} if Role.parse(resource.meta.get("target-role")) is Role.STOPPED else {}
+        wanted |= {} if resource.managed else {"is-managed": "true", "maintenance": "false"}
+        command = f"crm_resource --force --meta --resource {resource.configured_id}"
+        lines += (f"{command} --set-parameter {name} --parameter-value {value}" for name, value in wanted.items())
+    return list(dict.fromkeys(lines))
 
 
 def _list_decisive_failures(trial: Trial, resource: str, node: str, *, must_stop: bool) -> list[OperationResultRecord]:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 
 from hasim.cib import Cib
 from hasim.cluster.agents.node_attributes import find_external_attributes, list_resource_stubs
@@ -27,6 +28,7 @@ from hasim.cluster.world import Simulation, World
 from hasim.core.scheduler.working_set import FailedOperation
 from hasim.engine import EventRecord
 from hasim.linux.filesystem import FileContent
+from hasim.linux.network.reachability import can_ping, resolve
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +71,8 @@ class RuntimeFacts:
     """The systemd journal of each node."""
     observations: Mapping[tuple[str, str, str, int], Observation | None] = field(default_factory=dict)
     """What the agent saw at the last failure of each operation, by node, resource, operation and interval."""
+    can_reach: Callable[[str, str], bool] | None = field(default=None, compare=False, repr=False)
+    """A test of whether a node can ping a host now."""
 
     def find_observation(self, failure: FailedOperation) -> Observation | None:
         """Return what the agent saw when an operation failed."""
@@ -101,7 +105,21 @@ def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[E
         if isinstance(record, OperationResultRecord) and record.failed
     }
     votes = _count_votes(world, node)
-    return RuntimeFacts(votes, problems, missing, unknown, notices=notices, journals=journals, observations=seen)
+    return RuntimeFacts(
+        votes,
+        problems,
+        missing,
+        unknown,
+        notices=notices,
+        journals=journals,
+        observations=seen,
+        can_reach=partial(_can_reach, sim),
+    )
+
+
+def _can_reach(sim: Simulation, node: str, host: str) -> bool:
+    address = resolve(sim, node, host) if node in sim.nodes else None
+    return address is not None and can_ping(sim, node, address)
 
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:

@@ -36,7 +36,9 @@ from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.linux.time_formats import get_timezone
 from hasim.tools.runtime.shell_runner import run_line
 
-TYPO_ERRORS = tuple(f"check.error.{kind}" for kind in ("misspelled", "misplaced", "unknown", "node", "attribute"))
+TYPO_ERRORS = tuple(
+    f"check.error.{kind}" for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max")
+)
 """The mistakes that are reported although they may be intended."""
 
 
@@ -97,7 +99,8 @@ def _list_findings(
     failed = {item.primitive for item in recovered}
     problems = [_mention_failure(item) if item.primitive in failed and item.is_requested else item for item in problems]
     explained = {item.primitive for item in (*first, *problems)}
-    explained |= {cause.fields.get("resource", "") for item in first if item.agent_error for cause in item.causes}
+    blamed = (cause for item in first for cause in item.causes if item.agent_error or cause.key == "not-installed")
+    explained |= {cause.fields.get("resource", "") for cause in blamed}
     recovered = [item for item in recovered if item.primitive not in explained]
     missing = [item for item in problems if refusals and (item.situation == "missing" or item.subject in outsiders)]
     others = [item for item in problems if item not in missing]
@@ -267,8 +270,11 @@ def _explain_config_errors(
 ) -> Iterator[Explanation]:
     """Explain the configuration mistakes that no other finding starts with."""
     decision = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone))
+    blocked = {item.primitive for item in known if "stop-unfenced" in item.cause_keys}
     taken = check_node_addresses(decision.cluster, world.network.addresses)
     for error in (*taken, *find_config_errors(decision), *find_unknown_parameters(decision.cluster)):
+        if error.message == "check.error.stop" and error.subject in blocked:
+            continue  # That finding has tested which repair is still needed.
         text, remedies = error.describe(lang), partial(error.list_remedies, lang)
         if (error.is_certain or error.message in TYPO_ERRORS) and not any(text in item.cause for item in known):
             situation = "ignored-option" if error.key.startswith("option:") else "config-error"

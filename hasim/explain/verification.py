@@ -153,17 +153,17 @@ class Verifier:
     def _convert(self, change: RemedyChange) -> tuple[RemedyChange, ...]:
         if retest := self._retest(change):
             return convert_cleanup(change, retest)
-        if change.key == "reconnect" and not self._has_hosts(change.fields["hosts"]):
-            return (replace(change, key="reconnect.unknown", fields={"hosts": change.fields["hosts"]}),)
+        if change.key == "reconnect" and (unknown := self._list_unknown_hosts(change.fields["hosts"])):
+            return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
         if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
             return (replace(change, key="reconnect.firewall"),)
         return (replace(change, crm="", pcs="", low=""),) if _PLACEHOLDER.search(change.crm) else (change,)
 
-    def _has_hosts(self, names: str) -> bool:
-        """Return whether any of these hosts exists, reachable or not."""
+    def _list_unknown_hosts(self, names: str) -> list[str]:
+        """Return those of the hosts that do not exist, as opposed to being unreachable."""
         sim, network = Simulation(self._world), self._world.network
         known = {*network.hosts, *network.addresses.values()}
-        return any(resolve(sim, self._world.nodes[0], name) in known for name in names.split())
+        return [name for name in names.split() if resolve(sim, self._world.nodes[0], name) not in known]
 
     def _is_firewalled(self, node: str, names: str) -> bool:
         """Return whether a node could ping more of these hosts without its firewall."""

@@ -50,7 +50,9 @@ class CibExplainer:
     def format_lines(self, name: str = "") -> list[str]:
         """Return the full explanation of `name`, or one line per finding if `name` is empty."""
         if name:
-            return self.why(name).format_lines()
+            explanation = self.why(name)
+            caveat = ["", translate("explanation.untried", self._lang)] if explanation.remedies else []
+            return [*explanation.format_lines(), *caveat]
         lines = list(dict.fromkeys(self._iter_findings()))
         if self._facts.is_status_assumed:
             return [*lines, translate("explanation.no-status" if lines else "explanation.no-status.only", self._lang)]

@@ -177,4 +177,4 @@ def test_undetected_failure_is_not_explained_by_scores(operation: str, expected:
         "group both a b meta resource-stickiness=3000"
     )
     session.run("node1", "kill -9 $(cat /run/resource-agents/b.pid)")
-    assert session.why("both").cause == f"b is down on node1, but the cluster has not detected this yet: {expected}."
+    assert session.why("both").cause == f"b is down on node1, but the cluster has not detected this: {expected}."

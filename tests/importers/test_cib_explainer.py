@@ -64,7 +64,7 @@ def list_findings(session: Session, name: str = "") -> list[str]:
 
 
 def test_healthy_cluster_reports_no_problems() -> None:
-    assert list_findings(Session("tutorial")) == ["Everything is running as configured."]
+    assert list_findings(Session("tutorial")) == ["The recorded status shows no problem."]
 
 
 @pytest.mark.parametrize(

@@ -126,7 +126,7 @@ def test_alt_text_describes_cluster_state() -> None:
         "node1 is online (DC); node2 is in standby mode; vip runs on node2; vip is banned from node1 by"
         " cli-ban-web-on-node1; httpd is not running; httpd failed 3 times on node1; httpd can no longer start on node2"
         " (fail count INFINITY); httpd is banned from node1 by cli-ban-web-on-node1; ping runs on node1; ping is down"
-        " on node2, but the cluster has not detected this yet; node2 cannot reach the gateway; the link between node1"
+        " on node2, but the cluster has not detected this; node2 cannot reach the gateway; the link between node1"
         " and node2 is down; there is no quorum on node2."
     )
 

@@ -392,6 +392,8 @@ class BlockerSearch:
             removal = changes.remove_constraint(constraint)
             fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
             key = "anti-colocation" if score <= -INFINITY else "anti-colocation-optional"
+            roles = (colocation.dependent_role, colocation.primary_role) if colocation is not None else ()
+            key = "anti-colocation-role" if key == "anti-colocation" and max(roles) >= Role.UNPROMOTED else key
             yield Cause(key, fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE)
             return
         promoted = colocation is not None and colocation.primary_role is Role.PROMOTED

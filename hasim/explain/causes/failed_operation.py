@@ -159,7 +159,8 @@ class FailureCauseBuilder:
 
     def blame_threshold(self, owner: Resource, node: Node) -> Cause:
         """Return the cause for a resource that has reached its migration threshold on a node."""
-        leaf = next((leaf for leaf in owner.leaves() if count_failures(leaf, node)), next(owner.leaves()))
+        failed = [leaf for leaf in owner.leaves() if count_failures(leaf, node)] or [next(owner.leaves())]
+        leaf = next((leaf for leaf in failed if 0 < leaf.migration_threshold <= count_failures(leaf, node)), failed[0])
         recorded = [
             failure for failure in self.cluster.failures if failure.node is node and failure.resource.name == leaf.name
         ]

@@ -8,6 +8,7 @@ from functools import partial
 
 from hasim.cib import Element
 from hasim.cib.rule import evaluate_rule
+from hasim.cib.score import parse_score
 from hasim.cluster.agents.node_attributes import (
     BUILT_IN_ATTRIBUTES,
     PING_AGENTS,
@@ -51,10 +52,19 @@ def blame_attribute(
     fields |= {"writer": writer.configured_id, "hosts": get_parameters(writer).get("host_list", "")}
     elements = (constraint.id, writer.configured_id)
     published = iter_published_attributes(cluster.cib)
-    if any(item.name == name and value == item.healthy != item.disconnected for item in published):
-        return Cause("reachable", fields, edit, (node.name,), fixes, elements=elements)
-    repairs = (changes.advise("reconnect", {"node": node.name, "hosts": fields["hosts"]}, edit), *fixes)
-    return Cause("unreachable", fields, edit, (node.name,), repairs, elements=elements)
+    is_healthy = any(item.name == name and value == item.healthy != item.disconnected for item in published)
+    if facts.can_reach is None:  # Only the value tells what the last ping found.
+        is_zero = not parse_score(value)
+        answers = {True} if is_healthy else {False} if is_zero else {True, False}
+    else:
+        answers = {facts.can_reach(node.name, host) for host in fields["hosts"].split()}
+    if is_healthy or False not in answers:
+        key = "attribute" if answers != {True} else "reachable" if is_healthy else "attribute-stale"
+        return Cause(key, fields, edit, (node.name,), fixes, elements=elements)
+    lost = (host for host in fields["hosts"].split() if not (facts.can_reach and facts.can_reach(node.name, host)))
+    repairs = (changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost)}, edit), *fixes)
+    key = "unreachable.some" if True in answers else "unreachable"
+    return Cause(key, fields, edit, (node.name,), repairs, elements=elements)
 
 
 def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:

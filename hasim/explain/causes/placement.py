@@ -10,6 +10,7 @@ from hasim.core.scheduler.actions.config_changes import DEFINITION_CHANGE, Diges
 from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.summary import ResourceRow
+from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.preference import explain_absence
@@ -238,6 +239,26 @@ def _explain_multiple_active(
     return "restarts.multiple-active" if restarts else "restarts.stop-unexpected", fields, causes
 
 
+def _was_restarted(cluster: WorkingSet, failure: FailedOperation) -> bool:
+    """Return whether the cluster started a resource again where it failed, without running it elsewhere in between."""
+    leaf, failed = failure.resource, failure.operation
+    entries = [
+        (history.node is failure.node, entry)
+        for history in cluster.histories
+        if history.resource is leaf
+        for entry in history.operations
+    ]
+    has_started = any(
+        is_here and entry.operation in ("start", "promote") and entry.call_id > failed.call_id
+        for is_here, entry in entries
+    )
+    has_left = any(
+        not is_here and entry.operation == "stop" and entry.last_rc_change > failed.last_rc_change
+        for is_here, entry in entries
+    )
+    return has_started and not has_left
+
+
 def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles) -> list[Cause]:
     """Return the failures on the resource's current nodes that await recovery, plus earlier monitor failures."""
     causes = []
@@ -248,7 +269,8 @@ def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResou
             count = count_failures(leaf, failure.node)
             key = "recovers-repeatedly" if count > 1 else "recovers"
             if "stop" not in state.tasks and not failure.resource.failed:
-                key = "ignored" if failure.resource.failure_ignored else "restarted"
+                key = "restarted" if _was_restarted(search.cluster, failure) else "recovered"
+                key = "ignored" if failure.resource.failure_ignored else key
             fields = {"count": format_score(count), "threshold": format_score(leaf.migration_threshold or INFINITY)}
             causes.append(search.failures.blame_operation(failure, key, **fields))
     return merge_causes(causes)

@@ -9,7 +9,7 @@ from functools import reduce
 from hasim.cib.score import INFINITY, add, format_score
 from hasim.core.breakdown import describe_score_cause
 from hasim.core.node import Node
-from hasim.core.resource import Primitive
+from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
@@ -62,7 +62,8 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
         depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
         return Cause(key, fields, changes.combine_edits(fixes), (node.name,), fixes, elements=(id_,), depth=depth)
 
-    if not promoted and leaf.in_clone is not None:
+    clone = leaf.in_clone
+    if not promoted and isinstance(clone, Clone) and _count_instances(clone, leaf) >= clone.clone_max:
         yield from (replace(cause, nodes=(node.name,)) for cause in search.blame_clone_limit(leaf))
     if deciding is not None and rival_total <= -INFINITY:
         yield build("excluded", next((term for term in rival_terms if term.score <= -INFINITY), deciding))
@@ -82,6 +83,10 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
             yield build("equal-balanced")
         else:
             yield build("equal-starts")
+
+
+def _count_instances(clone: Clone, leaf: Primitive) -> int:
+    return sum(bool(one.assigned) for one in clone.leaves() if one.configured_id == leaf.configured_id)
 
 
 def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bool) -> list[ScoreCause]:

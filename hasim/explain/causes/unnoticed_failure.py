@@ -1,4 +1,4 @@
-"""The cause of an outage that the cluster has not detected yet."""
+"""The cause of an outage that the cluster has not detected."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.cause import Cause
+from hasim.explain.checks.resources import list_recurring_monitors
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
 from hasim.explain.transition_prediction import resolve_primitives
@@ -63,6 +64,18 @@ def describe_hidden_cause(world: World, cib: Cib, name: str, lang: str) -> str:
     return ""
 
 
+def describe_extra_copy(world: World, cib: Cib, name: str, node: str, lang: str) -> str:
+    """Describe a primitive that is active on a node where the cluster has not started it."""
+    cluster, running = unpack_cached(cib, int(world.now), world.timezone), find_running(world)
+    leaf = resolve_primitives(cluster, name)[0]
+    for other in cluster.leaves():
+        is_alike = other.type == leaf.type and running.get(other.configured_id) == running.get(name)
+        # A clone instance on the other node would be there anyway.
+        if is_alike and not other.in_clone and len(other.active_on) == 1 and other.active_on[0].name == node:
+            return translate("hidden_cause.shared", lang, resource=leaf.name, other=other.name, node=node)
+    return translate("hidden_cause.outside", lang, resource=leaf.name, node=node)
+
+
 def describe_enabled_unit(world: World, leaf: Primitive, lang: str) -> str:
     """Name the nodes on which systemd starts the service of a primitive at boot, or return ""."""
     enabled = {}
@@ -86,5 +99,10 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
         if request.resource in (leaf.id, leaf.attribute_name, leaf.configured_id)
     ]
     fields = {"resource": leaf.name} | ({"seconds": f"{min(intervals) / 1000:g}"} if intervals else {})
-    key = "monitor-interval" if intervals else "unmonitored"
+    if intervals:
+        key = "monitor-interval"
+    elif monitors := list_recurring_monitors(leaf):
+        key = "monitor-idle" if any(is_enabled for _, is_enabled in monitors) else "monitor-disabled"
+    else:
+        key = "unmonitored"
     return Cause(key, fields, lambda cib: cib, (node.name,), elements=(leaf.configured_id,))

@@ -51,20 +51,29 @@ def check_failed_stops(cluster: WorkingSet) -> Iterator[ConfigError]:
             yield ConfigError(f"resource:{name} blocked", name, related, "check.error.stop", fields)
 
 
+def list_recurring_monitors(leaf: Primitive) -> list[tuple[Role, bool]]:
+    """Return the role of each recurring monitor of an active primitive, and whether the monitor is enabled."""
+    monitors = (
+        (Role.parse(operation.get("role")), parse_boolean(operation.get("enabled")) is not False)
+        for (task, interval), operation in leaf.operation_by_key.items()
+        if task in ("monitor", "status") and interval
+    )
+    return [(role, is_enabled) for role, is_enabled in monitors if role is not Role.STOPPED]
+
+
 def check_monitors(cluster: WorkingSet) -> Iterator[ConfigError]:
     """Yield an error for each service, ping resource or promoted role that no recurring monitor watches."""
     for leaf in list_enabled(cluster):
         is_passive = leaf.is_fence_device or (leaf.type in MONITORING_AGENTS and leaf.type not in PING_AGENTS)
         if is_passive or leaf.implied or leaf.is_container or not leaf.managed:
             continue
-        roles = {
-            Role.parse(operation.get("role"))
-            for (task, interval), operation in leaf.operation_by_key.items()
-            if task in ("monitor", "status") and interval and parse_boolean(operation.get("enabled")) is not False
-        } - {Role.STOPPED}
+        monitors = list_recurring_monitors(leaf)
+        roles = {role for role, is_enabled in monitors if is_enabled}
         name, related = leaf.configured_id, frozenset({leaf.top.id})
         if not roles or (leaf.top.promotable and Role.PROMOTED not in roles):
             message = "check.error.monitor.promoted" if roles else "check.error.monitor"
+            if any(not roles or role is Role.PROMOTED for role, _ in monitors):
+                message = "check.error.monitor.disabled"
             yield ConfigError(f"resource:{name} monitor", name, related, message)
 
 
@@ -91,17 +100,19 @@ def check_locations(cluster: WorkingSet) -> Iterator[ConfigError]:
 
 
 def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
-    """Yield an error for each resource whose address another resource holds on a different node."""
+    """Yield an error for each resource whose address another active resource has too."""
     owners: dict[str, Primitive] = {}
     for leaf in cluster.leaves():
         values = get_parameters(leaf) if leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed else {}
         if not values.get("ip") or isinstance(leaf.top, Clone) or is_true(values.get("lvs_support")):
             continue
         owner = owners.setdefault(values["ip"], leaf)
-        if set(owner.active_on) != set(leaf.active_on):
+        is_other_interface = len({values.get("nic"), get_parameters(owner).get("nic")} - {None}) > 1
+        if set(owner.active_on) != set(leaf.active_on) or (owner is not leaf and not is_other_interface):
             name, fields = leaf.configured_id, {"other": owner.configured_id, "address": values["ip"]}
             related = frozenset({leaf.top.id, owner.top.id})
-            yield ConfigError(f"resource:{name} duplicate", name, related, "check.error.duplicate", fields)
+            key = f"resource:{name} duplicate"
+            yield ConfigError(key, name, related, "check.error.duplicate", fields, Symptom.PLACEMENT)
 
 
 def check_node_addresses(cluster: WorkingSet, addresses: Mapping[str, str]) -> Iterator[ConfigError]:

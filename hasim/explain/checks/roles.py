@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cib import Element
-from hasim.core.resource import Bundle, Resource
+from hasim.core.resource import Bundle, Clone, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
 from hasim.core.scheduler.unpack.location import match_pattern
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.checks.config_error import ConfigError, Symptom
+from hasim.explain.remedies import changes
 
 _PROMOTION_ACTIONS = ("promote", "demote")
 
@@ -63,12 +64,17 @@ def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple
 
 
 def check_promotion(cluster: WorkingSet) -> Iterator[ConfigError]:
-    """Yield possible errors for clones that lack promotable=true, and for colocations that omit the promoted role."""
+    """Yield possible errors for clones that cannot be promoted, and for colocations that omit the promoted role."""
     for leaf in cluster.leaves():
         roles = {Role.parse(operation.get("role")) for operation in leaf.operation_by_key.values()}
         if leaf.in_clone and Role.PROMOTED in roles and not _is_promotable(leaf):
             name, message = leaf.top.id, "check.error.promotable"
             yield ConfigError(f"resource:{name} promotable", name, frozenset({name}), message, is_certain=False)
+    for top in cluster.resources:
+        if isinstance(top, Clone) and top.promotable and top.clone_max and not top.promoted_max:
+            key, fix = f"resource:{top.id} promoted-max", changes.set_meta_attribute(top.id, "promoted-max", "1")
+            related, message = frozenset({top.id}), "check.error.promoted-max"
+            yield ConfigError(key, top.id, related, message, {}, Symptom.PLACEMENT, False, fix.edit, fix)
     for item in cluster.colocations:
         own, clone = item.dependent.top, item.primary.top
         promoted = {leaf.assigned for leaf in clone.leaves() if leaf.next_role is Role.PROMOTED}

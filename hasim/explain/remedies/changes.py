@@ -214,6 +214,7 @@ _META_KEYS = {
     "migration-threshold": "threshold",
     "resource-stickiness": "stickiness",
     "clone-max": "clone-max",
+    "promoted-max": "promoted-max",
     "clone-node-max": "clone-node-max",
 }
 

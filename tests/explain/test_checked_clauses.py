@@ -1,0 +1,145 @@
+"""Tests that each clause about a resource is said only if the present state establishes it."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim import Session
+from hasim.course import load_task
+from hasim.importers.cib_explainer import CibExplainer
+
+NO_FENCING = "property stonith-enabled=false\n"
+VIP = "primitive {} IPaddr2 params ip=192.168.0.210 cidr_netmask=24 op monitor interval=10s\n"
+STATEFUL = "primitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true {}\n"
+
+
+def play(session: Session, *lines: str, wait: int = 30) -> Session:
+    for line in lines:
+        assert session.run("node1", line).exit == 0, line
+        session.wait(wait)
+    return session
+
+
+def build(configure: str, *lines: str) -> Session:
+    return play(Session("two-servers", configure=NO_FENCING + configure), *lines)
+
+
+def diagnose(session: Session) -> str:
+    return "\n".join(map(str, session.diagnose()))
+
+
+@pytest.mark.parametrize("constraint", ["group both a b", "colocation apart -inf: a b"])
+def test_shared_address_comes_first(constraint: str) -> None:
+    session = build(VIP.format("a") + VIP.format("b") + constraint)
+    assert session.diagnose()[0].cause.startswith("a and b use the same address, 192.168.0.210.")
+    assert "outside the control" not in diagnose(session)
+
+
+def test_service_of_another_resource_is_not_called_a_stray_copy() -> None:
+    session = build("primitive a apache\nprimitive b apache\ncolocation apart -inf: a b")
+    assert "where the cluster runs b" in session.why("a").cause
+    assert "outside the control" not in diagnose(session)
+
+
+def test_disabled_monitor_is_not_called_missing() -> None:
+    text = diagnose(build("primitive httpd apache op monitor interval=10s enabled=false", "pkill -9 httpd"))
+    assert "has not detected this: the monitor operation of httpd is disabled" in text
+    assert "Add one" not in text
+
+
+def test_promoted_max_of_zero_is_reported() -> None:
+    session = build(STATEFUL.format("promoted-max=0"))
+    assert session.why("dbs").cause.startswith("dbs is never promoted because its promoted-max is 0.")
+    assert "promoted-max is 0" in diagnose(session)
+    assert "promoted on" in play(session, *session.why("dbs").remedies[0].commands).why("dbs").cause
+
+
+@pytest.mark.parametrize(
+    ("lines", "key"),
+    [
+        (["pkill -9 httpd"], "restarted"),
+        (["crm resource unmanage httpd", "pkill -9 httpd", "httpd -k start", "crm resource manage httpd"], "recovered"),
+        (
+            [
+                "crm resource meta httpd set migration-threshold 1",
+                "pkill -9 httpd",
+                "crm resource meta httpd set migration-threshold 5",
+                "crm resource ban web node2",
+            ],
+            "recovered",
+        ),
+    ],
+)
+def test_restart_in_place_is_claimed_only_if_it_happened(lines: list[str], key: str) -> None:
+    assert play(Session("tutorial"), *lines).why("httpd").causes[0].key == key
+
+
+def test_only_the_unreachable_host_is_blamed() -> None:
+    session = play(
+        Session("tutorial"),
+        "crm resource param ping set host_list '192.168.0.1 192.168.0.99'",
+        "crm configure location strict web rule -inf: default_ping_set lt 2000",
+    )
+    explanation = session.why("vip")
+    assert "can reach only some of the hosts" in explanation.cause
+    assert str(explanation.remedies[0]).endswith("no host at 192.168.0.99")
+
+
+def test_stale_attribute_is_not_called_a_lost_connection() -> None:
+    session = Session("tutorial")
+    play(session, "crm resource param ping set dampen 10min")
+    play(session, *(f"crm_attribute -N {node} -l reboot -n default_ping_set -v 0" for node in session.nodes), wait=2)
+    assert "although 192.168.0.1 can be reached now" in session.why("vip").cause
+
+
+@pytest.mark.parametrize(
+    "request_",
+    [
+        "crm resource stop httpd",
+        "crm resource unmanage httpd",
+        "crm resource maintenance httpd on",
+        "crm configure property maintenance-mode=true",
+        "crm configure property stop-all-resources=true",
+    ],
+)
+def test_repair_is_noticed_while_the_resource_may_not_start(request_: str) -> None:
+    session = build("primitive httpd apache params statusurl=http://localhost/status op monitor interval=10s", request_)
+    assert "404 Not Found" in diagnose(session)
+    for node in session.nodes:
+        lines = r"<Location /status>\nSetHandler server-status\n</Location>\n"
+        session.run(node, f"printf '{lines}' > /etc/httpd/conf.d/status.conf")
+    text = diagnose(session)
+    assert "only needs a cleanup" in text
+    assert "404 Not Found" not in text
+
+
+def test_repaired_stop_needs_no_manual_stop() -> None:
+    slow = "primitive app ocf:pacemaker:Dummy params op_sleep=3 op stop interval=0 timeout=2"
+    text = diagnose(build(slow, "crm resource stop app", "pcs resource update app op stop timeout=30s"))
+    assert "only needs a cleanup" in text
+    assert "by hand" not in text
+
+
+def test_clone_limit_is_blamed_only_if_it_is_reached() -> None:
+    clone = "primitive app ocf:pacemaker:Dummy\nclone apps app meta clone-max={}\n"
+    assert "limit" in build(clone.format(1)).why("apps").cause_keys
+    assert "limit" not in build(VIP.format("a") + clone.format(2) + "colocation c inf: apps a").why("apps").cause_keys
+
+
+def test_anti_colocation_with_a_role_does_not_exclude_every_instance() -> None:
+    configure = VIP.format("a") + STATEFUL.format("") + "colocation c -inf: a dbs:Promoted"
+    assert "anti-colocation-role" in build(configure).why("a").cause_keys
+
+
+def test_fixes_for_a_file_are_marked_as_untried() -> None:
+    lines = CibExplainer(play(Session("tutorial"), "crm resource stop web").cib()).format_lines("vip")
+    assert lines[-1].startswith("These fixes have not been tried.")
+
+
+@pytest.mark.parametrize(("hosts", "is_blamed"), [("node1:1;node2:2", False), ("node1:1", True)])
+def test_hint_blames_the_host_map_only_if_it_is_wrong(hosts: str, is_blamed: bool) -> None:
+    attempt = load_task("fencing/device")
+    parameters = f"ip=192.168.0.250 username=apc password=apc pcmk_host_map='{hosts}'"
+    device = f"crm configure primitive switch stonith:fence_apc params {parameters} op monitor interval=60s"
+    play(attempt.session, device, "crm resource ban switch node2")
+    assert ("pcmk_host_map is quoted" in attempt.check().hint) == is_blamed
