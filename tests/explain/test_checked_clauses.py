@@ -87,8 +87,9 @@ def test_only_the_unreachable_host_is_blamed() -> None:
 
 def test_stale_attribute_is_not_called_a_lost_connection() -> None:
     session = Session("tutorial")
-    play(session, "crm resource param ping set dampen 10min")
-    play(session, *(f"crm_attribute -N {node} -l reboot -n default_ping_set -v 0" for node in session.nodes), wait=2)
+    for fault, seconds in (("host-down", 30), ("host-up", 0)):
+        session.apply({"fault": fault, "host": "192.168.0.1"})
+        session.wait(seconds)
     assert "although 192.168.0.1 can be reached now" in session.why("vip").cause
 
 
