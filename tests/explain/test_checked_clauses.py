@@ -133,8 +133,9 @@ def test_anti_colocation_with_a_role_does_not_exclude_every_instance() -> None:
 
 
 def test_fixes_for_a_file_are_marked_as_untried() -> None:
-    lines = CibExplainer(play(Session("tutorial"), "crm resource stop web").cib()).format_lines("vip")
-    assert lines[-1].startswith("These fixes have not been tried.")
+    cib = play(Session("tutorial"), "crm resource stop web").cib()
+    assert cib is not None
+    assert CibExplainer(cib).format_lines("vip")[-1].startswith("These fixes have not been tried.")
 
 
 @pytest.mark.parametrize(("hosts", "is_blamed"), [("node1:1;node2:2", False), ("node1:1", True)])
@@ -144,3 +145,10 @@ def test_hint_blames_the_host_map_only_if_it_is_wrong(hosts: str, is_blamed: boo
     device = f"crm configure primitive switch stonith:fence_apc params {parameters} op monitor interval=60s"
     play(attempt.session, device, "crm resource ban switch node2")
     assert ("pcmk_host_map is quoted" in attempt.check().hint) == is_blamed
+
+
+def test_disabled_fence_device_is_named_instead_of_its_delay() -> None:
+    attempt = load_task("maintenance/unmanage")
+    solution = ["httpd -k start", "crm configure property maintenance-mode=false", "crm resource unmanage httpd"]
+    play(attempt.session, *solution, "crm resource stop switch")
+    assert attempt.check().hint.startswith("Every fence device is disabled.")
