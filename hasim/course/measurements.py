@@ -7,6 +7,7 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cluster.status.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
+from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.replay.timeline import PlacementInterval
 from hasim.session import Session
 from hasim.views.cluster import FENCE
@@ -35,6 +36,22 @@ def list_promoted_nodes(session: Session, resource: str) -> list[str]:
     return [row.node for row in current if (row.resource, row.role) == (resource, "Promoted")]
 
 
+def read_role(session: Session, resource: str, node: str) -> str:
+    """Return the role in which a primitive actually runs on a node, which can differ from what Pacemaker reports."""
+    current = (row for row in session.timeline().placement if row.end is None)
+    return next((row.role for row in current if (row.resource, row.node) == (resource, node)), "Stopped")
+
+
+def find_service_parts(session: Session, resource: str) -> dict[str, ServicePartKind]:
+    """Map the primitives that make up a resource or, by default, the main service to their kinds."""
+    timeline = session.timeline()
+    services = timeline.configuration.resources
+    if name := resource or timeline.main_resource:
+        return {part.id: part.kind for part in services[name].parts} if name in services else {}
+    parts = (part for service in services.values() for part in service.parts)
+    return {part.id: part.kind for part in parts if part.is_web_server or part.kind is ServicePartKind.ADDRESS}
+
+
 def list_fenced_nodes(session: Session, before: Session | None) -> list[str]:
     """List the nodes that were fenced, or that fenced themselves, after `before`."""
     records = session.records()[len(before.records()) if before else 0 :]
@@ -51,24 +68,26 @@ def list_running_services(session: Session) -> list[str]:
 
 def list_stopped_services(session: Session, before: Session | None) -> list[str]:
     """List the services that were running in `before` and have had an instance stop since, even temporarily."""
-    stops = _find_stops(session) - (_find_stops(before) if before else set())
+    stops = find_stops(session) - (find_stops(before) if before else set())
     services = list_running_services(before) if before else session.timeline().primitives
     return [service for service in services if any(stop.resource == service for stop in stops)]
 
 
-def _find_stops(session: Session) -> set[PlacementInterval]:
+def find_stops(session: Session) -> set[PlacementInterval]:
+    """Return the periods of activity that ended because an instance stopped or failed."""
     rows = session.timeline().placement
     # A promotion or demotion also ends an interval, but the next one starts at the same time.
     starts = {(row.resource, row.node, row.start) for row in rows if row.start != row.end}
     return {row for row in rows if row.end is not None and (row.resource, row.node, row.end) not in starts}
 
 
-def read_scores(session: Session, resource: str) -> dict[str, int] | None:
+def read_scores(session: Session, resource: str, viewer: str = "") -> dict[str, int] | None:
     """Return a primitive's final score on each node, or None if no cluster is running.
 
-    For a clone, this is the highest score of any instance.
+    For a clone, this is the highest score of any instance. The scores are those in the partition of `viewer`, if it
+    runs Pacemaker.
     """
-    matrix = build_score_matrix(session)
+    matrix = build_score_matrix(session, viewer if viewer in session.nodes and session.cib(viewer) else None)
     if matrix is None:
         return None
     rows = [row.scores for row in matrix.rows if resource in row.primitives and not row.is_promotion]
@@ -104,6 +123,8 @@ def is_down(session: Session, resource: str) -> bool:
 
 def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:
     timeline = session.timeline()
+    if resource in timeline.primitives and all(row.resource != resource for row in timeline.placement):
+        return [(timeline.start, None)]  # The timeline does not count the time before the first start.
     if resource:
         return [(row.start, row.end) for row in timeline.select_outages([resource])]
     outages = (span for span in timeline.service_spans if not span.nodes)

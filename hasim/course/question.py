@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import combinations
 from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
-from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.course import measurements
 from hasim.course.predicates import find_tied_nodes
 from hasim.i18n import format_list, translate
@@ -171,8 +170,10 @@ def describe_truth(question: ClusterQuestion, truth: str, lang: str, session: Se
     if not truth:
         return translate("check.no_cluster", lang)
     key = KINDS[question.kind].facts.get(SEVERAL if "," in truth else truth, f"predict.fact.{question.kind}")
-    if session and question.kind == "downtime" and truth != MANUAL and measurements.is_down(session, question.resource):
-        key = "predict.fact.downtime.ongoing"
+    if session and question.kind == "downtime":
+        if truth not in (MANUAL, "0") and measurements.is_down(session, question.resource):
+            key = "predict.fact.downtime.ongoing"
+        question = replace(question, resource=question.resource or session.timeline().main_resource)
     return translate(key, lang, value=format_answer(truth, lang), **_get_fields(question, lang))
 
 
@@ -208,23 +209,18 @@ def _solve_online(question: ClusterQuestion, session: Session, _: Session | None
     return _join(node for node, state in view.nodes.items() if state == "online") if view else ""
 
 
-def _get_own_view(question: ClusterQuestion, session: Session) -> ClusterStatus | None:
-    """Prefer the status on the node in question, because another partition cannot see what happens there."""
-    return (session.view(question.node) if question.node in session.nodes else None) or session.view()
-
-
 def _solve_role(question: ClusterQuestion, session: Session, _: Session | None) -> str:
-    view = _get_own_view(question, session)
-    return view.resources.get(question.resource, {}).get(question.node, "Stopped") if view else ""
+    return measurements.read_role(session, question.resource, question.node)
 
 
 def _solve_fail_count(question: ClusterQuestion, session: Session, _: Session | None) -> str:
-    view = _get_own_view(question, session)
+    # Another partition cannot see what happens on the node in question.
+    view = (session.view(question.node) if question.node in session.nodes else None) or session.view()
     return format_score(view.failcounts.get(question.resource, {}).get(question.node, 0)) if view else ""
 
 
 def _solve_score(question: ClusterQuestion, session: Session, _: Session | None) -> str:
-    scores = measurements.read_scores(session, question.resource)
+    scores = measurements.read_scores(session, question.resource, question.node)
     return "" if scores is None else format_score(scores.get(question.node, -INFINITY))
 
 

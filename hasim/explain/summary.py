@@ -19,11 +19,15 @@ PARENTHESES: Final = re.compile(r" \((?:[^()]|\([^()]*\))*\)|（(?:[^（）]|（
 def split_lead(text: str, lang: str) -> tuple[str, str]:
     """Return the first sentence of a text, with the second one if both are short, and the rest.
 
+    A sentence that announces a reason stays with the next one, which gives it.
+
     >>> split_lead("One. Two. Three.", "en")
     ('One. Two.', 'Three.')
     """
     sentences = split_sentences(text)
     count = 2 if sum(map(measure_width, sentences[:2])) <= MAX_LEAD_WIDTH else 1
+    if translate("summary.announcement", lang) in "".join(sentences[count - 1 : count]):
+        count = 3 - count
     return join_sentences(sentences[:count], lang), join_sentences(sentences[count:], lang)
 
 

@@ -49,6 +49,12 @@ STORIES = {
     "maintenance": ("web", run("crm configure property maintenance-mode=true"), KILL),
     "split": ("web", (), CUT),
     "power": ("web", (), ({"fault": "power-off", "node": "node1"}, SETTLE)),
+    "fail-fast": (
+        "web",
+        run("echo PCMK_fail_fast=yes >> /etc/sysconfig/pacemaker; systemctl restart pacemaker; crm node standby node2")
+        + run("crm node online node2"),
+        run("kill -9 $(pidof pacemaker-controld)"),
+    ),
     "banned-survivor": ("web", run("crm resource ban web node2"), ({"fault": "power-off", "node": "node1"}, SETTLE)),
     "unplug": ("trio", (), ({"fault": "unplug", "node": "node3"}, SETTLE)),
     "crash": ("trio", (), run("rm /run/Dummy-db.state", "node3")),
@@ -88,15 +94,18 @@ def play(story: str) -> tuple[Session, Session]:
         ("unplug", "quorum", "node3", "The partition with node3 has 1 of 3 votes, and quorum requires 2."),
         ("split", "quorum", "node1", "with two_node, one vote is enough"),
         ("split", "dc", "node1", "each partition elects its own DC"),
-        ("split", "online node1", "node1,node2", "node2 is running, but Corosync on node1 gets no valid messages"),
+        ("split", "online node1", "node1,node2", "node2 is running, but Corosync on node1 does not count it"),
         ("power", "online node2", "node1,node2", "node1 is powered off"),
         ("split", "fenced", "node2", "Fencing is disabled"),
         ("crash", "highest_score db", "node1", "On node3, db scores 100, from location constraint home"),
-        ("third-kill", "score httpd node1", "0", "ruled out scores -INFINITY"),
+        ("third-kill", "score httpd node1", "0", "to -INFINITY still gives -INFINITY"),
         ("crash", "restarted", "db", "app starts only after db"),
-        ("stop-app", "restarted", "app,db", "db kept running because it does not depend on"),
-        ("power", "restarted", "httpd,vip", "ping was running on node1 and went down there"),
+        ("stop-app", "restarted", "app,db", "db can run without app"),
+        ("power", "restarted", "httpd,vip", "ping went down on node1 without a stop operation"),
         ("unplug", "downtime db", "0", "to detect the loss of node3."),
+        ("split", "downtime", "0", "vip is active on node1 and node2 at the same time"),
+        ("split", "highest_score vip", "node2", "these are the scores in the partition with node1"),
+        ("fail-fast", "downtime", "0", "detected the loss of node1 at once"),
         ("promote", "promoted db", "node1", "node1 is in standby"),
         ("kill", "role httpd node1", "Promoted", "not a promotable clone"),
     ],
@@ -186,6 +195,19 @@ def test_role_and_fail_count_are_read_in_the_partition_of_the_node(node: str) ->
     after = simulate(play("split")[1], *run("pkill -9 httpd", node))
     assert ClusterQuestion("role", "ping", node).solve(after) == "Started"
     assert ClusterQuestion("fail_count", "httpd", node).solve(after) == "1"
+
+
+def test_role_is_the_actual_one_on_a_node_without_pacemaker() -> None:
+    after = simulate(play("maintenance")[0], *run("systemctl stop pacemaker"))
+    assert ClusterQuestion("role", "httpd", "node1").solve(after) == "Started"
+    after = simulate(play("kill")[0], {"fault": "power-off", "node": "node1"}, settle=False)
+    assert ClusterQuestion("role", "httpd", "node1").solve(after) == "Stopped"
+
+
+def test_resource_that_has_never_started_is_down() -> None:
+    before, _ = play("maintenance")
+    after = simulate(before, *run(f"crm configure primitive extra {DUMMY}"))
+    assert ClusterQuestion("downtime", "extra").solve(after, before) == "manual"
 
 
 def test_offline_node_is_not_said_to_be_banned() -> None:

@@ -52,3 +52,9 @@ def test_connected_remote_node_is_not_said_to_be_down() -> None:
         session.apply(data)
     assert session.running()["app"] == ["web1"]
     assert "are down" not in session.why("app").cause
+
+
+def test_lead_does_not_end_by_announcing_a_reason() -> None:
+    announcement, long = "次の理由で外れます。", f"{'長' * MAX_LEAD_WIDTH}。"
+    assert split_lead(f"{announcement}{long}続き。", "ja") == (announcement + long, "続き。")
+    assert split_lead(f"短い。{announcement}理由。", "ja") == ("短い。", f"{announcement}理由。")
