@@ -104,7 +104,7 @@ class VerdictEvidence:
     def _has_score(self, node: str, resource: str, score: str) -> bool:
         """Return whether ``crm_simulate`` prints a score on any node."""
         pattern = rf"\b{resource}(:\d+)? allocation score on {node}: {score}$"
-        outputs = (self.after.fork("").run(name, "crm_simulate -sL").stdout for name in self.after.nodes)
+        outputs = (self.after.fork("").run(name, "crm_simulate -sL").stdout for name in (node, *self.after.nodes))
         return any(re.search(pattern, output, re.MULTILINE) for output in outputs)
 
     def _can_ping(self, node: str, host: str) -> bool:

@@ -23,7 +23,7 @@ LASTING_PROBLEMS = ("stopped", "blocked", "waiting", "stop-blocked", "unmanaged"
 
 
 class Explainer:
-    """The base class of explainers. Each ``_explain_<kind>`` method of a subclass yields sentences, which may be empty."""
+    """A base class. Each ``_explain_<kind>`` method of a subclass yields sentences, which may be empty."""
 
     def __init__(self, question: ClusterQuestion, answer: str, truth: str, before: Session, after: Session, lang: str):
         self.question, self.answer, self.truth, self.lang = question, answer, truth, lang

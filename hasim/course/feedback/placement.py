@@ -8,6 +8,7 @@ from hasim.cluster.status import records
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
+from hasim.core.scheduler.unpack.colocation import GROUP_COLOCATION_ID
 from hasim.course import measurements
 from hasim.course.feedback.base import Explainer
 from hasim.course.question import ClusterQuestion
@@ -45,6 +46,7 @@ class PlacementExplainer(Explainer):
             root = term.because[0] if len(term.because) == 1 else term
             reason = describe_score_cause(root, self.lang)
             reason = reason if root.resource or root is term else self._say("for", term=reason, resource=term.resource)
+            reason = self._say("group", other=root.resource) if root.id == GROUP_COLOCATION_ID else reason
             texts.append(reason if term.score == score else self._say("term", term=reason, score=term.score))
         key = ("score" if texts else "score.plain") + (".then" if is_past else "")
         return self._say(key, resource=leaf.configured_id, node=node, score=format_score(score), terms=texts)
