@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, tzinfo
 from functools import cached_property
 from typing import Final
@@ -138,14 +138,15 @@ class EvidenceFinder:
         for cause in causes:
             resource = cause.fields.get("resource", "")
             for id_ in (*cause.elements, *(link.id for link in cause.links)):
-                for line in self._find_by_id(id_, resource, lang):
+                for line in self._find_by_id(id_, resource, cause.nodes, lang):
                     lines.setdefault(line)
         return tuple(lines)
 
-    def _find_by_id(self, id_: str, resource: str, lang: str) -> Iterator[str]:
+    def _find_by_id(self, id_: str, resource: str, nodes: Sequence[str], lang: str) -> Iterator[str]:
         if not id_:
             return
-        for failure in self._cluster.failures:
+        # An operation has the same id on every node.
+        for failure in sorted(self._cluster.failures, key=lambda failure: failure.node.name not in nodes):
             if failure.operation.id == id_:
                 operation = failure.operation
                 timestamp = datetime.fromtimestamp(max(operation.last_rc_change, 0), self._zone)

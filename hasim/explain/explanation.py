@@ -185,8 +185,9 @@ class Explanation:
         """
         if set(nodes) == set(self.nodes) or self.situation not in ("running", "unmanaged", "stopped"):
             return self
-        if not nodes and self.situation == "unmanaged":
-            return replace(self, situation="unmanaged.down")
+        if self.situation == "unmanaged" and set(nodes).isdisjoint(self.nodes):
+            elsewhere = translate("actual_state.elsewhere", self.lang, nodes=format_list(list(nodes), self.lang))
+            return replace(self, situation="unmanaged.down", actual_state=elsewhere if nodes else self.actual_state)
         key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
         key = "actual_state.unfenced" if is_unfenced else key
         sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))

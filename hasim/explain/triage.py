@@ -277,7 +277,9 @@ def _explain_config_errors(
             continue  # That finding has tested which repair is still needed.
         text, remedies = error.describe(lang), partial(error.list_remedies, lang)
         if (error.is_certain or error.message in TYPO_ERRORS) and not any(text in item.cause for item in known):
-            situation = "ignored-option" if error.key.startswith("option:") else "config-error"
+            # An invalid score counts as 0, which overrides a default.
+            is_ignored = error.key.startswith("option:") and error.message != "check.error.score"
+            situation = "ignored-option" if is_ignored else "config-error"
             yield Explanation(error.subject, situation, lang=lang, mistake=text, find_remedies=remedies)
 
 

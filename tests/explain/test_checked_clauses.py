@@ -152,3 +152,27 @@ def test_disabled_fence_device_is_named_instead_of_its_delay() -> None:
     solution = ["httpd -k start", "crm configure property maintenance-mode=false", "crm resource unmanage httpd"]
     play(attempt.session, *solution, "crm resource stop switch")
     assert attempt.check().hint.startswith("Every fence device is disabled.")
+
+
+def test_unmanaged_resource_that_was_moved_by_hand_is_down_on_its_node() -> None:
+    session = play(Session("tutorial"), "crm configure property maintenance-mode=true", "pkill httpd")
+    session.run("node2", "httpd -k start")
+    session.wait(10)
+    cause = session.why("httpd").cause
+    assert cause.startswith("httpd is down on node1")
+    assert cause.endswith("It is actually running on node2.")
+
+
+def test_evidence_comes_from_the_blamed_node() -> None:
+    session = build("primitive httpd apache op monitor interval=10s on-fail=standby", "pkill -9 httpd")
+    session.run("node2", "pkill -9 httpd")
+    session.wait(30)
+    for node in session.nodes:
+        assert session.why(node).evidence[0].startswith(f"monitor of httpd on {node}")
+
+
+def test_invalid_score_is_not_called_unset() -> None:
+    session = build("rsc_defaults resource-stickiness=100\n" + VIP.format("a"))
+    text = diagnose(play(session, "pcs resource meta a resource-stickiness=abc"))
+    assert "is not a score" in text
+    assert "were not set" not in text
