@@ -19,6 +19,7 @@ from hasim.explain.cause import Cause, merge_causes
 from hasim.explain.causes.agent_error import describe_agent_error
 from hasim.explain.causes.fence_device import add_device_fault
 from hasim.explain.causes.fencing_loop import add_fencing_loop, find_fencing_loop
+from hasim.explain.causes.machine_facts import add_machine_facts
 from hasim.explain.causes.membership import (
     diagnose_link,
     diagnose_node,
@@ -28,6 +29,7 @@ from hasim.explain.causes.membership import (
     diagnose_quorum,
     is_starting,
 )
+from hasim.explain.causes.storage import add_storage_fault
 from hasim.explain.causes.unnoticed_failure import (
     describe_enabled_unit,
     describe_extra_copy,
@@ -47,8 +49,13 @@ PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
 MEMBERSHIP_CAUSES = ("no-quorum", "offline", "unclean", "unfenced", "pending", "absent")
 """The prefixes of the keys of the causes that result from a missing node."""
 
-SETTINGS_CAUSES = ("join.restart", "join.mismatch", "join.unlisted", "join.loopback", "join.bindnetaddr")
+SETTINGS_CAUSES = tuple(
+    f"join.{key}" for key in ("restart", "mismatch", "unlisted", "loopback", "bindnetaddr", "frozen")
+)
 """The keys of the causes that separate nodes although the network works."""
+
+IDLE_CAUSES = tuple(f"join.{key}" for key in ("pacemaker", "package", "masked", "watchdog", "sbd-header", "sbd-disk"))
+"""The keys of the causes that already say that Pacemaker is not running on a node."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +147,9 @@ def explain_subject(
     explanation = _explain_from(viewpoint, world, records, name, lang)
     explanation = _add_obstacles(explanation, _find_obstacles(world, viewpoint, name))
     explanation = add_fencing_loop(explanation, world, find_fencing_loop(world, records, viewpoint))
-    explanation = add_device_fault(explanation, world, records, viewpoint.cib)
+    explanation = add_device_fault(explanation, world, records, viewpoint.cib, viewpoint.members)
+    explanation = add_storage_fault(explanation, world, viewpoint.cib)
+    explanation = add_machine_facts(explanation, world, records)
     if name in world.nodes:
         notes = explanation.describe_omitted(merge_causes(diagnose_pcsd(world)))
         explanation = replace(explanation, notes=(*explanation.notes, *notes))
@@ -250,8 +259,8 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
         if reason := explain_fencing(last.cib, decided, last.node, lang, zone=zone):
             sentence = translate("hidden_cause.self-fenced", lang, node=last.node, reason=reason)
             explanation = replace(explanation, hidden_cause=sentence)
-        explanation = add_device_fault(explanation, world, records, last.cib)
-    return explanation
+        explanation = add_device_fault(explanation, world, records, last.cib, world.nodes)
+    return add_machine_facts(explanation, world, records)
 
 
 def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, node: str) -> bool:
@@ -276,7 +285,7 @@ def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause
         elif node in viewpoint.members:
             causes += diagnose_pacemaker(world, node)
         causes += diagnose_link(world, viewpoint.node, node)
-        causes += diagnose_quorum(world, node)
+        causes += diagnose_quorum(world, node) if node in viewpoint.members or node == name else ()
     return merge_causes(causes)
 
 
@@ -293,10 +302,9 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
         if any(cause.key in SETTINGS_CAUSES for cause in obstacles):  # The network is not to blame.
             causes = [cause for cause in causes if cause.key != "offline-network" or len(cause.nodes) > 1]
-        idle = {node for cause in obstacles if cause.key == "join.pacemaker" for node in cause.nodes}
-        causes = [
-            cause for cause in causes if cause.key not in ("pending", "offline") or not idle.issuperset(cause.nodes)
-        ]
+        idle = {node for cause in obstacles if cause.key in IDLE_CAUSES for node in cause.nodes}
+        vague = ("pending", "offline", "offline-software")
+        causes = [cause for cause in causes if cause.key not in vague or not idle.issuperset(cause.nodes)]
         if explanation.situation == "node" and not is_removed:
             explanation = replace(explanation, situation="missing")
         explanation = replace(

@@ -10,14 +10,18 @@ from hasim.cib import Cib
 from hasim.cluster.agents.node_attributes import find_external_attributes, list_resource_stubs
 from hasim.cluster.corosync.totem import can_communicate
 from hasim.cluster.corosync.votequorum import has_tie_breaker
+from hasim.cluster.fencing.agents import is_fence_agent_missing
 from hasim.cluster.fencing.devices import (
     FenceDevice,
+    build_call,
     can_fence,
+    find_device_problem,
     list_capable_devices,
     list_configured_devices,
     read_devices,
     read_topology,
 )
+from hasim.cluster.fencing.state import list_fencers
 from hasim.cluster.observation import Observation
 from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.cluster.status.cluster_status import read_cib_status
@@ -51,6 +55,8 @@ class FencingProblem:
     key: str
     devices: tuple[str, ...] = ()
     reason: str = ""
+    may_work: bool = False
+    """Whether a device responds now, so that another attempt may succeed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,6 +131,7 @@ def _can_reach(sim: Simulation, node: str, host: str) -> bool:
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:
     """Yield each node that is not a cluster member, with the reason."""
     corosync = world.stacks[node].corosync
+    yield from ((name, "power") for name, item in world.machines.items() if name not in world.nodes and not item.on)
     for name in world.nodes:
         if corosync is None or name in corosync.members:
             continue
@@ -149,31 +156,61 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
     return QuorumVotes(corosync.total, corosync.expected, corosync.waiting, corosync.conf.two_node, missing, is_tie)
 
 
-def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
-    """Diagnose why a target cannot be fenced: no device covers it, no device can run, or the last attempt failed."""
-    devices = list_configured_devices(sim, node)
-    if not devices:
-        is_watchdog_unused = sim.stacks[node].sbd is not None and not get_watchdog_timeout(sim, node)
-        return FencingProblem("no-watchdog-timeout" if is_watchdog_unused else "disabled")
-    matching = tuple(device.id for device in devices if can_fence(sim, node, device, target))
-    if not matching:
-        missing = tuple(device.id for device in devices if device.agent is None)
-        return (
-            FencingProblem("no-agent", missing)
-            if missing
-            else FencingProblem("unknown", tuple(device.id for device in devices))
-        )
-    usable = {*matching, "watchdog"}  # The fencer provides the watchdog device itself.
-    unusable = [[name for name in level if name not in usable] for level in read_topology(sim, node, target).values()]
+def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingProblem | None:
+    """Return why the partition of `node` has no device with which it could even try to fence a target, if so."""
+    devices, levels = list_configured_devices(sim, node), read_topology(sim, node, target)
+    has_sbd = sim.stacks[node].sbd is not None
+    has_watchdog = has_sbd and bool(get_watchdog_timeout(sim, node))
+    if has_watchdog and not levels:  # The fencer falls back on waiting for the watchdog.
+        return None
+    if not devices and not has_watchdog:
+        return FencingProblem("no-watchdog-timeout" if has_sbd else "disabled")
+    peers = [name for name in list_fencers(sim, node) if name != target] or [node]
+    matching = [device for device in devices if any(can_fence(sim, peer, device, target) for peer in peers)]
+    if not matching and not has_watchdog:
+        return _diagnose_unmatched(sim, peers[0], devices)
+    names = tuple(device.id for device in matching)
+    # The fencer provides the watchdog device itself.
+    unusable = [[name for name in level if name not in (*names, "watchdog")] for level in levels.values()]
     if unusable and all(unusable):
         return FencingProblem("level", tuple(dict.fromkeys(name for level in unusable for name in level)))
-    if not any(list_capable_devices(sim, node, target) for node in sim.nodes if sim.stacks[node].fencer is not None):
-        return FencingProblem("banned", matching)
+    allowed = [(peer, device) for device in matching for peer in peers if peer not in device.banned]
+    if has_watchdog or not all(is_fence_agent_missing(sim, peer, device.type) for peer, device in allowed):
+        return None
+    if not allowed:
+        return FencingProblem("banned", names)
+    return FencingProblem("no-agent", tuple(dict.fromkeys(device.id for _, device in allowed)))
+
+
+def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevice]) -> FencingProblem:
+    """Return why no device claims a target. One that has no fixed list must be able to answer first."""
+    if missing := tuple(device.id for device in devices if device.agent is None):
+        return FencingProblem("no-agent", missing)
+    for device in (device for device in devices if device.check != "static-list"):
+        if device.agent and (reason := device.agent.find_problem(build_call(sim, node, device))):
+            return FencingProblem("unanswered", (device.id,), reason)
+    return FencingProblem("unknown", tuple(device.id for device in devices))
+
+
+def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
+    """Diagnose why a target has not been fenced: no device can be tried, or the last attempt failed."""
+    if problem := find_fencing_obstacle(sim, node, target):
+        return problem
     fencer = sim.stacks[node].fencer
-    for operation in fencer.history(target) if fencer is not None else ():
-        if operation.ended and operation.reason:
-            return FencingProblem("failed", operation.used or tuple(device.id for device in devices), operation.reason)
-    return None
+    last = next((operation for operation in fencer.history(target) if operation.ended), None) if fencer else None
+    if last is None or not last.reason:
+        return None
+    levels = read_topology(sim, node, target).values()
+    devices = [
+        (peer, device)
+        for peer in list_fencers(sim, node)
+        for device in list_capable_devices(sim, peer, target)
+        if not levels or any(device.id in level for level in levels)
+    ]
+    if not devices:
+        return None
+    may_work = any(peer != target and not find_device_problem(sim, peer, device) for peer, device in devices)
+    return FencingProblem("failed", tuple(dict.fromkeys(device.id for _, device in devices)), last.reason, may_work)
 
 
 def infer_runtime_facts(cib: Cib, now: int) -> RuntimeFacts:

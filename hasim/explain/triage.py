@@ -19,6 +19,8 @@ from hasim.core.scheduler import schedule
 from hasim.engine import EventRecord
 from hasim.explain.causes.fencing_loop import find_fencing_loop
 from hasim.explain.causes.membership import is_starting
+from hasim.explain.causes.protection import find_missing_protection
+from hasim.explain.causes.storage import find_storage_faults
 from hasim.explain.causes.unnoticed_failure import describe_hidden_cause, find_unnoticed_failure
 from hasim.explain.checks import find_config_errors
 from hasim.explain.checks.options import find_unknown_parameters
@@ -58,8 +60,8 @@ def diagnose_cluster(
 
 def _mention_machines(finding: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
     """Start a finding about missing nodes with an unplugged cable, or with a boot that did not start Pacemaker."""
-    lost = (cause for cause in finding.causes if cause.key.startswith(("offline-network", "unclean", "unfenced")))
-    nodes = sorted(world.network.unplugged.intersection(node for cause in lost for node in cause.nodes))
+    is_lost = any(key.startswith(("offline-network", "unclean", "unfenced", "no-quorum")) for key in finding.cause_keys)
+    nodes = sorted(node for node in world.network.unplugged if is_lost and world.machines[node].on)
     sentences = [translate("hidden_cause.unplugged", finding.lang, node=node) for node in nodes]
     for node in (node for cause in finding.causes if cause.key == "offline-software" for node in cause.nodes):
         machine, unit = world.machines[node], read_unit(world.machines[node].files, "pacemaker.service")
@@ -284,8 +286,10 @@ def _explain_config_errors(
 
 
 def _explain_hazards(world: World, known: Sequence[Explanation], viewpoint: Viewpoint, lang: str) -> list[Explanation]:
-    """Explain the unsafe settings that no other finding has described."""
+    """Explain the unsafe settings, and the faults of storage, fencing, and quorum, that are not yet described."""
     cluster = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone)).cluster
     hazards = merge_hazards((each for each in find_hazards(cluster, world) if not each.is_certain), lang)
-    found = (Explanation(each.subject, "hazard", lang=lang, mistake=each.describe(lang)) for each in hazards)
+    texts = [*find_storage_faults(world, viewpoint.cib, lang), *find_missing_protection(world, viewpoint, lang)]
+    texts += [(each.subject, each.describe(lang)) for each in hazards]
+    found = (Explanation(subject, "hazard", lang=lang, mistake=text) for subject, text in texts)
     return [each for each in found if not any(each.mistake in item.cause for item in known)]

@@ -26,7 +26,7 @@ from hasim.explain.checks import find_config_errors
 from hasim.explain.explanation import Explanation
 from hasim.explain.live_cluster import explain_stopped_cluster, explain_subject
 from hasim.explain.outage import explain_outage
-from hasim.explain.remedies import Remedy, RemedyChange
+from hasim.explain.remedies import Remedy, RemedyChange, changes
 from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.resource import list_single_remedies
 from hasim.explain.retest import Retest, convert_cleanup, retest_failure
@@ -130,7 +130,8 @@ class Verifier:
         """Decide between a cleanup and a repair, and join the steps that several nodes need alike."""
         prepared: dict[object, Remedy] = {}
         for remedy in remedies:
-            steps = [step for change in remedy.changes for step in self._convert(change)]
+            if not (steps := [step for change in remedy.changes for step in self._convert(change)]):
+                continue
             if repairs := [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]:
                 steps = repairs[:1]  # What else is needed can be tried only after the repair.
             first, key = steps[0], tuple(steps)
@@ -153,6 +154,11 @@ class Verifier:
     def _convert(self, change: RemedyChange) -> tuple[RemedyChange, ...]:
         if retest := self._retest(change):
             return convert_cleanup(change, retest)
+        if change.key == "start-node" and change.node in self._world.nodes:
+            if not self._world.machines[change.node].on:
+                return (changes.power_on(change.node),)
+            if (launcher := self._world.stacks[change.node].launcher) is not None and not launcher.stopping:
+                return ()
         if change.key == "reconnect" and (unknown := self._list_unknown_hosts(change.fields["hosts"])):
             return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
         if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
@@ -245,9 +251,7 @@ class Verifier:
     def _list_steps(self, change: RemedyChange, tool: str) -> list[TrialStep]:
         if change.key == "power-on":
             return [TrialStep(node := change.fields["node"], ""), TrialStep(node, "systemctl start pacemaker")]
-        steps = [TrialStep(self._place(change), getattr(change, tool) or change.low)]
-        is_off = change.node in self._world.machines and not self._world.machines[change.node].on
-        return [TrialStep(change.node, ""), *steps] if is_off and change.key == "start-node" else steps
+        return [TrialStep(self._place(change), getattr(change, tool) or change.low)]
 
     def _run(self, steps: tuple[TrialStep, ...]) -> Trial:
         if steps not in self._trials:

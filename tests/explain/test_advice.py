@@ -81,8 +81,8 @@ def test_advice_ends_a_fencing_loop(tools: str) -> None:
     for remedies in (session.why("node2").remedies, session.remedies("app", "node2")):
         assert not any("cluster start" in command for remedy in remedies for command in remedy.commands)
     explanation = session.why("node2")
-    assert explanation.cause.startswith("node2 is in a fencing loop")
-    assert session.diagnose()[0].cause.startswith("node2 is in a fencing loop")
+    assert explanation.cause.startswith("node2 has been in a fencing loop")
+    assert session.diagnose()[0].cause.startswith("node2 has been in a fencing loop")
     while session.run("node2", getattr(explanation.remedies[0].changes[0], tools)).exit:
         session.wait(1)
     session.wait(200)

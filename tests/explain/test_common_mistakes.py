@@ -123,7 +123,7 @@ def test_missing_two_node_is_named() -> None:
     session = build(APP)
     run(session, f"sed -i /two_node/d {CONF}; systemctl restart corosync pacemaker")
     session.power("node1", on=False)
-    assert "does not set two_node: 1" in session.why("app").cause
+    assert "runs without two_node: 1" in session.why("app").cause
 
 
 def test_corosync_needs_node_list_or_expected_votes() -> None:
@@ -149,7 +149,7 @@ def test_fencing_loop_names_quorum_policy() -> None:
     run(session, "systemctl enable pacemaker")
     session.fault("cut", between=["node1", "node2"])
     session.wait(200)
-    assert "keep fencing each other: with no-quorum-policy=ignore" in session.why("app").cause
+    assert "have been fencing each other: with no-quorum-policy=ignore" in session.why("app").cause
 
 
 @pytest.mark.exhaustive

@@ -281,7 +281,7 @@ def test_a_standby_is_named_although_fencing_blocks_the_failover() -> None:
 def test_an_unclean_node_whose_services_never_started_is_started_first() -> None:
     session = play("pcs property set stonith-enabled=true", "pcs cluster stop --all", "pcs cluster start")
     assert "its cluster services are not running" in session.why("node2").cause
-    assert str(session.why("node2").remedies[0]) == "start node2 and its cluster services"
+    assert str(session.why("node2").remedies[0]) == "start the cluster services on node2"
 
 
 def test_a_failed_start_of_corosync_names_the_missing_key() -> None:

@@ -8,6 +8,7 @@ from hasim.cib import is_number
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents import ActionOutcome, ActionPending, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.cluster.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
+from hasim.cluster.observation import Observation
 from hasim.cluster.status.records import DoubleMountRecord
 from hasim.linux.log import syslog
 from hasim.linux.machine import Machine
@@ -91,7 +92,8 @@ class Filesystem(ResourceAgent):
             mount(call.sim, call.node, MountEntry(device, directory, fstype, call.parameters.get("options") or "rw"))
         except MountError as error:
             syslog(call.sim, call.node, "Filesystem", f"mount: {directory}: {error}")
-            return fail_mount(device, directory)
+            seen = Observation("error", f"mount: {directory}: {error}".partition("\n")[0].rstrip("."))
+            return replace(fail_mount(device, directory), observation=seen)
         done = find_mount(call.machine, directory)
         if done is not None:
             self._record_double_mount(call, done)

@@ -7,19 +7,24 @@ from dataclasses import replace
 
 from hasim.cib import Cib
 from hasim.cluster.fencing.devices import build_call, read_devices
+from hasim.cluster.fencing.hardware import find_server_by_bmc
 from hasim.cluster.status.records import FenceRequestRecord
 from hasim.cluster.support.agent_notices import find_missing_hardware
 from hasim.cluster.world import Simulation, World
 from hasim.engine import EventRecord
 from hasim.explain.explanation import Explanation
-from hasim.i18n import join_sentences, translate
+from hasim.i18n import format_list, join_sentences, translate
+from hasim.linux.network.reachability import resolve
 
 
-def add_device_fault(explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib) -> Explanation:
-    """Start an explanation with a fence device that it concerns and that has a wrong address, login, or target."""
+def add_device_fault(
+    explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib, members: Sequence[str]
+) -> Explanation:
+    """Start an explanation with the fault of a fence device that it concerns, as `members` would find it now."""
     sentence = (
         _describe_wrong_address(explanation, world, cib)
         or _describe_wrong_login(explanation, world, cib)
+        or _describe_silent_device(explanation, world, cib, members)
         or _describe_wrong_victim(explanation, world, records, cib)
     )
     return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], explanation.lang))
@@ -27,7 +32,12 @@ def add_device_fault(explanation: Explanation, world: World, records: Sequence[E
 
 def _describe_wrong_address(explanation: Explanation, world: World, cib: Cib) -> str:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
-    named = {name for cause in explanation.causes if cause.key.endswith("-failed") for name in cause.elements}
+    named = {
+        name
+        for cause in explanation.causes
+        if cause.key.endswith(("-failed", "-unanswered"))
+        for name in cause.elements
+    }
     named |= {explanation.primitive} if "start-failed" in explanation.cause_keys else set()
     node = next((name for name in world.nodes if world.machines[name].on), "")
     for device in read_devices(cib, int(world.now)) if named and node else ():
@@ -50,6 +60,26 @@ def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> s
             sim.network = replace(world.network, power_switch_login=None)
             if is_refused and not device.agent.find_problem(build_call(sim, node, device)):
                 return translate("hidden_cause.login", explanation.lang, device=device.id)
+    return ""
+
+
+def _describe_silent_device(explanation: Explanation, world: World, cib: Cib, members: Sequence[str]) -> str:
+    """Name a device that has failed, and whose hardware exists but answers no member."""
+    failed = (cause for cause in explanation.causes if cause.key.endswith(("-failed", "-unanswered")))
+    named = {name for cause in failed for name in (*cause.elements, cause.fields.get("resource"))}
+    sim, nodes = Simulation(world), [node for node in members if world.machines[node].on]
+    for device in read_devices(cib, int(world.now)) if named and nodes and explanation.is_problem else ():
+        given = build_call(sim, nodes[0], device).get_parameter("ip", "ipaddr")
+        address = resolve(sim, nodes[0], given) or ""
+        if device.id not in named or device.agent is None or address not in device.agent.list_addresses(sim):
+            continue
+        server, fields = find_server_by_bmc(world.network, address), {"device": device.id, "address": given}
+        if server and world.machines[server].broken:
+            return translate("hidden_cause.dead-bmc", explanation.lang, node=server, **fields)
+        if not any(world.network.is_host_reachable(node, address) for node in nodes):
+            return translate(
+                "hidden_cause.no-route", explanation.lang, nodes=format_list(nodes, explanation.lang), **fields
+            )
     return ""
 
 

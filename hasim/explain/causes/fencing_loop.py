@@ -40,7 +40,7 @@ def find_fencing_loop(world: World, records: Sequence[EventRecord], view: Viewpo
         is_ignored = unpack_cached(view.cib, int(world.now), world.timezone).options.no_quorum_policy == "ignore"
         return FencingLoop("loop.ignore" if is_ignored else "loop", (min(recent), max(recent)))
     for node in dict.fromkeys(record.target for record in reversed(fencings)):
-        if resource := _find_recurring_failure(records, node):
+        if (resource := _find_recurring_failure(records, node)) and view.cib.by_id(resource) is not None:
             return FencingLoop("loop.failure", (node,), resource)
     return None
 

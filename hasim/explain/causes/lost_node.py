@@ -78,8 +78,10 @@ class LostNodeCauseBuilder:
         return (changes.power_off(node.name),) if is_stuck and is_cut_off else ()
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
-        """Yield a change that adds the node to a fence device that does not cover it."""
+        """Yield a change that adds the node to a fence device that does not cover it, or another attempt."""
         problem = self.facts.fencing.get(node.name)
+        if problem is not None and problem.may_work:
+            yield changes.fence_again(node.name)
         for device in problem.devices[:1] if problem is not None and problem.key == "unknown" else ():
             fix = changes.add_fence_target(self.cib, device, node.name)
             if fix is not None:

@@ -6,15 +6,21 @@ import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import permutations
+from operator import attrgetter
 
 from hasim.cluster.corosync.conf import PATH, ConfError, is_loopback
+from hasim.cluster.corosync.qdevice import can_reach_qnetd, is_registered
 from hasim.cluster.corosync.startup import StartupError, read_files
 from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_entry_for, is_listed
 from hasim.cluster.daemons import cibstore
+from hasim.cluster.daemons.daemon_state import CorosyncState
+from hasim.cluster.sbd.disk import find_initialized_disk, find_readable_disk
+from hasim.cluster.sbd.state import NO_WATCHDOG, read_settings, read_sysconfig
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
+from hasim.linux.kernel_modules import has_watchdog
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
 from hasim.linux.services import systemd
@@ -22,6 +28,8 @@ from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.tools.pcs.cluster import pcsd_client
 
 CLUSTER_UNITS = ("corosync.service", "pacemaker.service")
+PROGRAMS = {"Pacemaker": "/usr/sbin/pacemakerd", "Corosync": "/usr/sbin/corosync"}
+_RESTART = "systemctl restart corosync pacemaker"
 _ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
 
 
@@ -67,11 +75,10 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
         return
     elif len(world.nodes) > 1 and _has_packaged_cluster(world, node):
         return  # Starting its services would not help; see diagnose_packaged.
-    elif not (machine.find_file("/usr/sbin/corosync") and machine.find_file("/usr/sbin/pacemakerd")):
-        if "pacemaker-remote" not in machine.packages:
-            yield _blame("packages", node)
-    elif masked := [unit for unit in CLUSTER_UNITS if _is_masked(world, node, unit)]:
-        yield _blame("masked", node, f"systemctl unmask {masked[0]} && systemctl start pacemaker", unit=masked[0])
+    elif missing := list(_diagnose_programs(world, node)):
+        yield from missing
+    elif not machine.find_file(PROGRAMS["Pacemaker"]):
+        return  # A remote node needs no cluster services.
     elif (file := machine.find_file(PATH)) is None:
         yield _blame("no-conf", node)
     else:
@@ -80,25 +87,56 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
         except (ConfError, StartupError) as error:
             yield _blame_conf(node, str(file.content), str(error))
         else:
-            if idle := list(diagnose_pacemaker(world, node)):
+            if idle := list(diagnose_pacemaker(world, node)) or list(_diagnose_sbd(world, node)):
                 yield from idle
                 return
             yield Cause("offline-software", {}, lambda cib: cib, (node,), (changes.start_node(node),))
 
 
-def _is_masked(world: World, node: str, name: str) -> bool:
+def _diagnose_programs(world: World, node: str) -> Iterator[Cause]:
+    """Yield a cause if Corosync or Pacemaker is not installed on a machine, or is masked there."""
+    machine = world.machines[node]
+    if missing := [name for name, path in PROGRAMS.items() if not machine.find_file(path)]:
+        if "pacemaker-remote" not in machine.packages:
+            yield _blame("packages", node) if len(missing) > 1 else _blame("package", node, name=missing[0])
+    elif masked := [unit for unit in CLUSTER_UNITS if _read_enablement(world, node, unit) == "masked"]:
+        command = f"systemctl unmask {' '.join(masked)} && systemctl start pacemaker"
+        yield _blame("masked", node, command, unit=masked[0])
+
+
+def _read_enablement(world: World, node: str, name: str) -> str:
     files = world.machines[node].files
-    return (unit := read_unit(files, name)) is not None and get_enablement(files, unit) == "masked"
+    return get_enablement(files, unit) if (unit := read_unit(files, name)) else ""
+
+
+def has_idle_sbd(world: World, node: str) -> bool:
+    """Return whether sbd is enabled on a node, which makes Pacemaker require it, but is not guarding the node."""
+    sbd = world.stacks[node].sbd
+    return not (sbd and sbd.armed) and _read_enablement(world, node, "sbd.service") == "enabled"
+
+
+def _diagnose_sbd(world: World, node: str) -> Iterator[Cause]:
+    """Yield what keeps an enabled sbd, and therefore Pacemaker, from starting."""
+    if not has_idle_sbd(world, node):
+        return
+    machine, sim = world.machines[node], Simulation(world)
+    settings = read_settings(read_sysconfig(machine.files))
+    if settings.devices and not any(find_initialized_disk(sim, node, path) for path in settings.devices):
+        is_readable = find_readable_disk(sim, node, settings.devices[0]) is not None
+        yield _blame("sbd-header" if is_readable else "sbd-disk", node, device=settings.devices[0])
+    if settings.watchdog != NO_WATCHDOG and not has_watchdog(machine, settings.watchdog):
+        yield _blame("watchdog", node, device=settings.watchdog)
 
 
 def diagnose_pacemaker(world: World, node: str) -> Iterator[Cause]:
-    """Yield a cause if a node runs Corosync without Pacemaker."""
-    machine, stack = world.machines[node], world.stacks[node]
-    is_idle = stack.corosync is not None and stack.launcher is None and not systemd.is_busy(Simulation(world), node)
-    if is_idle and machine.find_file("/usr/sbin/pacemakerd"):
+    """Yield the causes if a node runs Corosync without Pacemaker."""
+    stack = world.stacks[node]
+    if stack.corosync is None or stack.launcher is not None:
+        return
+    if obstacles := list(_diagnose_programs(world, node)) or list(_diagnose_sbd(world, node)):
+        yield from obstacles
+    elif not systemd.is_busy(Simulation(world), node):
         yield _blame("pacemaker", node, "systemctl start pacemaker")
-    elif is_idle:
-        yield _blame("packages", node)
 
 
 def _blame_conf(node: str, text: str, error: str) -> Cause:
@@ -126,18 +164,24 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
     sim, own, other = Simulation(world), world.stacks[node].corosync, world.stacks[peer].corosync
     if own is None or other is None or can_communicate(sim, node, peer):
         return
+    if frozen := [name for name in (node, peer) if "corosync" in world.stacks[name].frozen]:
+        yield from (_blame("frozen", name, "pkill -CONT -x corosync") for name in frozen)
+        return
     if _has_packaged_cluster(world, node) or _has_packaged_cluster(world, peer):
         return
     disagree = find_mismatch(own, other) or not (is_listed(sim, node, peer) and is_listed(sim, peer, node))
+    disagree = disagree or is_loopback(own.bind_address) or is_loopback(other.bind_address)
     if outdated := [name for name in (node, peer) if disagree and _has_unread_changes(world, name)]:
-        yield from (_blame("restart", name, "systemctl restart corosync pacemaker") for name in outdated)
+        yield from (_blame("restart", name, _RESTART) for name in outdated)
         return  # The other causes would describe files that have changed since.
     for (name, state), (target, _) in permutations(((node, own), (peer, other))):
         if not is_listed(sim, name, target):
             yield _blame("unlisted", name, peer=target, address=world.network.addresses[target])
         elif is_loopback(state.bind_address):
-            has_network = state.conf.network and not state.conf.nodes
-            yield _blame("bindnetaddr", name, network=state.conf.network) if has_network else _blame("loopback", name)
+            if state.conf.network and not state.conf.nodes:
+                yield _blame("bindnetaddr", name, network=state.conf.network)
+            elif not any(is_loopback(entry.address) for entry in state.conf.nodes):
+                yield _blame("loopback", name)
         yield from _diagnose_firewall(world, name, target, "Corosync", "udp", COROSYNC_PORT)
     if setting := find_mismatch(own, other):
         if setting.startswith("mcast") and own.conf.cluster_name != other.conf.cluster_name:
@@ -145,30 +189,55 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
         yield _blame("mismatch", peer, peer=node, setting=setting)
 
 
-def _has_unread_changes(world: World, node: str) -> bool:
-    """Return whether a restart would change the peers or the encryption that a running Corosync uses."""
-    if (running := world.stacks[node].corosync) is None:
-        return False
+def _read_saved(world: World, node: str) -> CorosyncState | None:
+    """Return the state with which Corosync would start now, or None if it would fail."""
     try:
-        saved = read_files(Simulation(world), node, 0)
+        return read_files(Simulation(world), node, 0)
     except (ConfError, StartupError):
+        return None
+
+
+def _has_unread_changes(world: World, node: str) -> bool:
+    """Return whether a restart would change the peers, the address, or the encryption that a running Corosync uses."""
+    if (running := world.stacks[node].corosync) is None or (saved := _read_saved(world, node)) is None:
         return False
-    return saved.conf.nodes != running.conf.nodes or bool(find_mismatch(saved, running))
+    has_moved = saved.conf.nodes != running.conf.nodes or saved.bind_address != running.bind_address
+    return has_moved or bool(find_mismatch(saved, running))
 
 
 def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
-    """Yield the mistakes in the corosync.conf of a running node that keep it from having quorum."""
+    """Yield the faults of a running node's Corosync and quorum device that keep it from having quorum."""
     corosync = world.stacks[node].corosync
-    if corosync is None:
+    if corosync is None or (corosync.quorate and corosync.conf.provider):
         return
-    conf, sim = corosync.conf, Simulation(world)
-    if not conf.provider:
+    conf, sim, saved = corosync.conf, Simulation(world), _read_saved(world, node)
+    read_quorum = attrgetter("provider", "two_node", "wait_for_all", "votes")
+    if saved is not None and read_quorum(saved.conf) != read_quorum(conf):
+        yield _blame("restart", node, _RESTART)  # The other causes would describe a file that has changed since.
+    elif not conf.provider:
         yield _blame("no-provider", node)
     elif len(conf.nodes) > len(world.nodes) and not conf.expected:
         stale = [entry for entry in conf.nodes if not any(is_entry_for(sim, node, entry, n) for n in world.nodes)]
         # The entries are to blame only if the partition would have a majority without their votes.
         if corosync.expected - sum(entry.votes for entry in stale) < 2 * corosync.total <= corosync.expected:
             yield _blame("stale", node, entries=", ".join(entry.name or entry.address for entry in stale))
+    elif conf.device is not None and 2 * (corosync.total + conf.device.votes) > corosync.expected:
+        yield from diagnose_quorum_device(world, node)
+
+
+def diagnose_quorum_device(world: World, node: str) -> Iterator[Cause]:
+    """Yield the reason why a node that is configured with a quorum device cannot ask for its vote."""
+    corosync, sim = world.stacks[node].corosync, Simulation(world)
+    if corosync is None or (device := corosync.conf.device) is None:
+        return
+    if can_reach_qnetd(sim, node):
+        return
+    if (saved := _read_saved(world, node)) is not None and saved.conf.device != device:
+        yield _blame("restart", node, f"{_RESTART} && systemctl start corosync-qdevice")
+    elif not is_registered(sim, node):
+        yield _blame("qdevice", node, "systemctl start corosync-qdevice")
+    else:
+        yield _blame("qnetd", node, host=device.host, port=str(device.port))
 
 
 def diagnose_pcsd(world: World) -> Iterator[Cause]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
+from shlex import quote
 
 from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.dialect import infer_dialect
@@ -321,6 +322,12 @@ def confirm_fencing(node: str) -> RemedyChange:
     """Confirm that a node is off, after checking it manually."""
     edit = partial(cib_edits.mark_fenced, node=node)
     return _build("confirm-off", "remedy.clearstate", edit, {"node": node}, target=node)
+
+
+def fence_again(node: str) -> RemedyChange:
+    """Request the fencing of a node, which the cluster stops doing after ``stonith-max-attempts`` failures."""
+    command, edit = f"stonith_admin --reboot {quote(node)}", partial(cib_edits.mark_fenced, node=node)
+    return RemedyChange("fence-again", command, f"pcs stonith fence {quote(node)}", edit, {"node": node}, "", command)
 
 
 def power_off(node: str) -> RemedyChange:

@@ -137,9 +137,9 @@ def _combine_changes(controller: BoardController, changes: Sequence[RemedyChange
 
 
 def _create_action(controller: BoardController, change: RemedyChange) -> UserAction:
-    """Return the action that runs a change on its node, or that powers the node on if it is off."""
-    if change.node and controller.session.world.machines[change.node].power == "off":
-        return create_power_action(change.node, True, controller.lang)
+    """Return the action that runs a change on its node, or that powers a node on."""
+    if change.key == "power-on":
+        return create_power_action(change.fields["node"], True, controller.lang)
     node = change.node or require_admin_node(controller.session.world, controller.lang)
     return create_run_action(node, change.get_command(controller.tools))
 

@@ -108,6 +108,11 @@ def read_fstab(machine: Machine, *, automatic: bool) -> list[mount_table.MountEn
     return [entry for entry in entries if not automatic or "noauto" not in entry.options.split(",")]
 
 
+def is_mountable_as(actual: str, requested: str) -> bool:
+    """Return whether the driver of the requested type accepts a file system of the actual type."""
+    return requested in ("auto", "", actual, _NEWER_DRIVER.get(actual))
+
+
 def _check_mountable(sim: MutableWorld, node: str, entry: mount_table.MountEntry, key: str) -> Volume:
     """Return the volume to mount. Raises MountError if it cannot be mounted."""
     if not can_reach(sim, node, key):
@@ -115,7 +120,7 @@ def _check_mountable(sim: MutableWorld, node: str, entry: mount_table.MountEntry
     volume = read_volume(sim, node, entry.device)
     if volume.fstype == LVM_MEMBER:
         raise MountError(f"unknown filesystem type '{LVM_MEMBER}'.")
-    if not volume.fstype or entry.fstype not in ("auto", "", volume.fstype, _NEWER_DRIVER.get(volume.fstype)):
+    if not volume.fstype or not is_mountable_as(volume.fstype, entry.fstype):
         text = f"wrong fs type, bad option, bad superblock on {entry.device}, missing codepage or helper program"
         raise MountError(f"{text}, or other error.")
     if volume.fstype == "gfs2" and volume.options.get("protocol") == "lock_dlm":

@@ -1,0 +1,72 @@
+"""Faults of shared and replicated storage that the cluster does not detect, or reports only vaguely."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from hasim.cib import Cib
+from hasim.cluster.agents.filesystem import CLUSTER_AWARE
+from hasim.cluster.status.cluster_status import unpack_cached
+from hasim.cluster.world import Simulation, World
+from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.explain.explanation import Explanation
+from hasim.i18n import format_list, join_sentences, translate
+from hasim.linux.storage import drbd
+from hasim.linux.storage.device_paths import can_reach, get_volume_key, read_volume
+from hasim.linux.storage.mount_table import is_block_device, is_local, list_mounts
+from hasim.linux.storage.mounting import is_mountable_as
+
+
+def add_storage_fault(explanation: Explanation, world: World, cib: Cib) -> Explanation:
+    """Start the explanation of a failed start or a missing promotion with the fault of that resource's storage."""
+    keys = ("start-failed", "no-promotion-score", "promotion-score")
+    named = {cause.fields["resource"] for cause in explanation.causes if cause.key in keys}
+    if not named or not explanation.is_problem:
+        return explanation
+    sentences = [text for name, text in find_storage_faults(world, cib, explanation.lang) if name in named]
+    hidden = join_sentences([*sentences[:1], explanation.hidden_cause], explanation.lang)
+    return replace(explanation, hidden_cause=hidden)
+
+
+def find_storage_faults(world: World, cib: Cib, lang: str) -> Iterator[tuple[str, str]]:
+    """Yield the id of each DRBD or file system resource whose storage has a fault now, with a sentence about it."""
+    sim, nodes = Simulation(world), [node for node in world.nodes if world.machines[node].on]
+    leaves = unpack_cached(cib, int(world.now), world.timezone).leaves()
+    for name, leaf in {leaf.configured_id: leaf for leaf in leaves if not leaf.removed}.items():
+        parameters = get_parameters(leaf)
+        if leaf.type == "drbd":
+            yield from ((name, text) for text in _check_drbd(sim, nodes, parameters.get("drbd_resource", ""), lang))
+        elif leaf.type == "Filesystem":
+            device, fstype = parameters.get("device", ""), parameters.get("fstype", "")
+            yield from ((name, text) for text in _check_device(sim, nodes, device, fstype, lang))
+
+
+def _check_drbd(sim: Simulation, nodes: list[str], name: str, lang: str) -> Iterator[str]:
+    replicas = {node: drbd.load(sim.machines[node], name) for node in nodes}
+    up = [node for node in nodes if replicas[node].role != drbd.DOWN]
+    if up and not any(replicas[node].up_to_date for node in up):
+        is_new = len(up) > 1 and all(drbd.load(each, name).generations == (0,) for each in sim.machines.values())
+        yield translate("storage.new" if is_new else "storage.outdated", lang, name=name, nodes=format_list(up, lang))
+    if alone := [node for node in up if replicas[node].alone]:
+        yield translate("storage.standalone", lang, name=name, nodes=format_list(alone, lang))
+    elif len(up) > 1 and not any(drbd.list_peers(sim, node, name) for node in up):
+        key = "storage.firewall" if sim.network.is_connected(up[0], up[1]) else "storage.disconnected"
+        yield translate(key, lang, name=name, nodes=format_list(up[:2], lang))
+
+
+def _check_device(sim: Simulation, nodes: list[str], device: str, fstype: str, lang: str) -> Iterator[str]:
+    if not is_local(device, fstype) or fstype in CLUSTER_AWARE:
+        return
+    keys = {node: get_volume_key(sim, node, device) for node in nodes if is_block_device(sim.machines[node], device)}
+    if lost := [node for node, key in keys.items() if not can_reach(sim, node, key)]:
+        yield translate("storage.lost", lang, device=device, nodes=format_list(lost, lang))
+    mounted = [node for node in keys if any(entry.device == device for entry in list_mounts(sim.machines[node]))]
+    if len({keys[node] for node in mounted}) < len(mounted):
+        yield translate("storage.double-mount", lang, device=device, nodes=format_list(mounted, lang))
+    found = {node: read_volume(sim, node, device) for node in keys if node not in lost}
+    if blank := [node for node, volume in found.items() if not volume.fstype and not mounted]:
+        yield translate("storage.blank", lang, device=device, nodes=format_list(blank, lang))
+    elif len(types := {volume.fstype for volume in found.values()}) == 1 and not mounted:
+        if not is_mountable_as(actual := types.pop(), fstype):
+            yield translate("storage.fstype", lang, device=device, actual=actual, fstype=fstype)

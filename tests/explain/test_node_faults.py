@@ -1,0 +1,174 @@
+"""Tests for what a diagnosis says about nodes, fencing, quorum devices, SBD, and storage."""
+
+from __future__ import annotations
+
+import pytest
+
+from hasim import Session
+
+APP = "primitive app ocf:pacemaker:Dummy op monitor interval=10s\nlocation home app 100: node1\n"
+UNFENCED = APP + "property stonith-enabled=false\n"
+PDU = 'primitive pdu stonith:fence_apc params ip=192.168.0.250 username=apc password=apc pcmk_host_map="{}"\n'
+FENCED = APP + PDU.format("node1:1;node2:2")
+BMC = (
+    "primitive f{0} stonith:fence_ipmilan params ip=192.168.0.10{0} username=admin password=admin "
+    "pcmk_host_list=node{0}\n"
+)
+RESTART = ("systemctl stop pacemaker corosync", "systemctl start pacemaker")
+FILE_SYSTEM = "pcs resource create fs Filesystem device=/dev/sdb1 directory=/srv/data fstype=xfs"
+
+
+def run(session: Session, nodes: str, *lines: str) -> Session:
+    for line in lines:
+        for node in nodes.split():
+            session.run(node, line)
+        session.settle()
+    return session
+
+
+def build(configure: str) -> Session:
+    return Session("two-servers", configure=configure)
+
+
+def list_causes(session: Session) -> list[str]:
+    return [finding.cause for finding in session.diagnose()]
+
+
+@pytest.mark.parametrize(
+    ("hosts", "expected"),
+    [
+        ("db1:1;db2:2", "unable to fence node1 and node2: no fence device has that exact node name"),
+        ("node1:1", "unable to fence node2: no fence device has that exact node name"),
+        ("node1:2;node2:1", "pdu switches node2 when it is asked to fence node1"),
+        ("node1:1;node2:12", "asks for the outlet or virtual machine 12 to fence node2"),
+    ],
+)
+def test_wrong_host_map_is_reported_before_a_node_fails(hosts: str, expected: str) -> None:
+    assert expected in list_causes(build(APP + PDU.format(hosts)))[0]
+
+
+def test_working_fencing_is_not_reported() -> None:
+    assert list_causes(build(FENCED)) == []
+
+
+def test_agent_is_needed_on_the_surviving_node_and_fencing_is_repeated_after_its_repair() -> None:
+    session = run(build(FENCED), "node2", "mv /usr/sbin/fence_apc /root/")
+    assert "unable to fence node1: the fence agent for pdu is not installed" in list_causes(session)[0]
+    session.power("node1", on=False)
+    session.wait(200)
+    assert "the fence agent for pdu is not installed" in session.why("app").cause
+    assert not any("again" in str(remedy) for remedy in session.remedies("app"))
+
+    explanation = run(session, "node2", "mv /root/fence_apc /usr/sbin/").why("app")
+    assert "not installed" not in explanation.cause
+    assert "the last attempt failed" in explanation.cause
+    assert run(session, "node2", *explanation.remedies[0].pcs).running()["app"] != []
+
+
+def test_failed_fencing_names_only_the_device_of_that_node() -> None:
+    session = build(APP + BMC.format(1) + BMC.format(2))
+    session.fault("broken", node="node1")
+    session.wait(90)
+    cause = session.why("app").cause
+    assert cause.startswith("The management controller at 192.168.0.101")
+    assert "devices: f1)" in cause
+
+
+def test_node_is_powered_on_only_if_it_is_off() -> None:
+    session = run(build(UNFENCED), "node2", RESTART[0])
+    assert str(session.remedies("app", "node2")[0]).startswith("start the cluster services on node2")
+    session.power("node2", on=False)
+    assert str(session.remedies("app", "node2")[0]).startswith("power on node2")
+
+
+def test_masked_pacemaker_is_the_cause_although_corosync_runs() -> None:
+    session = run(build(UNFENCED), "node2", "systemctl stop pacemaker; systemctl mask pacemaker")
+    first = session.diagnose()[0]
+    assert "pacemaker.service is masked on node2" in first.cause
+    assert list_causes(run(session, "node2", *first.remedies[0].commands)) == []
+
+
+def test_frozen_corosync_is_not_a_network_partition() -> None:
+    session = run(build(UNFENCED), "node2", "pkill -STOP corosync")
+    session.wait(40)
+    cause = session.why("node2").cause
+    assert cause == "node2 is not part of the cluster: the Corosync process on node2 is suspended."
+
+
+def test_edited_quorum_settings_only_need_a_restart() -> None:
+    edit = "sed -i 's/two_node: ./two_node: {}/' /etc/corosync/corosync.conf"
+    session = run(build(UNFENCED), "node1 node2", edit.format(0), *RESTART)
+    run(session, "node2", RESTART[0])
+    assert "restarted" not in session.why("app").cause
+    assert "Corosync on node1 has not been restarted" in run(session, "node1", edit.format(1)).why("app").cause
+
+
+def test_stopped_quorum_device_is_reported_before_and_after_quorum_is_lost() -> None:
+    prepare = "dnf install -y corosync-qdevice; sed -i '/expected_votes/d' /etc/corosync/corosync.conf"
+    session = run(build(UNFENCED), "node1 node2", prepare)
+    run(session, "node1", "pcs quorum device add model net host=192.168.0.252 algorithm=ffsplit")
+    assert list_causes(session) == []
+    run(session, "node1", "systemctl stop corosync-qdevice")
+    edited = run(session.fork(), "node1", "sed -i s/192.168.0.252/192.168.0.1/ /etc/corosync/corosync.conf")
+    assert "Corosync on node1 has not been restarted" in list_causes(edited)[0]
+    assert "corosync-qdevice is not running on node1" in list_causes(session)[0]
+    first = run(session, "node2", RESTART[0]).diagnose()[0]
+    assert first.cause.startswith("app is not running: corosync-qdevice is not running on node1")
+    assert run(session, "node1", *first.remedies[0].commands).running()["app"] == ["node1"]
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("true", "has no watchdog device at /dev/watchdog"),
+        ("modprobe softdog; echo SBD_DEVICE=/dev/sde >> /etc/sysconfig/sbd", "/dev/sde has not been initialized"),
+        ("modprobe softdog; echo SBD_DEVICE=/dev/sdz >> /etc/sysconfig/sbd", "cannot read a shared disk at /dev/sdz"),
+    ],
+)
+def test_sbd_keeps_pacemaker_from_starting(line: str, expected: str) -> None:
+    session = run(build(UNFENCED), "node2", f"{line}; systemctl enable sbd", *RESTART)
+    assert expected in list_causes(session)[0]
+
+
+def test_watchdog_fencing_needs_no_device() -> None:
+    session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=APP)
+    run(session, "node1 node2 node3", "modprobe softdog; systemctl enable sbd")
+    assert list_causes(session)[0].startswith("sbd is enabled on node1, node2, and node3 but is not running")
+    run(session, "node1 node2 node3", *RESTART)
+    assert "requires stonith-watchdog-timeout" in list_causes(session)[0]
+    run(session, "node1", "crm configure property stonith-watchdog-timeout=100")
+    assert list_causes(session) == []
+    session.apply({"fault": "power-off", "node": "node1"})
+    session.wait(30)
+    assert session.why("node1").cause_keys == {"unclean"}
+
+
+def test_fatal_exit_of_pacemaker_comes_first() -> None:
+    session = run(build(UNFENCED), "node1", "crm_attribute --name stonith-watchdog-timeout --update 10")
+    session.wait(30)
+    assert list_causes(session)[0].startswith("Pacemaker on node1 and node2 exited with the error “stonith-watchdog")
+
+
+def test_missing_file_system_is_reported_until_it_is_created() -> None:
+    session = run(build(UNFENCED), "node1", FILE_SYSTEM)
+    assert list_causes(session)[0].startswith("/dev/sdb1 on node1 and node2 has no file system.")
+    assert list_causes(run(session, "node1", "mkfs.ext4 /dev/sdb1"))[0].startswith("/dev/sdb1 contains ext4, but")
+    assert list_causes(run(session, "node1", "mkfs.xfs -f /dev/sdb1"))[0].startswith("fs is not running")
+
+
+def test_double_mount_is_reported() -> None:
+    session = run(build(UNFENCED), "node1", "mkfs.xfs /dev/sdb1", FILE_SYSTEM)
+    assert list_causes(session) == []
+    run(session, "node1 node2", "mkdir /mnt/copy; mount /dev/sdb1 /mnt/copy")
+    assert "/dev/sdb1 is mounted on node1 and node2 at the same time" in list_causes(session)[0]
+
+
+def test_new_drbd_resource_needs_its_first_synchronization() -> None:
+    hosts = "".join(f"on node{number} {{ address 192.168.0.20{number}:7788; }} " for number in (1, 2))
+    write = (
+        f"echo 'resource r0 {{ device /dev/drbd0; disk /dev/sdd; meta-disk internal; {hosts}}}' > /etc/drbd.d/r0.res"
+    )
+    session = run(build(UNFENCED), "node1 node2", "dnf install -y drbd-utils", write, "drbdadm create-md r0")
+    run(session, "node1", "pcs resource create data ocf:linbit:drbd drbd_resource=r0 promotable notify=true")
+    assert "its first synchronization has not been started" in list_causes(session)[0]
+    assert "DRBD" not in " ".join(list_causes(run(session, "node1", "drbdadm primary --force r0")))
