@@ -48,7 +48,10 @@ def test_wrong_host_map_is_reported_before_a_node_fails(hosts: str, expected: st
 
 
 def test_working_fencing_is_not_reported() -> None:
-    assert list_causes(build(FENCED)) == []
+    session = build(FENCED)
+    assert list_causes(session) == []
+    session.power("node2", on=False, settle=False)
+    assert "unable to fence" not in " ".join(list_causes(session))
 
 
 def test_agent_is_needed_on_the_surviving_node_and_fencing_is_repeated_after_its_repair() -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.cluster.fencing.devices import build_call, list_capable_devices, read_topology
+from hasim.cluster.fencing.state import list_fencers
 from hasim.cluster.status.cluster_status import unpack_cached
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import Simulation, World
@@ -18,7 +19,8 @@ from hasim.i18n import format_list, translate
 def find_missing_protection(world: World, view: Viewpoint, lang: str) -> Iterator[tuple[str, str]]:
     """Yield a node and a sentence for each reason why members cannot be fenced or get no vote from a quorum device."""
     sim, cluster = Simulation(world), unpack_cached(view.cib, int(world.now), world.timezone)
-    online = [node.name for node in cluster.nodes if node.online and not node.unclean and node.name in view.members]
+    members = list_fencers(sim, view.node)  # The status still lists a node whose loss has not been detected.
+    online = [node.name for node in cluster.nodes if node.online and not node.unclean and node.name in members]
     is_reported = any(check_fence_targets(cluster))  # Two nodes on one outlet are a mistake of the configuration.
     problems: dict[FencingProblem, list[str]] = {}
     for node in online if cluster.options.fencing_enabled and cluster.has_fence_device and len(online) > 1 else ():
