@@ -14,6 +14,7 @@ from hasim.course.task import list_observations
 from hasim.i18n import LANGUAGES
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
+from tests.support.input_strategies import start_session
 
 DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
 UNFENCED = "property stonith-enabled=false\n"
@@ -202,6 +203,13 @@ def test_role_is_the_actual_one_on_a_node_without_pacemaker() -> None:
     assert ClusterQuestion("role", "httpd", "node1").solve(after) == "Started"
     after = simulate(play("kill")[0], {"fault": "power-off", "node": "node1"}, settle=False)
     assert ClusterQuestion("role", "httpd", "node1").solve(after) == "Stopped"
+
+
+def test_stopped_resource_is_not_said_to_need_a_stop() -> None:
+    before = simulate(start_session("fenced 2.1"), SETTLE, *run("stonith_admin --fence node1", "node3"))
+    after = simulate(before, {"fault": "unplug", "node": "node2"})
+    assert not after.running()["spread"]
+    assert "needs to stop" not in explain_answer(ClusterQuestion("downtime", "spread"), "0", before, after, "en")
 
 
 def test_resource_that_has_never_started_is_down() -> None:

@@ -174,7 +174,9 @@ class VerdictEvidence:
     def _list_resource_facts(self) -> dict[str, Callable[..., object]]:
         asked, hosts, names = self.question.resource, self._get_hosts, read_names
         return {
-            "<name> (?:runs|is active) on <nodes>": lambda resource, nodes: names(nodes) <= hosts(resource),
+            "<name> (?:runs|is active|needs to stop) on <nodes>": lambda resource, nodes: (
+                names(nodes) <= hosts(resource)
+            ),
             "<name> is not running(?::| on any node|, and)": lambda resource: not hosts(resource),
             "<name> is (?:not running|down) on <nodes>": lambda resource, nodes: not names(nodes) & hosts(resource),
             "role of <name> on <name> is <name>": lambda name, node, role: (role == "Stopped") != (node in hosts(name)),
@@ -202,9 +204,7 @@ class VerdictEvidence:
             "<name> can run without <names>": lambda name, others: hosts(name) and not any(map(hosts, names(others))),
             "does not restart <name>": lambda resource: not hosts(resource),
             "<name> cannot start on <nodes> yet": lambda resource, nodes: not names(nodes) & hosts(resource),
-            "<name> (?:is blocked|needs to stop on)": lambda resource: any(
-                view.resources.get(resource) for view in self._list_views()
-            ),
+            "<name> is blocked": lambda resource: any(view.resources.get(resource) for view in self._list_views()),
             "<name> cannot be promoted on <name>|<name> is not promoted on any": lambda *found: all(
                 role != "Promoted" or found[1] not in (None, node)
                 for node in hosts(found[0] or found[2])

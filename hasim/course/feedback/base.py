@@ -116,7 +116,8 @@ class Explainer:
         if state.situation == "unmanaged" and not actual:
             return self._say("unmanaged", resource=state.primitive, causes=self._join(state.causes[:1]))
         if state.situation in LASTING_PROBLEMS:
-            return "" if state.situation == "unmanaged" and {*state.nodes} != {*actual} else state.cause
+            claims_activity = state.situation in ("unmanaged", "stop-blocked")
+            return "" if claims_activity and {*state.nodes} != {*actual} else state.cause
         unnoticed = find_unnoticed_failure(self.world, search.cib, state.primitive, self.lang)
         is_monitored = unnoticed and self._list_members(unnoticed.nodes[0])
         return unnoticed.cause if unnoticed and is_monitored and state.situation == "running" else ""

@@ -96,6 +96,7 @@ class PlacementExplainer(Explainer):
 
     def _explain_copy(self, node: str, other: str) -> Iterator[str]:
         """Explain a copy on `other` that `node` does not know about."""
+        node = next((name for name in (node, *self._list_members(node)) if name in self.actual), node)
         if not self._has_pacemaker(other) and (self._describe_absence(other) or not self._list_members(other)):
             yield self._say("left_running", other=other)
         elif other in self._list_members(node) or self.world.stacks[other].remoted:
@@ -139,7 +140,7 @@ class PlacementExplainer(Explainer):
         """Describe the score that the question counts, which for a clone is that of its best instance."""
         search = self._search(viewer)
         score = (measurements.read_scores(self.after, self.resource, viewer) or {}).get(node, -INFINITY)
-        for skip in (POLICY_CAUSES + NODE_CAUSES, POLICY_CAUSES) if score <= -INFINITY else ():
+        for skip in ((*POLICY_CAUSES, *NODE_CAUSES, "limit"), POLICY_CAUSES) if score <= -INFINITY else ():
             if ban := self._describe_ban(search, node, skip=skip):
                 return ban
         if score <= -INFINITY and (member := search.cluster.node(node)) and any(search.find_node_problems(member)):
