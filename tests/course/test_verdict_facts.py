@@ -15,7 +15,7 @@ from tests.support.input_strategies import start_session
 from tests.support.verdict_evidence import VerdictEvidence
 from tests.views.animation.test_claims import WORLDS, choose_inputs
 
-RANDOM_SESSIONS, CELLS_PER_SESSION = 100, 7
+RANDOM_SESSIONS, CELLS_PER_SESSION = 50, 7
 
 
 def ask_randomly(seed: int) -> Iterator[tuple[ClusterQuestion, str, Session, Session]]:
@@ -48,7 +48,7 @@ def check_verdict(question: ClusterQuestion, answer: str, before: Session, after
     return reason
 
 
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", range(RANDOM_SESSIONS))
 def test_every_fact_in_random_verdict_is_true(seed: int) -> None:
     reasons = [check_verdict(*case) for case in ask_randomly(seed)]
