@@ -54,7 +54,8 @@ def mark_action(before: World, step: Step, previous: StateSample, samples: list[
         return None
     names = {*previous.catalog.members, *samples[-1].catalog.members, *step.world.machines}
     commands = list(_split_commands(action))
-    stopped = [name for name, node in previous.roles if (name, node) not in samples[0].roles]
+    # Killing a volume also takes down its file system, and the order does not tell which one was meant.
+    stopped = tuple(dict.fromkeys(name for name, node in previous.roles if (name, node) not in samples[0].roles))[:3]
     is_configured = any(
         old.cib and new.cib and old.cib.configuration != new.cib.configuration
         for old, new in ((before.stacks[name], step.world.stacks[name]) for name in before.nodes)
@@ -62,10 +63,10 @@ def mark_action(before: World, step: Step, previous: StateSample, samples: list[
     for words in commands:
         verb = _find_verb(words)
         if verb and (is_configured or verb not in ("configure", *_CONFIGURE_VERBS)) and "CIB_file=" not in action.line:
-            targets = (stopped[-1],) if verb == "kill" and stopped else _find_targets(words, names, verb, action.node)
+            targets = stopped if verb == "kill" and stopped else _find_targets(words, names, verb, action.node)
             return ActionMarker(time, verb, targets)
     if stopped:
-        return ActionMarker(time, "kill", (stopped[-1],))
+        return ActionMarker(time, "kill", stopped)
     words = next((words for words in commands if words[0].startswith(("crm", "pcs", "cib"))), [])
     if words and is_configured:
         return ActionMarker(time, "configure", _find_targets(words, names, "configure", action.node))

@@ -184,6 +184,9 @@ def _collect_world(world: World) -> ClusterView:
         )
         for name in world.nodes
     ]
+    # The CIB of a starting node lacks quorum until its DC records what Corosync has already established.
+    quorate = {name for name in world.nodes if (ring := world.stacks[name].corosync) and ring.quorate}
+    nodes = [replace(node, quorate=True) if node.quorate is False and node.name in quorate else node for node in nodes]
     actual = cluster_status.find_running(world)
     nodes += _collect_remote_nodes(world, reports, kinds)
     # A guest keeps running its services after the cluster software on its host has stopped.

@@ -58,11 +58,24 @@ class Evidence:
         for claim in headline.results:
             assert self.is_result(claim, is_abridged=headline.is_abridged), f"result, {claim.key}: {headline.text}"
             assert self.follows_directly(claim, headline.causes), f"gap, {claim.key}: {headline.text}"
+        assert self.is_complete(headline), f"incomplete: {headline.text}"
         assert headline.impact is None or self.is_impact(headline.impact), f"impact: {headline.text}"
         if headline.is_abridged:
             earlier = self.select("operation-begin", "operation", "fenced", "panic", "watchdog")
             assert earlier, f"nothing earlier: {headline.text}"
             assert all(earlier[0].time <= claim.time for claim in headline.causes), f"not later: {headline.text}"
+
+    def is_complete(self, headline: Headline) -> bool:
+        """Return False if a headline leaves out a fact without which its claims suggest a wrong cause."""
+        keys = [claim.key for claim in (*headline.causes, *headline.results)]
+        for claim in headline.causes:
+            failed = self.select("operation", operation="stop", failed=True, until=claim.time)
+            recent = [item for item in failed if item.node in claim.nodes and item.time >= headline.causes[0].time]
+            if claim.key == "fenced" and claim is not headline.causes[0] and recent and "failed.stop" not in keys:
+                return False
+        first = headline.causes[0].time if headline.causes else self.after.time
+        is_fenced = any(item.devices and item.time > first for item in self.select("fenced"))
+        return not is_fenced or any(key.startswith("fenced") for key in keys)
 
     def select(self, *kinds: str, until: float = float("inf"), **fields: object) -> list[Any]:
         """Return the records of these kinds up to a time that have all the given field values."""
@@ -127,12 +140,15 @@ class Evidence:
 
     def _is_network_event(self, claim: Claim) -> bool:
         if claim.key.startswith("fault"):
-            return any(
-                data.get("fault") == claim.key.split(".")[1]
+            kind, is_open = claim.key.split(".")[1], claim.key.startswith("fault.heal") and "masked" not in claim.key
+            links = {
+                data.get("link") or 0
+                for step in self.steps
+                if (data := step.input.to_json()).get("fault") == kind
                 and set(data["between"]) == set(claim.nodes)
-                and (data.get("link") or 0) == claim.values.get("link", 0)
-                for data in (step.input.to_json() for step in self.steps)
-            )
+                and step.world.network.links[data.get("link") or 0].is_connected(*claim.nodes) == is_open
+            }
+            return links >= ({0, 1} if claim.key.endswith(".links") else {claim.values.get("link", 0)})
         rings = {node: _find_members(self.before, node) for node in self.before.nodes}
         rings |= {item.node: set(item.members) for item in self.select("membership", until=claim.time + MERGE_MS)}
         parts = {frozenset(members) for members in rings.values() if members}
@@ -162,8 +178,16 @@ class Evidence:
             return is_counted and is_limit_right and bool(is_at_limit) == key.endswith(".threshold")
         if key.startswith("fault.") and key != "fault.crash":
             wanted = {"fault": key.split(".")[1], "node": node or None, "host": values.get("host")}
-            inputs = (step.input.to_json() for step in self.steps)
-            return any(all(data.get(field) == value for field, value in wanted.items()) for data in inputs)
+            links = {
+                data.get("link") or 0
+                for old, step in zip(self.worlds, self.steps, strict=False)
+                if all((data := step.input.to_json()).get(field) == value for field, value in wanted.items())
+                and _has_reachability_changed(claim, node, old, step.world)
+            }
+            return links >= {0, 1} if key.endswith(".links") else bool(links)
+        if key.endswith(".several"):
+            ids = [{item.id for item in cib.constraints.children} for cib in self.cibs]
+            return len(set().union(*ids) - set.intersection(*ids)) >= values["number"]
         resets = {"quorum": ("quorum", "alone"), "disks": ("disks",), "software": ("corosync", "pacemaker", "killed")}
         checks: dict[str, Callable[[], object]] = {
             "killed": lambda: any(
@@ -186,6 +210,7 @@ class Evidence:
             "fencing.delayed": lambda: find("fencing", target=node, asker=values["by"]) and values["seconds"] > 0,
             "fencing.failed": lambda: find("fencing-failed", target=node),
             "fenced": lambda: any(record.devices for record in find("fenced", target=node)),
+            "fenced.stop_failed": lambda: has_failed("stop") and find("fenced", target=node),
             "fenced.confirmed": lambda: any(not record.devices for record in find("fenced", target=node)),
             "fenced.alive": lambda: find("fenced-alive", node=node),
             "stops": lambda: find("operation-begin", node=node, resource=name, operation="stop"),
@@ -294,6 +319,7 @@ class Evidence:
             return all(self._has_arrived(key, name, node) for name, node in pairs)
         checks: dict[str, Callable[[], object]] = {
             "result.inactive": lambda: not any(places),
+            "result.inactive.still": lambda: is_abridged and not any(places),
             "result.apart": lambda: places == [nodes] and nodes.isdisjoint(claim.values["holder"]),
             "result.stopped": lambda: not any(nodes <= place for place in places),
             "result.undetected": lambda: not any(places) and all(believed),
@@ -346,7 +372,8 @@ class Evidence:
     def _has_arrived(self, key: str, name: str, node: str) -> bool:
         """Return whether a resource that runs on a node got there in the way that the type of a claim says."""
         if key == "result.returned":
-            return len({record.node for record in self.list_starts(name)} | {node}) > 1
+            nodes = [record.node for record in self.list_starts(name)]
+            return node in nodes and len(set(nodes)) > 1
         if key == "started" and not self.list_starts(name):  # It was started by hand.
             return any(node not in find_running(world).get(name, ()) for world in self.worlds)
         return key not in STARTS or self._has_started(key, name, node, self.after.time)
@@ -371,7 +398,10 @@ def _is_shown(claim: Claim, view: ClusterView) -> bool:
 
 
 def _agrees_with_diagram(claim: Claim, view: ClusterView) -> bool:
-    """Return False if a claim gives another fail count than the diagram beside it."""
+    """Return False if a claim gives another fail count than its diagram, or if that contradicts itself on quorum."""
+    votes = view.mechanisms.votes
+    if any(node.quorate is False and node.name in votes and votes[node.name].quorate for node in view.nodes):
+        return False
     if claim.key not in ("failure", "detected", "detected.no_threshold"):
         return True
     shown = {resource.id: resource.fail_counts for resource in view.resources}
@@ -383,6 +413,10 @@ def _agrees_with_diagram(claim: Claim, view: ClusterView) -> bool:
 def _has_changed(claim: Claim, name: str, node: str, old: World, new: World) -> bool:
     """Return whether a machine or a copy of the configuration changed in one step as a claim says."""
     key = claim.key
+    if key.startswith("interface."):
+        interfaces = (item for world in (old, new) for item in world.machines[node].interfaces)
+        states = [item.up for item in interfaces if item.name == claim.values["device"]]
+        return states == [key == "interface.down", key == "interface.up"]
     if key.startswith(("machine.", "software.", "service.", "packages", "quorum.gained")):
         first, second = old.machines[node], new.machines[node]
         was, now = (world.stacks[node].launcher for world in (old, new))
@@ -400,8 +434,21 @@ def _has_changed(claim: Claim, name: str, node: str, old: World, new: World) -> 
             "packages": bool(second.packages.keys() - first.packages.keys()),
             "quorum.gained": [ring and ring.quorate for ring in rings] == [False, True],
         }[key]
-    copies = ((_read_cib(old, each), _read_cib(new, each)) for each in old.nodes)
-    return any(first and second and _is_configured(claim, name, node, first, second) for first, second in copies)
+    copies = ((each, _read_cib(old, each), _read_cib(new, each)) for each in old.nodes)
+    changed = {each for each, one, two in copies if one and two and _is_configured(claim, name, node, one, two)}
+    live = {each for each in new.nodes if get_node_cib(new, each) and _find_members(new, each)}
+    sides = {each for each in changed & live if live - _find_members(new, each)}
+    return claim.side in sides if claim.side else bool(changed - sides)
+
+
+def _has_reachability_changed(claim: Claim, node: str, old: World, new: World) -> bool:
+    """Return False if a claim says that a node lost or regained a host, but the host's responses did not change."""
+    kind = claim.key.split(".")[1]
+    if kind not in ("reachable", "unreachable") or claim.values["host"] not in new.network.hosts:
+        return True
+    states = [world.network.is_host_reachable(node, claim.values["host"]) for world in (old, new)]
+    expected = [False, False] if "masked" in claim.key else [kind == "unreachable", kind == "reachable"]
+    return new.machines[node].on and states == expected
 
 
 def _is_configured(claim: Claim, name: str, node: str, old: Cib, new: Cib) -> bool:

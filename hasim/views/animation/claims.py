@@ -22,6 +22,7 @@ STATE_KEYS: Final = (
     "result.awaiting_fencing",
     "result.split_brain",
     "result.multiple_active",
+    "result.quorum",
 )
 """The key prefixes of the results that may be older than the stated causes, and so must not read as a change."""
 
@@ -35,7 +36,8 @@ class Claim:
     that record, or at the end of the step if `event_count` is None.
 
     The message is formatted with `resources`, `nodes` and `values`; a tuple in `values` lists nodes. `time` is in
-    milliseconds. With `is_spread`, each resource is on only some of the nodes.
+    milliseconds. With `is_spread`, each resource is on only some of the nodes. `side` is set for a configuration
+    change that other running nodes did not receive, and names a node that did.
     """
 
     key: str
@@ -47,6 +49,7 @@ class Claim:
     step: int = 0
     event_count: int | None = None
     is_spread: bool = False
+    side: str = ""
 
     def format_fields(self, context: CaptionContext, lang: str) -> dict[str, Any]:
         """Return the fields of the message. `count` selects its plural form."""
@@ -64,11 +67,13 @@ class Claim:
 
     def format(self, context: CaptionContext, lang: str) -> str:
         """Format the claim as a clause."""
-        return translate(f"caption.{self.key}", lang, **self.format_fields(context, lang))
+        clause = translate(f"caption.{self.key}", lang, **self.format_fields(context, lang))
+        return translate("caption.one_side", lang, clause=clause, node=abbreviate(self.side)) if self.side else clause
 
     def merge(self, other: Claim) -> Claim | None:
         """Merge with a later claim that differs only in its resources or nodes, or return None."""
-        if self.key in ("", "promoted", "cluster_formed") or (self.key, self.values) != (other.key, other.values):
+        is_alike = (self.key, self.values, self.side) == (other.key, other.values, other.side)
+        if self.key in ("", "promoted", "cluster_formed", "fenced.stop_failed") or not is_alike:
             return None
         # The nodes of a link claim are a pair, not a list.
         is_link = self.key.startswith(("fault.cut", "fault.heal"))

@@ -14,6 +14,7 @@ from hasim.views.cluster_builder import build_cluster_view
 
 RECOVERY_KEYS: Final = (*START_KEYS, "stops", "promoted", "failed.", "fenced", "reset")
 """The key prefixes of the reactions after which another cause begins a new episode."""
+NETWORK_FAULT_KEYS: Final = ("fault.unplug", "fault.unreachable", "fault.host-down", "interface.down")
 
 
 def find_last_episode(narrative: Narrative) -> Narrative:
@@ -40,6 +41,21 @@ def find_last_episode(narrative: Narrative) -> Narrative:
         before = replay_snapshots(before, steps[cause.step].input, ends[-1:]).get(ends[-1], before)
     claims = narrative.claims[start:]
     return replace(narrative, before=before, steps=steps[cause.step :], claims=claims, first=build_cluster_view(before))
+
+
+def find_origin(episode: Narrative, narrative: Narrative) -> tuple[Claim | None, bool]:
+    """Return the fault that preceded an episode that begins with an attribute change, and whether others came first.
+
+    An attribute such as that of a ping resource only reports the fault, which a learner would miss as the cause.
+    """
+    is_abridged = episode is not narrative
+    if not is_abridged or episode.claims[0].key != "attribute":
+        return None, is_abridged
+    earlier = replace(narrative, claims=narrative.claims[: -len(episode.claims)])
+    origin = next((claim for claim in reversed(earlier.claims) if claim.priority == CAUSE), None)
+    if origin is None or not origin.key.startswith(NETWORK_FAULT_KEYS):
+        return None, True
+    return origin, find_last_episode(earlier) is not earlier
 
 
 def _is_cause(earlier: Sequence[Claim], rest: Sequence[Claim]) -> bool:

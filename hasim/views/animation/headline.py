@@ -20,7 +20,7 @@ from hasim.replay.steps import Step
 from hasim.views.animation.caption_context import MAX_NAMES, CaptionContext
 from hasim.views.animation.captions import drop_outdated_count
 from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
-from hasim.views.animation.episodes import find_last_episode
+from hasim.views.animation.episodes import find_last_episode, find_origin
 from hasim.views.animation.narrative import Narrative, build_narrative
 from hasim.views.animation.results import find_client_impact, list_results, merge_results, restate_start
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
@@ -33,6 +33,8 @@ DOWN_KEYS: Final = ("reset", "fault.power-off", "fault.broken", "fault.crash")
 REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
 """The prefixes of the events that explain how a cause led to the result."""
 REACTION: Final = RESULT + 1
+ESSENTIAL: Final = CAUSE + 1
+"""The priority of the causes that are kept even at the expense of an input."""
 MONITOR_KEYS: Final = {
     "detected": "failure",
     "detected.no_threshold": "failure.no_count",
@@ -90,6 +92,9 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     causes, results, is_abridged = _list_causes(episode), list_results(episode, narrative), episode is not narrative
     if not causes and not results:
         return Headline("", (), ())
+    origin, has_earlier = find_origin(episode, narrative)
+    if origin:
+        causes = [replace(origin, priority=ESSENTIAL), *causes]
     has_input = any(claim.priority == CAUSE for claim in episode.claims)
     if has_input and not is_abridged and not is_only_monitoring(Simulation(narrative.before)):
         # The cluster was still reacting to something else, which may be the real cause.
@@ -101,7 +106,7 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     for across_nodes, max_names in ((False, MAX_NAMES), (True, MAX_NAMES), (True, 2), (True, 1)):
         merged = merge_results(results, across_nodes=across_nodes)
         context = replace(narrative.context, max_names=max_names)
-        headline = _fit_headline(Headline("", causes, merged, impact, is_abridged), starts, context, lang)
+        headline = _fit_headline(Headline("", causes, merged, impact, has_earlier), starts, context, lang)
         omitted = sum(len(result.resources) for result in merged if result not in headline.results)
         essential = sum(cause.priority >= RESULT for cause in headline.causes)
         candidates.append(((measure_width(headline.text) > MAX_WIDTH, max_names == 1, omitted, -essential), headline))
@@ -138,6 +143,8 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     # Prefer the later of two equal causes, because it may have reverted the earlier one.
     ranked = sorted([*results, *reversed(causes)], key=lambda claim: -claim.priority)
     main = [next(item for item in ranked if item in items) for items in (causes, results) if items]
+    if main[0].side and not fits(main):
+        main = main[:1]
     essential = select_fitting(main, [item for item in ranked if item.priority >= RESULT], fits)
     impact = full.impact.format(context, lang) if full.impact else ""
     remark = impact if fits(essential, impact) else ""
@@ -162,6 +169,10 @@ def _list_causes(narrative: Narrative) -> list[Claim]:
             key = _find_combined_key(earlier, event)
             if key == "failure.restart" and event.nodes[0] in running.get(event.resources[0], ()):
                 continue  # A later attempt succeeded.
+            if key.endswith(".links") and earlier is not causes[-1]:
+                continue
+            if key == "fenced.stop_failed":
+                claim = replace(claim, resources=tuple(dict.fromkeys((*claim.resources, *earlier.resources))))
             if key:
                 causes.remove(earlier)
                 claim = replace(claim, key=key, priority=max(earlier.priority, claim.priority))
@@ -170,11 +181,19 @@ def _list_causes(narrative: Narrative) -> list[Claim]:
     for cause in (
         drop_outdated_count(cause, narrative.last) for cause in causes
     ):  # Only neighbors are merged, which preserves the order.
-        if merged and (both := merged[-1].merge(cause)):
+        if merged and (both := merged[-1].merge(cause) or _count_constraints(merged[-1], cause)):
             merged[-1] = replace(both, priority=max(merged[-1].priority, cause.priority))
         else:
             merged.append(cause)
     return merged
+
+
+def _count_constraints(earlier: Claim, later: Claim) -> Claim | None:
+    """Merge the claims of several created or deleted constraints, which would not all fit by name."""
+    key = f"{later.key}.several"
+    if not later.key.startswith("constraint.") or earlier.key not in (later.key, key) or earlier.side != later.side:
+        return None
+    return replace(later, key=key, values={"number": earlier.values.get("number", 1) + 1})
 
 
 def _rank_events(narrative: Narrative) -> Iterator[Claim]:
@@ -193,6 +212,8 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
             continue  # Skip the connection to a remote node that is off.
         elif key == "fenced.confirmed" and down.issuperset(claim.nodes):
             priority = HINT
+        elif key == "fenced" and has_cause:
+            priority = ESSENTIAL
         elif key.startswith(REACTION_KEYS):
             if is_secondary:
                 priority = MINOR
@@ -225,6 +246,11 @@ def _find_combined_key(earlier: Claim, later: Claim) -> str:
         return "software.restarted"
     if is_same_object and earlier.key.startswith("failure") and later.key == "failed.start":
         return "failure.restart"
+    if (earlier.key, later.key) == ("failed.stop", "fenced") and earlier.nodes == later.nodes:
+        return "fenced.stop_failed"
+    is_same_fault = earlier.key == later.key and set(earlier.nodes) == set(later.nodes)
+    if is_same_fault and later.key.endswith(".link") and earlier.values != later.values:
+        return f"{later.key}s"
     if later.key.startswith("failure"):
         is_covered = (is_same_object and earlier.key.startswith("failure")) or (
             earlier.key == "killed" and earlier.nodes == later.nodes
@@ -237,5 +263,5 @@ def _find_combined_key(earlier: Claim, later: Claim) -> str:
         is_covered = is_same_resource
     else:
         is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("constraint.removed", "constraint.added")
-        is_covered = is_repeated and is_same_object and earlier.values == later.values
+        is_covered = is_repeated and is_same_object and (earlier.values, earlier.side) == (later.values, later.side)
     return later.key if is_covered else ""

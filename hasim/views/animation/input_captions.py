@@ -22,7 +22,7 @@ from hasim.data import load_table, split_toml
 from hasim.linux.events import ShutdownCheckDue
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
-from hasim.replay.steps import Step
+from hasim.replay.steps import Step, replay_snapshots
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
 from hasim.views.animation.caption_context import CaptionContext
@@ -60,15 +60,18 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
     make = partial(Claim, priority=CAUSE, time=before.time, step=step_index, event_count=1 if step.records else None)
     action, after = step.input.action, step.world
     if isinstance(action, FaultAction) and _has_effect(before, action, after):
-        yield _caption_fault(before, action, context, make)
+        yield from _caption_fault(before, action, after, context, make)
     yield from _caption_restarts(before, step, make)
     if not isinstance(action, RunAction):
         return
     died = {record.node for record in step.records if isinstance(record, records.KillRecord) and record.pid is None}
+    killed = {(record.node, record.process) for record in step.records if isinstance(record, records.KillRecord)}
     shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
     for name in after.nodes:
         if before.machines[name] is not after.machines[name] and name not in shutting_down:
-            yield from _caption_machine(name, before.machines[name], after.machines[name], make)
+            for claim in _caption_machine(name, before.machines[name], after.machines[name], make):
+                if claim.key != "service.stopped" or (name, claim.values["service"]) not in killed:
+                    yield claim
         old, new = before.stacks[name].launcher, after.stacks[name].launcher
         if name in died:  # The exit is already captioned, and systemd may restart the service.
             continue
@@ -82,13 +85,23 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
     for name in (viewpoint.node if (viewpoint := find_viewpoint(before)) else action.node, action.node):
         old_cib, new_cib = (_read_cib(world, name) for world in (before, after))
         if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
-            yield from _date_changes(caption_config_changes(old_cib, new_cib, make), old_cib, step, make)
+            side = name if _is_cut_off(after, name) else ""
+            yield from _date_changes(before, step, name, (old_cib, new_cib), partial(make, side=side))
             break
 
 
-def _date_changes(claims: list[Claim], old: Cib, step: Step, make: Callable[..., Claim]) -> Iterator[Claim]:
-    """Date the changes that a command line made only after a pause at the first transition that saw them."""
-    seen, waiting = old.configuration, list(claims)
+def _is_cut_off(world: World, node: str) -> bool:
+    """Return whether another node has a live CIB that the changes on this node do not reach."""
+    rings = {name: ring for name in world.nodes if (ring := world.stacks[name].corosync) and get_node_cib(world, name)}
+    return node in rings and not rings.keys() <= set(rings[node].members)
+
+
+def _date_changes(
+    before: World, step: Step, node: str, cibs: tuple[Cib, Cib], make: Callable[..., Claim]
+) -> Iterator[Claim]:
+    """Caption the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it."""
+    old, new = cibs
+    seen, waiting = old.configuration, caption_config_changes(old, new, make)
     for count, record in enumerate(step.records, 1):
         if not (waiting and isinstance(record, records.TransitionRecord)) or record.cib.configuration is seen:
             continue
@@ -98,6 +111,12 @@ def _date_changes(claims: list[Claim], old: Cib, step: Step, make: Callable[...,
         for claim in [claim for claim in waiting if claim in visible]:
             waiting.remove(claim)
             yield replace(claim, time=record.time, event_count=count) if is_late else claim
+    count, end = len(step.records), step.world.time
+    if waiting and count and end - before.time > MAX_COMMAND_MS:
+        # No transition saw these changes, so they may have followed the last event.
+        last = _read_cib(replay_snapshots(before, step.input, [count]).get(count, step.world), node)
+        visible = caption_config_changes(old, last or new, make)
+        waiting = [claim if claim in visible else replace(claim, time=end, event_count=count) for claim in waiting]
     yield from waiting
 
 
@@ -112,17 +131,34 @@ def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
     return old is not None and new is not None and old.members == new.members and new.quorate and not old.quorate
 
 
-def _caption_fault(before: World, fault: FaultAction, context: CaptionContext, make: Callable[..., Claim]) -> Claim:
-    """Caption a fault or its repair."""
+def _caption_fault(
+    before: World, fault: FaultAction, after: World, context: CaptionContext, make: Callable[..., Claim]
+) -> Iterator[Claim]:
+    """Caption a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that."""
     where, key, values = fault.where, f"fault.{fault.kind}", {}
+    nodes, link = tuple(where.get("between") or ([where["node"]] if "node" in where else [])), where.get("link") or 0
     if "host" in where:
         values["host"] = where["host"]
         key += ".gateway" if where["host"] in context.gateways else ""
     elif fault.kind in ("cut", "heal", "unplug", "plug") and before.network.second is not None:
-        values["link"] = where.get("link") or 0
+        values["link"] = link
         key += ".link"
-    nodes = where.get("between") or ([where["node"]] if "node" in where else [])
-    return make(key, nodes=tuple(nodes), values=values)
+    if fault.kind == "heal" and not after.network.links[link].is_connected(*nodes):
+        key = "fault.heal.masked"
+    elif fault.kind in ("unreachable", "reachable"):
+        if not after.machines[nodes[0]].on:
+            return
+        if _can_reach(before, nodes[0], where["host"]) == _can_reach(after, nodes[0], where["host"]):
+            if fault.kind == "unreachable":
+                return
+            key = "fault.reachable.masked"
+    yield make(key, nodes=nodes, values=values)
+
+
+def _can_reach(world: World, node: str, host: str) -> bool:
+    """Return whether the network connects a node to an external host, or to another machine given by its address."""
+    other = world.network.find_machine_name(host)
+    return world.network.is_connected(node, other) if other else world.network.is_host_reachable(node, host)
 
 
 def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Claim]) -> list[Claim]:
@@ -185,7 +221,13 @@ def _caption_restarts(before: World, step: Step, make: Callable[..., Claim]) -> 
 
 
 def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., Claim]) -> Iterator[Claim]:
-    """Caption installed packages and started or stopped services."""
+    """Caption installed packages, switched interfaces, and started or stopped services."""
+    was_up = {interface.name: interface.up for interface in old.interfaces}
+    for interface in new.interfaces if old.on and new.on and new.booted == old.booted else ():
+        if was_up.get(interface.name, interface.up) != interface.up:
+            yield make(
+                f"interface.{'up' if interface.up else 'down'}", nodes=(name,), values={"device": interface.name}
+            )
     if new.packages.keys() - old.packages.keys():
         yield make("packages", nodes=(name,))
     for unit, service in SERVICES.items():

@@ -31,6 +31,8 @@ PROBLEM_KEYS: Final = (
 RUNNING_KEYS: Final = (*START_KEYS, "result.returned", "result.single")
 SPREAD_KEYS: Final = ("result.single", "result.running")
 """The results with a separate message for resources that are on different nodes."""
+LOSS_KEYS: Final = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset", "killed", "service.stopped")
+"""The key prefixes of the events that end an instance without a stop operation."""
 DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
@@ -49,7 +51,7 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
     if episode is not narrative:
         named = {name for result in results for name in result.resources}
         results += [
-            replace(restate_start(item), time=narrative.last.time)
+            replace(_restate_earlier(item), time=narrative.last.time)
             for item in _list_resource_results(narrative)
             if item.priority > MINOR and named.isdisjoint(item.resources)
         ]
@@ -71,6 +73,11 @@ def restate_start(result: Claim) -> Claim:
     if result.key not in RUNNING_KEYS:
         return result
     return replace(result, key="result.running.spread" if result.is_spread else "result.running")
+
+
+def _restate_earlier(result: Claim) -> Claim:
+    """Reword the result of an earlier episode so that it does not read as a result of the last one."""
+    return replace(result, key="result.inactive.still") if result.key == "result.inactive" else restate_start(result)
 
 
 def merge_results(results: Sequence[Claim], *, across_nodes: bool) -> list[Claim]:
@@ -147,7 +154,11 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
         elif key != "running":
             yield make(key, CAUSE if key in PROBLEM_KEYS else RESULT, nodes=nodes)
         elif old_key in ("result.split_brain", "result.multiple_active"):
-            yield make("result.single", RESULT, nodes=nodes)
+            # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
+            has_ended = any(claim.key == "stops" or claim.key.startswith(LOSS_KEYS) for claim in narrative.claims)
+            yield make("result.single" if has_ended else "result.running", RESULT, nodes=nodes)
+        elif own_starts and nodes == old_nodes and all(start.nodes != nodes for start in own_starts):
+            yield make("result.single", RESULT, nodes=nodes)  # It also ran elsewhere for a while, but never left.
         elif own_starts or nodes != old_nodes:
             start_key = "started" if old_key == "result.inactive" else _name_start(own_starts, nodes == old_nodes)
             is_elsewhere = old_key == "running" and nodes != old_nodes

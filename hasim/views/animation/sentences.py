@@ -65,7 +65,7 @@ def _complete_clause(clause: str, lang: str, ending: str, remark: str) -> str:
     if clause.endswith(translate("sentence.end", lang)):
         return clause
     stem, _, note = clause.partition("|")
-    return translate(f"caption.clause.{ending}", lang, stem=stem, remark=note + remark)
+    return translate(f"caption.clause.{ending}", lang, stem=stem, remark=note.replace("|", "") + remark)
 
 
 def _join(clauses: Sequence[str], last_key: str, lang: str) -> str:

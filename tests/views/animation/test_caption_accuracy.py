@@ -179,7 +179,7 @@ def test_change_of_viewpoint_is_not_a_configuration_change() -> None:
     ("line", "expected"),
     [
         ("pkill -9 httpd; sleep 30; crm node standby node2", "httpd は node1 で稼働中です。"),
-        ("crm resource stop httpd; sleep 20; crm node standby node2", "httpd は停止中です（サービス停止中）。"),
+        ("crm resource stop httpd; sleep 20; crm node standby node2", "httpd は停止したままです（サービス停止中）。"),
     ],
 )
 def test_result_of_an_earlier_episode_is_a_state_in_japanese(line: str, expected: str) -> None:

@@ -24,6 +24,7 @@ from tests.views.animation.helpers import animate, run_and_settle
 Cell = tuple[World, Sequence[Step]]
 RECORDINGS = sorted(path.name.removesuffix(checkpoints.SUFFIX) for path in checkpoints.FOLDER.iterdir())
 WORLDS = ("tutorial 2.1", "rich 2.1", "fenced 2.1", "tutorial 1.1", "four 2.1")
+SETTLE: Data = {"settle": True}
 RANDOM_SESSIONS, STEPS_PER_SESSION = 50, 20
 
 
@@ -121,6 +122,49 @@ def test_command_is_captioned_with_what_it_did(line: str, expected: str) -> None
     animation = animate(Session("tutorial"), *run_and_settle(line))
     assert expected in animation.summary
     assert not [event.text for frame in animation.frames for event in frame.events if "killed" in event.text]
+
+
+PAIR = ["node1", "node2"]
+UNPLUG, CUT, HEAL = (
+    {"fault": "unplug", "node": "node2"},
+    {"fault": "cut", "between": PAIR},
+    {"fault": "heal", "between": PAIR},
+)
+BLOCK = {"fault": "unreachable", "node": "node2", "host": GATEWAY}
+MAINTENANCE = "crm configure property maintenance-mode=true"
+SLOW = "crm configure primitive slow ocf:pacemaker:Dummy params op_sleep=15 op start timeout=30s op stop timeout=10s"
+
+
+@pytest.mark.parametrize(
+    ("world", "earlier", "cell", "expected"),
+    [
+        ("tutorial", [UNPLUG, CUT], [HEAL], "One fault between node1 and node2 was repaired (another remains)."),
+        ("tutorial", [BLOCK, UNPLUG], [{**BLOCK, "fault": "reachable"}], f"and {GATEWAY} was repaired (another"),
+        ("tutorial", [CUT], [MAINTENANCE], "Maintenance mode was enabled (on node1's side only)."),
+        ("tutorial", [], ["crm resource stop httpd", MAINTENANCE], "enabled. httpd remains stopped"),
+        ("tutorial", [], [UNPLUG], "node2 was disconnected from the network, and default_ping_set changed to 0"),
+        ("tutorial", [], [f"stonith_admin --fence node2; sleep 20; {MAINTENANCE}"], "fenced, and maintenance mode"),
+        ("tutorial", [], [f"crm configure location {name} web 10: node1" for name in "ab"], "2 constraints were"),
+        ("tutorial", [], ["ip link set ens33 down"], "ens33 was brought down on node1"),
+        ("fenced", ["systemctl start httpd"], ["pkill -9 httpd"], "httpd was killed on node1."),
+        (
+            "fenced",
+            [f"{SLOW}; crm configure location only slow -inf: node1; crm configure location also slow -inf: node2"],
+            ["crm node standby node3"],
+            "node3 was fenced after slow failed to stop",
+        ),
+    ],
+)
+def test_caption_keeps_the_fact_that_prevents_a_wrong_reading(
+    world: str, earlier: list[Data | str], cell: list[Data | str], expected: str
+) -> None:
+    def expand(items: list[Data | str]) -> list[Data]:
+        return [data for item in items for data in (run_and_settle(item) if isinstance(item, str) else [item, SETTLE])]
+
+    session = start_session(f"{world} 2.1")
+    for data in (SETTLE, *expand(earlier)):
+        session.apply(data)
+    assert expected in animate(session, *expand(cell)).summary
 
 
 def test_probe_that_finds_a_running_resource_is_not_a_failure() -> None:
