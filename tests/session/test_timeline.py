@@ -155,6 +155,12 @@ def test_empty_tables_keep_dtypes(table: str) -> None:
     assert_frame_equal(getattr(Session("bare"), table)(), getattr(session, table)().iloc[:0])
 
 
+def test_kill_that_stops_several_resources_names_all_of_them() -> None:
+    session = Session("tutorial")
+    session.run("node1", "ip address del 192.168.0.203/24 dev ens33 && pkill -9 httpd")
+    assert {*session.timeline().actions[0].targets} == {"vip", "httpd"}
+
+
 def test_first_kill_after_status_import_is_detected() -> None:
     session = Session.from_config(Session("tutorial").run("node1", "cibadmin -Q").stdout)
     session.kill("httpd")

@@ -141,7 +141,7 @@ class Evidence:
     def _is_network_event(self, claim: Claim) -> bool:
         if claim.key.startswith("fault"):
             kind, is_open = claim.key.split(".")[1], claim.key.startswith("fault.heal") and "masked" not in claim.key
-            links = {
+            links: set[int] = {
                 data.get("link") or 0
                 for step in self.steps
                 if (data := step.input.to_json()).get("fault") == kind
@@ -153,7 +153,7 @@ class Evidence:
         rings |= {item.node: set(item.members) for item in self.select("membership", until=claim.time + MERGE_MS)}
         parts = {frozenset(members) for members in rings.values() if members}
         if claim.key == "split.multiple":
-            return sum(all(rings[node] == part for node in part) for part in parts) >= claim.values["count"] > 2
+            return bool(sum(all(rings[node] == part for node in part) for part in parts) >= claim.values["count"] > 2)
         one, other = (frozenset(claim.values[side]) for side in ("one", "other"))
         return {one, other} <= parts and one.isdisjoint(other)
 
@@ -178,7 +178,7 @@ class Evidence:
             return is_counted and is_limit_right and bool(is_at_limit) == key.endswith(".threshold")
         if key.startswith("fault.") and key != "fault.crash":
             wanted = {"fault": key.split(".")[1], "node": node or None, "host": values.get("host")}
-            links = {
+            links: set[int] = {
                 data.get("link") or 0
                 for old, step in zip(self.worlds, self.steps, strict=False)
                 if all((data := step.input.to_json()).get(field) == value for field, value in wanted.items())
@@ -187,7 +187,7 @@ class Evidence:
             return links >= {0, 1} if key.endswith(".links") else bool(links)
         if key.endswith(".several"):
             ids = [{item.id for item in cib.constraints.children} for cib in self.cibs]
-            return len(set().union(*ids) - set.intersection(*ids)) >= values["number"]
+            return len(set().union(*ids) - set.intersection(*ids)) >= int(values["number"])
         resets = {"quorum": ("quorum", "alone"), "disks": ("disks",), "software": ("corosync", "pacemaker", "killed")}
         checks: dict[str, Callable[[], object]] = {
             "killed": lambda: any(
@@ -372,8 +372,11 @@ class Evidence:
     def _has_arrived(self, key: str, name: str, node: str) -> bool:
         """Return whether a resource that runs on a node got there in the way that the type of a claim says."""
         if key == "result.returned":
-            nodes = [record.node for record in self.list_starts(name)]
-            return node in nodes and len(set(nodes)) > 1
+            away = [record.time for record in self.list_starts(name) if record.node != node]
+            if not away or len(away) == len(self.list_starts(name)):
+                return False
+            stops = self.select("operation", node=node, resource=name, operation="stop", until=away[-1])
+            return bool(stops) or self._has_rebooted(node) or node not in find_running(self.before).get(name, ())
         if key == "started" and not self.list_starts(name):  # It was started by hand.
             return any(node not in find_running(world).get(name, ()) for world in self.worlds)
         return key not in STARTS or self._has_started(key, name, node, self.after.time)

@@ -157,12 +157,18 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
             # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
             has_ended = any(claim.key == "stops" or claim.key.startswith(LOSS_KEYS) for claim in narrative.claims)
             yield make("result.single" if has_ended else "result.running", RESULT, nodes=nodes)
-        elif own_starts and nodes == old_nodes and all(start.nodes != nodes for start in own_starts):
-            yield make("result.single", RESULT, nodes=nodes)  # It also ran elsewhere for a while, but never left.
+        elif nodes == old_nodes and _was_duplicated(own_starts, nodes):
+            yield make("result.single", RESULT, nodes=nodes)
         elif own_starts or nodes != old_nodes:
             start_key = "started" if old_key == "result.inactive" else _name_start(own_starts, nodes == old_nodes)
             is_elsewhere = old_key == "running" and nodes != old_nodes
             yield make("started" if start_key == "restarted" and is_elsewhere else start_key, RESULT, nodes=nodes)
+
+
+def _was_duplicated(starts: Sequence[Claim], home: tuple[str, ...]) -> bool:
+    """Return whether a resource also ran elsewhere for a while, but never moved away from its node."""
+    elsewhere = [start.key for start in starts if start.nodes != home]
+    return bool(elsewhere) and (len(elsewhere) == len(starts) or set(elsewhere) == {"also_started"})
 
 
 def _name_start(starts: Sequence[Claim], is_same_node: bool) -> str:

@@ -167,6 +167,13 @@ def test_caption_keeps_the_fact_that_prevents_a_wrong_reading(
     assert expected in animate(session, *expand(cell)).summary
 
 
+def test_resource_that_also_ran_elsewhere_has_not_moved_away() -> None:
+    session = start_session("tutorial 1.1")
+    session.settle()
+    summary = animate(session, *run_and_settle("ip link set ens33 down", "node2")).summary
+    assert "vip and httpd now run only on node1" in summary
+
+
 def test_probe_that_finds_a_running_resource_is_not_a_failure() -> None:
     summary = animate(Session("tutorial"), *run_and_settle("kill -9 $(pidof pacemaker-controld)")).summary
     assert "vip and httpd moved to node2" in summary

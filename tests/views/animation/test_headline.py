@@ -90,6 +90,8 @@ def test_summary_mentions_redundant_link_only_while_it_works() -> None:
         "Link 0 between node1 and node2 failed. The other link keeps the nodes connected."
     )
     assert animate(session, cut | {"link": 1}).summary == "Link 1 between node1 and node2 failed."
+    heal = cut | {"fault": "heal"}
+    assert animate(session, heal, heal | {"link": 1}).summary.startswith("Both links between node1 and node2 were")
 
 
 @pytest.mark.parametrize("node", ["node1", "node2"])
