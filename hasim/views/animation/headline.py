@@ -22,14 +22,12 @@ from hasim.views.animation.captions import drop_outdated_count
 from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.animation.episodes import find_last_episode, find_origin
 from hasim.views.animation.narrative import Narrative, build_narrative
-from hasim.views.animation.results import find_client_impact, list_results, merge_results, restate_start
+from hasim.views.animation.results import DOWN_KEYS, find_client_impact, list_results, merge_results, restate_start
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
 SETTING_KEYS: Final = ("set", "unset", "resource.", "node.set", "node.unset", "constraint.", "changed", "cleanup")
 """The key prefixes of the causes that are left out first."""
-DOWN_KEYS: Final = ("reset", "fault.power-off", "fault.broken", "fault.crash")
-"""The key prefixes of the events that stop a machine without warning."""
 REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
 """The prefixes of the events that explain how a cause led to the result."""
 REACTION: Final = RESULT + 1
@@ -153,7 +151,7 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
 
 def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Claim]:
     """Add the return of a node that the selected claims both take down and start a resource on."""
-    down = {node for claim in selected if claim.key.startswith((*DOWN_KEYS, "fenced")) for node in claim.nodes}
+    down = {node for claim in selected if claim.key.startswith(DOWN_KEYS) for node in claim.nodes}
     hosts = {node for claim in selected if claim in results and claim.resources for node in claim.nodes}
     rejoins = (claim for claim in results if claim.key in ("joined", "cluster_formed"))
     return [*selected, *(claim for claim in rejoins if down & hosts & set(claim.nodes))]
@@ -232,7 +230,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
             priority = MINOR if has_cause else CAUSE
         else:
             continue
-        if key.startswith(DOWN_KEYS):
+        if key.startswith(DOWN_KEYS) and not key.startswith("fenced"):
             down.update(claim.nodes)
         has_cause = has_cause or (priority == CAUSE and key not in ("maintenance.off", "managed"))
         yield replace(claim, key=key, priority=priority)

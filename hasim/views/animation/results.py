@@ -31,7 +31,9 @@ PROBLEM_KEYS: Final = (
 RUNNING_KEYS: Final = (*START_KEYS, "result.returned", "result.single")
 SPREAD_KEYS: Final = ("result.single", "result.running")
 """The results with a separate message for resources that are on different nodes."""
-LOSS_KEYS: Final = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset", "killed", "service.stopped")
+DOWN_KEYS: Final = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset")
+"""The key prefixes of the events that stop a machine without warning."""
+LOSS_KEYS: Final = (*DOWN_KEYS, "killed", "service.stopped")
 """The key prefixes of the events that end an instance without a stop operation."""
 DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
@@ -157,7 +159,7 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
             # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
             has_ended = any(claim.key == "stops" or claim.key.startswith(LOSS_KEYS) for claim in narrative.claims)
             yield make("result.single" if has_ended else "result.running", RESULT, nodes=nodes)
-        elif nodes == old_nodes and _was_duplicated(own_starts, nodes):
+        elif nodes == old_nodes and _was_duplicated(narrative, own_starts, nodes):
             yield make("result.single", RESULT, nodes=nodes)
         elif own_starts or nodes != old_nodes:
             start_key = "started" if old_key == "result.inactive" else _name_start(own_starts, nodes == old_nodes)
@@ -165,10 +167,16 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
             yield make("started" if start_key == "restarted" and is_elsewhere else start_key, RESULT, nodes=nodes)
 
 
-def _was_duplicated(starts: Sequence[Claim], home: tuple[str, ...]) -> bool:
+def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[str, ...]) -> bool:
     """Return whether a resource also ran elsewhere for a while, but never moved away from its node."""
-    elsewhere = [start.key for start in starts if start.nodes != home]
-    return bool(elsewhere) and (len(elsewhere) == len(starts) or set(elsewhere) == {"also_started"})
+    elsewhere = [start for start in starts if start.nodes != home]
+    if not elsewhere or len(elsewhere) == len(starts):
+        return bool(elsewhere)
+    earlier = (claim for claim in narrative.claims if claim.nodes == home and claim.time <= elsewhere[-1].time)
+    return not any(
+        claim.key.startswith(DOWN_KEYS) or (claim.key, claim.resources) == ("stops", starts[0].resources)
+        for claim in earlier
+    )
 
 
 def _name_start(starts: Sequence[Claim], is_same_node: bool) -> str:
