@@ -54,7 +54,7 @@ class StepBaseline(Baseline):
     """
 
     def __init__(self, start: World, solved: World, is_solved: Callable[[], bool]) -> None:
-        self._removable, self._is_solved = (), cache(is_solved)
+        self._removable, self.is_solved = (), cache(is_solved)
         self._present = self._solved, self._start = [Survey(apply_inputs(solved, ())), Survey(start)]
         self._injects_fault = bool(
             _list_faults(solved) - _list_faults(start) or self._solved.powered_off - self._start.powered_off
@@ -62,10 +62,10 @@ class StepBaseline(Baseline):
 
     def _find_present_harm(self, attempt: Survey) -> Iterator[Harm]:
         for harm in self._find_additions(attempt, self._present):
-            if harm not in self._start.leftovers or self._is_solved():
+            if harm not in self._start.leftovers or self.is_solved():
                 yield harm
         harms = (harm for harm in self._compare(attempt) if not self._is_intended(harm, attempt))
-        if (first := next(harms, None)) and self._is_solved():
+        if (first := next(harms, None)) and self.is_solved():
             yield first
 
     def _find_additions(self, attempt: Survey, surveys: Sequence[Survey]) -> Iterator[Harm]:
@@ -157,7 +157,7 @@ class StepBaseline(Baseline):
         else:  # A step that takes nodes out of service may keep them from rejoining, so a reboot proves nothing.
             text = next(self._describe_boot_harm(present, lang), "")
             finding = Finding(not text, text)
-        return finding if finding.met or self._is_solved() else Finding(True)
+        return finding if finding.met or self.is_solved() else Finding(True)
 
     def _describe_boot_harm(self, attempt: Survey, lang: str) -> Iterator[str]:
         """Describe the harm that the files of each node would do at its next boot."""

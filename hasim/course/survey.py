@@ -18,7 +18,7 @@ from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.cluster.world import Simulation, World
-from hasim.core.resource import Clone, Group, Primitive
+from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -29,7 +29,7 @@ from hasim.course.conditions import iter_ordered_pairs, matches_value, unpack_wi
 from hasim.explain.checks import ConfigError
 from hasim.explain.hazards import find_hazards
 from hasim.explain.hazards.configuration import list_monitors, read_fence_delays
-from hasim.explain.hazards.machines import read_apache
+from hasim.explain.hazards.machines import KEY_FILES, read_apache
 from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine, SELinuxMode
 from hasim.linux.services import postgres
@@ -136,7 +136,7 @@ class Survey:
         """The settings that some clusters need, but that are harmful if nothing calls for them."""
         if (cluster := self._cluster) is None:
             return set()
-        found = {Aspect("unordered", group.configured_id) for group in self._groups if not group.ordered}
+        found: set[Aspect] = set()
         for name in self._services:
             scores = self._score_nodes(cluster, name)
             found |= {Aspect("pinned", name, node) for node, score in scores.items() if score >= INFINITY}
@@ -152,17 +152,9 @@ class Survey:
             can_move = not leaf.in_clone or leaf.top.promotable
             if can_move and reduce(add, (self._leaves[each].stickiness for each in self._companions[name])) <= 0:
                 found.add(Aspect("stickiness", name))
-        clones = (each for each in self._resources if isinstance(each, Clone))
-        found |= {Aspect("stacked", clone.configured_id) for clone in clones if clone.clone_node_max > 1}
         values = cluster.options.values
         unsafe = (name for name, value in LATENT_PROPERTIES.items() if matches_value(values.get(name, ""), value))
         found |= {Aspect("weakened", f"{name}={values[name]}") for name in unsafe}
-        if not self._services:  # Otherwise, these are judged by their effect.
-            settings = {
-                "symmetric-cluster=false": not cluster.options.symmetric,
-                "stop-all-resources=true": cluster.options.stop_all_resources,
-            }
-            found |= {Aspect("blocking", text) for text, is_set in settings.items() if is_set}
         return found
 
     @cached_property
@@ -195,6 +187,9 @@ class Survey:
         return [*setup, cluster.options.values.get("stonith-watchdog-timeout")]
 
     def _read_corosync(self) -> Iterator[Quality]:
+        for path in KEY_FILES:
+            keys = {str(key.content) for machine in self.world.machines.values() if (key := machine.find_file(path))}
+            yield Aspect("same_key", path), len(keys) == 1
         if self._members:
             yield from read_corosync([member.conf for member in self._members])
             yield Aspect("votes"), min(member.expected for member in self._members)
@@ -231,6 +226,7 @@ class Survey:
         if devices:
             running = find_running(self.world)
             watched = {leaf.configured_id: _is_device_monitored(leaf) for leaf in devices}
+            yield Aspect("device_enabled"), not all(map(_is_disabled, devices))
             yield Aspect("fence_monitor"), any(watched.values())
             yield Aspect("device_enabled"), not all(map(_is_disabled, devices))
             yield from ((Aspect("device_monitor", name), is_watched) for name, is_watched in watched.items())

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -236,12 +236,11 @@ class Task:
         """
         goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
         if all(met for _, met in goals):
-            harm = self._examine_harm(session, lang)
-            if harm.met:
-                return ExerciseResult(True, goals)
-            return ExerciseResult(
-                False, (*goals, (translate("harm.goal", lang), False)), hint=harm.text, trial=harm.trial
-            )
+            for key, found in self._examine_harm(session, lang):
+                if not found.met:
+                    goals = (*goals, (translate(key, lang), False))
+                    return ExerciseResult(False, goals, hint=found.text, trial=found.trial)
+            return ExerciseResult(True, goals)
         unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
         trial: Inputs = next(filter(None, (goal.examine(session, lang).trial for goal in unmet)), ())
         for mistake in self.misconceptions:
@@ -249,30 +248,33 @@ class Task:
                 return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
         return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
 
-    def _examine_harm(self, session: Session, lang: str) -> Finding:
+    def _examine_harm(self, session: Session, lang: str) -> Iterator[tuple[str, Finding]]:
+        """Yield the message key of each shared goal, with a finding."""
         from hasim.course.harm import Baseline  # Not needed for the first cluster view.
 
         if self.is_step:
-            return self._examine_step_harm(session, lang)
+            yield from self._examine_step_harm(session, lang)
+            return
         start = session.initial_world
         if not self._baselines or self._baselines[0][0] is not start:
             healthy = session.setup_steps[self.incident.history_index].world if self.incident else None
             solution = self.list_solution(nodes=session.nodes)
             self._baselines[:] = [(start, Baseline(start, solution, healthy, self.variant.get("removes", ())))]
-        return self._baselines[0][1].examine(session.world, lang)
+        yield "harm.goal", self._baselines[0][1].examine(session.world, lang)
 
-    def _examine_step_harm(self, session: Session, lang: str) -> Finding:
+    def _examine_step_harm(self, session: Session, lang: str) -> Iterator[tuple[str, Finding]]:
+        from hasim.course.side_effects import examine_side_effects
         from hasim.course.step_harm import StepBaseline, examine_crashes
 
         if "solution" not in self.variant:  # There is nothing to compare the attempt with.
-            return Finding(True)
+            return
         solution = self.list_inputs(session, session.tools if session.tools in TOOLS else self.text.tools)
         commands = [data for data in solution if not is_wait(data)]
         applied = [data for step in session.history if not is_wait(data := step.input.to_json())]
         if len(applied) <= len(commands) and all(
             a.items() >= b.items() for a, b in zip(applied, commands, strict=False)
         ):
-            return Finding(True)  # The attempt is the solution.
+            return  # The attempt is the solution.
         if not self._step_baselines or self._step_baselines[0][0] is not session.initial_world:
             start = session.fork()
             start.reset()
@@ -282,8 +284,13 @@ class Task:
             baseline = StepBaseline(start.world, solved.world, partial(self._meets_goals, solved))
             self._step_baselines[:] = [(start.world, baseline, solved)]
         _, baseline, solved = self._step_baselines[0]
-        finding = baseline.examine(session.world, lang)
-        return examine_crashes(session, solved, self._meets_goals, lang) if finding.met else finding
+        yield "harm.goal", baseline.examine(session.world, lang)
+        yield "harm.goal", examine_crashes(session, solved, self._meets_goals, lang)
+        if (
+            not (found := examine_side_effects(session, solved.world, self._meets_goals, lang)).met
+            and baseline.is_solved()
+        ):
+            yield "side_effect.goal", found
 
     def _meets_goals(self, session: Session) -> bool:
         # The copies leave the attempt's results cached.

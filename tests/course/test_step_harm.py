@@ -45,13 +45,24 @@ def test_suffix_selects_the_step_that_shares_its_id_with_an_exercise() -> None:
 def test_answer_gets_its_verdict(name: str, key: str) -> None:
     case = ANSWERS[name][key]
     result = evaluate(name, case["steps"])
-    if "harm" not in case:
+    if "change" in case:
+        goal, message_key = "nothing else was changed", f"side_effect.{case['change']}"
+    elif "harm" in case:
+        goal = "nothing else was harmed"
+        message_key = next(filter(has_message, (f"{prefix}.{case['harm']}" for prefix in ("harm", "hazard"))))
+    else:
         assert result, result.hint
         return
-    message_key = next(filter(has_message, (f"{prefix}.{case['harm']}" for prefix in ("harm", "hazard"))))
     message = translate(message_key, "en", name="@", node="@", nodes="@", other="@")
     assert re.search(re.escape(message).replace("@", ".+"), result.hint), result.hint
-    assert (result.done, result.goals[-1]) == (False, ("nothing else was harmed", False))
+    assert (result.done, result.goals[-1]) == (False, (goal, False))
+
+
+def test_unknown_change_is_accepted_only_if_the_goals_need_it() -> None:
+    command = "crm configure property stop-all-resources=true"
+    assert evaluate("building/stop-all", [command])
+    standby = ["crm node standby node2", "crm node standby node1"]
+    assert "stop-all-resources=true was set" in evaluate("building/stop-all", [*standby, command]).hint
 
 
 @pytest.mark.parametrize(
