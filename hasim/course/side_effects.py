@@ -103,7 +103,7 @@ def _compare_cibs(world: World, start: World, solved: World) -> Iterator[SideEff
     touched |= {_classify(each) for each in before if each.name == "rsc_location" and each not in own}  # Rewritten
     added = [each for each in own if each not in before and _classify(each) not in touched]
     initial = {each.owner for each in before if each.scope == "object"}
-    for setting in (each for each in added if not _is_harmless(each)):
+    for setting in (each for each in added if not _is_harmless(each, is_new=each.owner not in initial | set(_SCOPES))):
         element = own[setting]
         if setting.scope != "object":
             old = next((each.value for each in before if each._replace(value=setting.value) == setting), None)
@@ -153,8 +153,9 @@ def _classify(setting: Setting) -> tuple[str, ...]:
     return (setting.scope, setting.name, setting.value if setting.scope == "object" else "")
 
 
-def _is_harmless(setting: Setting) -> bool:
-    table = load_toml("harmless_changes").get(setting.scope, {})
+def _is_harmless(setting: Setting, *, is_new: bool = False) -> bool:
+    tables = load_toml("harmless_changes")
+    table = tables.get(setting.scope, {}) | (tables["new"].get(setting.scope, {}) if is_new else {})
     return any(re.fullmatch(name, setting.name) and _is_in(setting.value, allowed) for name, allowed in table.items())
 
 
@@ -232,24 +233,27 @@ def _compare_files(world: World, start: World, solved: World, packaged: Collecti
     retired = _list_resources(start) - _list_resources(solved)  # Their unit files may go with them.
     for node in nodes:
         for path in _list_changed_paths(world.machines[node], start.machines[node]):
-            is_ignored = path in packaged or path.startswith(mounts) or re.fullmatch(rules["ignored"], path)
-            if (
-                is_ignored
-                or not re.match(rules["watched"], path)
-                or (path in touched and re.fullmatch(rules["rewritable"], path))
-            ):
+            if path in packaged or path.startswith(mounts) or re.fullmatch(rules["ignored"], path):
                 continue
-            entry, old = (each.machines[node].files.entries.get(path) for each in (world, start))
-            references = (machine for each in (start, solved) for machine in each.machines.values())
-            versions = [found for machine in references if (found := machine.files.entries.get(path))]
-            if entry is None:
+            entry, old, new = (each.machines[node].files.entries.get(path) for each in (world, start, solved))
+            initial, final = (_list_versions(each, path) for each in (start, solved))
+            if not re.match(rules["watched"], path):
+                if new and not entry and re.match(rules["kept"], path):
+                    yield SideEffect(Aspect("file_deleted", path, node))
+            elif entry is None:
                 if path not in touched and splitext(basename(path))[0] not in retired:
                     yield SideEffect(Aspect("file_deleted", path, node), _list_file_inputs(node, path, old))
-            elif not versions:
+            elif not initial + final:
                 if dirname(path) not in map(dirname, touched) and not re.fullmatch(rules["inert"], path):
                     yield SideEffect(Aspect("file_created", path, node), _list_file_inputs(node, path, None))
-            elif _summarize(entry) not in map(_summarize, versions):
-                yield from _compare_lines(node, path, entry, None if path in touched else old, versions)
+            elif old and path not in touched and (entry.owner, entry.target) != (old.owner, old.target):
+                yield SideEffect(Aspect("file_changed", path, node), _list_file_inputs(node, path, old))
+            elif initial and _summarize(entry) not in map(_summarize, initial + final):
+                yield from _compare_lines(node, path, entry, new, initial)
+
+
+def _list_versions(world: World, path: str) -> list[FileEntry]:
+    return [entry for machine in world.machines.values() if (entry := machine.files.entries.get(path))]
 
 
 def _list_resources(world: World) -> set[str]:
@@ -258,20 +262,24 @@ def _list_resources(world: World) -> set[str]:
 
 
 def _compare_lines(
-    node: str, path: str, entry: FileEntry, old: FileEntry | None, versions: Sequence[FileEntry]
+    node: str, path: str, entry: FileEntry, solved: FileEntry | None, initial: Sequence[FileEntry]
 ) -> Iterator[SideEffect]:
-    """Yield the lines that no reference has and, if the solution keeps the `old` file, any other change to it."""
-    known, lines = [list_settings(each) for each in versions], list_settings(entry)
-    # The goals judge a directive on which the references differ.
-    varying = {line.split()[0] for each in known for line in each if not all(line in other for other in known)}
+    """Yield the lines that a file has gained or lost, except for the directives that the solution changes."""
+    own, expected = (list_settings(each) if each else [] for each in (entry, solved))
+    versions = [list_settings(each) for each in initial]
+    # If the solution copies the file from another node, it changes nothing in that version.
+    changed = set() if expected in versions else {line for lines in versions for line in set(lines) ^ set(expected)}
+    free = {line.split()[0] for line in changed}
     harmless = load_toml("harmless_changes")["files"]["lines"]
-    for line in lines:
-        if not (any(line in each for each in known) or line.split()[0] in varying or re.fullmatch(harmless, line)):
-            text = "".join(each for each in str(entry.content).splitlines(True) if line not in " ".join(each.split()))
-            undo = _list_file_inputs(node, path, old) if old else ({"at": node, "write": path, "text": text},)
-            yield SideEffect(Aspect("line_added", path, node, line), undo)
-    if old and (entry.owner != old.owner or entry.target != old.target or set(list_settings(old)) - set(lines)):
-        yield SideEffect(Aspect("file_changed", path, node), _list_file_inputs(node, path, old))
+    added = [line for line in own if not any(line in lines for lines in (expected, *versions))]
+    removed = [
+        line for line in expected if line.split()[0] not in {each.split()[0] for each in added} and line not in own
+    ]
+    for kind, lines in ("line_added", added), ("line_removed", removed):
+        for line in (each for each in lines if each.split()[0] not in free and not re.fullmatch(harmless, each)):
+            # Without a change by the solution, the original file shows whether the line was needed.
+            undo = _list_file_inputs(node, path, solved) if not changed else ()
+            yield SideEffect(Aspect(kind, path, node, line), undo)
 
 
 def _list_file_inputs(node: str, path: str, entry: FileEntry | None) -> Inputs:

@@ -338,7 +338,8 @@ class Survey:
         """Read the files that a node would serve, and those on the shared file systems that it has mounted."""
         shared = {each.get("directory", "").rstrip("/") for each in self._filesystems}
         folders = {entry.directory: "" for entry in list_mounts(machine) if entry.directory in shared}
-        if (server := read_apache(machine)) and (root := server.site_root or server.document_root) not in shared:
+        yield Aspect("apache", node=machine.name), bool(server := read_apache(machine))
+        if server and (root := server.site_root or server.document_root) not in shared:
             folders[root] = machine.name
         for (folder, node), (path, entry) in product(folders.items(), machine.files.entries.items()):
             if not path.startswith(folder.rstrip("/") + "/") or path.endswith(RUNTIME_SUFFIXES):
