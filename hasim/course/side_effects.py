@@ -101,9 +101,14 @@ def _compare_cibs(world: World, start: World, solved: World) -> Iterator[SideEff
     )
     touched = {_classify(each) for each in before.keys() ^ after.keys()}
     touched |= {_classify(each) for each in before if each.name == "rsc_location" and each not in own}  # Rewritten
-    added = [each for each in own if each not in before and _classify(each) not in touched]
     initial = {each.owner for each in before if each.scope == "object"}
-    for setting in (each for each in added if not _is_harmless(each, is_new=each.owner not in initial | set(_SCOPES))):
+    used = {(each.name, each.value) for each in after}
+    for setting in (each for each in own if each not in before):
+        is_harmless = _is_harmless(setting, is_new=setting.owner not in initial | set(_SCOPES))
+        # Even if the solution changes a setting, a value outside the harmless range must be its own.
+        is_usual = is_harmless is None or (setting.name, setting.value) in used
+        if is_harmless or (is_usual and _classify(setting) in touched):
+            continue
         element = own[setting]
         if setting.scope != "object":
             old = next((each.value for each in before if each._replace(value=setting.value) == setting), None)
@@ -153,10 +158,11 @@ def _classify(setting: Setting) -> tuple[str, ...]:
     return (setting.scope, setting.name, setting.value if setting.scope == "object" else "")
 
 
-def _is_harmless(setting: Setting, *, is_new: bool = False) -> bool:
+def _is_harmless(setting: Setting, *, is_new: bool = False) -> bool | None:
+    """Return whether a value is listed as harmless, or None if the setting is not listed."""
     tables = load_toml("harmless_changes")
     table = tables.get(setting.scope, {}) | (tables["new"].get(setting.scope, {}) if is_new else {})
-    return any(re.fullmatch(name, setting.name) and _is_in(setting.value, allowed) for name, allowed in table.items())
+    return next((_is_in(setting.value, each) for name, each in table.items() if re.fullmatch(name, setting.name)), None)
 
 
 def _is_in(text: str, allowed: str | Sequence[float]) -> bool:
@@ -244,7 +250,8 @@ def _compare_files(world: World, start: World, solved: World, packaged: Collecti
                 if path not in touched and splitext(basename(path))[0] not in retired:
                     yield SideEffect(Aspect("file_deleted", path, node), _list_file_inputs(node, path, old))
             elif not initial + final:
-                if dirname(path) not in map(dirname, touched) and not re.fullmatch(rules["inert"], path):
+                is_idle = not entry.target and all(re.fullmatch(rules["lines"], line) for line in list_settings(entry))
+                if not (is_idle or dirname(path) in map(dirname, touched) or re.fullmatch(rules["inert"], path)):
                     yield SideEffect(Aspect("file_created", path, node), _list_file_inputs(node, path, None))
             elif old and path not in touched and (entry.owner, entry.target) != (old.owner, old.target):
                 yield SideEffect(Aspect("file_changed", path, node), _list_file_inputs(node, path, old))
@@ -269,17 +276,23 @@ def _compare_lines(
     versions = [list_settings(each) for each in initial]
     # If the solution copies the file from another node, it changes nothing in that version.
     changed = set() if expected in versions else {line for lines in versions for line in set(lines) ^ set(expected)}
-    free = {line.split()[0] for line in changed}
+    free = {_get_directive(line) for line in changed}
     harmless = load_toml("harmless_changes")["files"]["lines"]
     added = [line for line in own if not any(line in lines for lines in (expected, *versions))]
     removed = [
-        line for line in expected if line.split()[0] not in {each.split()[0] for each in added} and line not in own
+        line
+        for line in expected
+        if _get_directive(line) not in {_get_directive(each) for each in added} and line not in own
     ]
     for kind, lines in ("line_added", added), ("line_removed", removed):
-        for line in (each for each in lines if each.split()[0] not in free and not re.fullmatch(harmless, each)):
+        for line in (each for each in lines if _get_directive(each) not in free and not re.fullmatch(harmless, each)):
             # Without a change by the solution, the original file shows whether the line was needed.
             undo = _list_file_inputs(node, path, solved) if not changed else ()
             yield SideEffect(Aspect(kind, path, node, line), undo)
+
+
+def _get_directive(line: str) -> str:
+    return re.split(r"[ =:]", line)[0]
 
 
 def _list_file_inputs(node: str, path: str, entry: FileEntry | None) -> Inputs:
@@ -294,7 +307,7 @@ def _list_file_inputs(node: str, path: str, entry: FileEntry | None) -> Inputs:
 
 
 def _compare_networks(world: World, start: World, solved: World) -> Iterator[SideEffect]:
-    """Yield the addresses and the blocking packet filter rules that were added by hand."""
+    """Yield the addresses, default routes, and blocking packet filter rules that were changed by hand."""
     cib = get_current_cib(world)
     managed = {each.get("value") for each in cib.resources.walk() if each.get("name") == "ip"} if cib else set()
     is_cut = any(solved.network.links[number] != link for number, link in enumerate(start.network.links))
@@ -306,6 +319,8 @@ def _compare_networks(world: World, start: World, solved: World) -> Iterator[Sid
             holders = [each for each in world.machines.values() if each.on and address in each.addresses]
             if all(address not in each.addresses for each in references) and (address not in managed or holders[1:]):
                 yield SideEffect(Aspect("address", address, node))
+        if all(machine.gateway != each.gateway for each in references):
+            yield SideEffect(Aspect("gateway", node=node))
         if not is_cut and any(machine.zones == each.zones for each in references):
             own, *others = (_list_blocking_rules(each) for each in (machine, *references))
             if own.difference(*others) and others[0] >= others[1]:

@@ -226,7 +226,6 @@ class Survey:
         if devices:
             running = find_running(self.world)
             watched = {leaf.configured_id: _is_device_monitored(leaf) for leaf in devices}
-            yield Aspect("device_enabled"), not all(map(_is_disabled, devices))
             yield Aspect("fence_monitor"), any(watched.values())
             yield Aspect("device_enabled"), not all(map(_is_disabled, devices))
             yield from ((Aspect("device_monitor", name), is_watched) for name, is_watched in watched.items())
