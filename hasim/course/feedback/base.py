@@ -82,6 +82,8 @@ class Explainer:
 
     def _is_current(self, cause: Cause) -> bool:
         """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
+        if cause.key == "offline-power":  # The scheduler's facts count a booting node as powered off.
+            return all(self.world.machines[node].power == "off" for node in cause.nodes)
         if cause.key == "limit":  # An instance without a node does not count.
             return len(self.after.running().get(self.resource, ())) == int(cause.fields["most"])
         hosts = cause.fields["hosts"].split() if cause.key == "unreachable" else ()
