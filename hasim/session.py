@@ -955,6 +955,7 @@ class Session(Replay):
         """
         from hasim.explain import ScoreBreakdown, break_down_score
         from hasim.explain.live_cluster import explain_stopped_cluster, explain_subject
+        from hasim.explain.scores import describe_unscored_causes
         from hasim.explain.verification import Verifier
 
         lang = self._choose_language(lang)
@@ -972,7 +973,9 @@ class Session(Replay):
         if node is not None:
             now, terms = int(world.now), ScoreBreakdown(resource, node, None)
             if cluster_status.unpack_cached(viewpoint.cib, now, world.timezone).node(node) is not None:
-                terms = break_down_score(viewpoint.cib, now, resource, node, zone=get_timezone(world.timezone))
+                query, zone = (viewpoint.cib, now, resource, node), get_timezone(world.timezone)
+                notes = describe_unscored_causes(*query, lang, zone=zone)
+                terms = replace(break_down_score(*query, zone=zone), notes=notes)
             return replace(terms, lang=lang, seen_from=viewpoint.label)
         return verifier.verify(explain_subject(world, records, resource, lang, seen_from)).with_tools(self.tools)
 

@@ -29,6 +29,8 @@ class ScoreBreakdown:
         Language of the text.
     seen_from : str
         The node whose CIB was read, if the cluster is partitioned.
+    notes : tuple of str
+        Sentences about what keeps the resource off the node whatever its score, such as ``clone-max``.
 
     Examples
     --------
@@ -45,6 +47,7 @@ class ScoreBreakdown:
     causes: tuple[ScoreCause, ...] = ()
     lang: str = "en"
     seen_from: str = ""
+    notes: tuple[str, ...] = ()
 
     def format_lines(self, lang: str = "") -> list[str]:
         """Format the breakdown.
@@ -85,7 +88,7 @@ class ScoreBreakdown:
         heading, *terms = self.format_lines()
         if self.seen_from:
             heading = translate("viewpoint.suffix", self.lang, text=heading, node=self.seen_from)
-        return "\n".join([heading, *terms])
+        return "\n".join([heading, *terms, *self.notes])
 
     _repr_pretty_ = display_text
 

@@ -363,12 +363,18 @@ def _describe_wait(explanation: Explanation, records: Sequence[EventRecord]) -> 
 
 
 def _add_restart(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Give the reason for a restart if the latest transition has stopped the resource only to start it again."""
+    """Give the reason for a restart if the latest transition has stopped the resource that is about to start."""
     latest = next((record for record in reversed(records) if isinstance(record, TransitionRecord)), None)
-    if latest is None or not any(row.split()[:2] == ["Restart", explanation.subject] for row in latest.actions):
+    verbs = {row.split()[0] for row in (latest.actions if latest else ()) if row.split()[1:2] == [explanation.subject]}
+    if latest is None or verbs.isdisjoint(("Restart", "Stop")):
         return explanation
     lang, decided, zone = explanation.lang, _to_epoch(world, latest.time), get_timezone(world.timezone)
-    reason = explain_resource(latest.cib, decided, explanation.subject, lang=lang, zone=zone).fields.get("reason")
+    earlier = explain_resource(latest.cib, decided, explanation.subject, lang=lang, zone=zone)
+    if "Stop" in verbs:
+        causes = [cause.describe(lang) for cause in earlier.causes if cause.key == "multiple-active"]
+        sentence = translate("hidden_cause.stopped", lang, cause=causes[0]) if causes else ""
+        return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], lang))
+    reason = earlier.fields.get("reason")
     fields = {**explanation.fields, "reason": translate("placement_reason.restarting", lang, reason=reason)}
     return replace(explanation, fields=fields) if reason else explanation
 

@@ -128,7 +128,7 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
     """Return the most serious situation of a primitive."""
     state = prediction.get_state(leaf.configured_id)
     expected, promoted = count_expected_instances(prediction.cluster, [leaf])
-    if leaf.removed:
+    if leaf.removed and (expected or leaf.in_clone is None):  # With clone-max=0, the only instance counts as removed.
         return PrimitiveSituation(leaf, state, "removed", lambda other: False)
     if state.blocked:
         return PrimitiveSituation(leaf, state, "blocked", lambda other: not other.blocked)
@@ -401,11 +401,22 @@ class ResourceExplainer:
             self._verify_remedy((change,)) for change in changes[: min(MAX_REMEDIES, max(1, self._runner.runs_left))]
         )
         remedies = [remedy for remedy in results if remedy is not None]
+        if self._status.situation == "unmanaged":  # A disabled resource would stop as soon as it is managed again.
+            settings = BlockerSearch(self._decision, self._facts).find_unmanaged_causes(self._status.leaf)
+            enabling = tuple(fix for cause in settings if cause.key == "target-role" for fix in cause.remedies[:1])
+            safer = (self._verify_remedy((*enabling, *remedy.changes)) for remedy in remedies if enabling)
+            remedies = list(filter(None, safer)) or remedies
         first = tuple(dict.fromkeys(cause.remedies[0] for cause in causes if cause.remedies))
-        for combination in dict.fromkeys((first, tuple(changes))) if not remedies else ():
-            combined = self._verify_remedy(combination) if 1 < len(combination) <= MAX_REMEDIES else None
-            if combined is not None:
-                return prefer_safe_remedies([combined])
+        # A failure may have been repaired on any of its nodes, which only a trial can tell.
+        variants = [
+            tuple(other if change == cause.remedies[0] else change for change in first)
+            for cause in causes
+            for other in cause.remedies[1:MAX_REMEDIES]
+            if other.key in ("cleanup", "repair", "install")
+        ]
+        for combinations in ([first, *variants], [tuple(changes)]):
+            usable = [item for item in dict.fromkeys(combinations) if 1 < len(item) <= MAX_REMEDIES]
+            remedies = remedies or list(filter(None, map(self._verify_remedy, usable)))
         return prefer_safe_remedies(remedies)
 
     def _verify_remedy(self, changes: tuple[RemedyChange, ...]) -> Remedy | None:

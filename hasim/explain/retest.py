@@ -112,7 +112,7 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
     elif "Cannot assign requested address" in text and (provider := _find_address_resource(leaf, text)):
         key, text, error = "repair.bind", provider, Observation("bind", provider)
     elif error and error.kind.startswith("status."):
-        key = "repair.status"
+        key = "repair.testregex" if error.kind == "status.200" else "repair.status"
     elif error and error.kind == "subnet":
         key = "repair.subnet"
     elif failed.rc == NOT_INSTALLED:

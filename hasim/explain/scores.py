@@ -12,7 +12,9 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
+from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.reason_text import describe_reason
+from hasim.explain.transition_prediction import resolve_primitives
 from hasim.i18n import format_list, translate
 
 
@@ -85,6 +87,21 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
     if decision.cluster.node(node) is None:
         raise KeyError(f"no such node: {node}")
     return ScoreIndex(decision.scores).get_breakdown(resource, node)
+
+
+def describe_unscored_causes(
+    cib: Cib, now: int, resource: str, node: str, lang: str, *, zone: tzinfo = UTC
+) -> tuple[str, ...]:
+    """Describe the settings that keep a resource off a node although its score there does not show them."""
+    search = BlockerSearch(schedule(cib, now, explain=True, zone=zone))
+    leaves, host = resolve_primitives(search.cluster, resource), search.cluster.node(node)
+    if host is None or not leaves or any(leaf.assigned is host for leaf in leaves):
+        return ()
+    causes = [*search.find_node_problems(host), *search.find_unmanaged_causes(leaves[0])]
+    causes += search.blame_clone_limit(leaves[0]) if all(leaf.assigned or leaf.removed for leaf in leaves) else ()
+    keys = ("standby", "node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
+    texts = (cause.describe(lang) for cause in causes if cause.key in keys and cause.nodes in ((), (node,)))
+    return tuple(translate("explanation.also", lang, cause=text) for text in texts)
 
 
 @dataclass(frozen=True, slots=True)

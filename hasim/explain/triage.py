@@ -273,7 +273,7 @@ def _explain_config_errors(
     """Explain the configuration mistakes that no other finding starts with."""
     decision = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone))
     blocked = {item.primitive for item in known if "stop-unfenced" in item.cause_keys}
-    taken = check_node_addresses(decision.cluster, world.network.addresses)
+    taken = check_node_addresses(decision.cluster, world.network.addresses, world.network.hosts)
     for error in (*taken, *find_config_errors(decision), *find_unknown_parameters(decision.cluster)):
         if error.message == "check.error.stop" and error.subject in blocked:
             continue  # That finding has tested which repair is still needed.

@@ -133,15 +133,18 @@ class Verifier:
             if not (steps := [step for change in remedy.changes for step in self._convert(change)]):
                 continue
             if repairs := [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]:
-                steps = repairs[:1]  # What else is needed can be tried only after the repair.
+                # The other steps can be tried only after the repair, so they get no command either.
+                rest = (replace(step, crm="", pcs="", low="") for step in steps if not step.key.startswith(_CLEANUPS))
+                steps = [repairs[0], *rest]
             first, key = steps[0], tuple(steps)
             is_shared = first.key.startswith("join.") and bool(first.crm) and first.key != "join.packaged"
             is_shared |= self._viewpoint is None and first.key in ("start-node", "power-on")
             if repairs:
-                known = prepared.get(group := (first.key, first.fields["resource"], first.fields["text"]))
-                nodes = sorted({first.fields["node"], *(known.changes[0].fields["all"].split() if known else ())})
+                known = prepared.get(group := _identify_repair(first))
+                alike = (step.fields["node"] for step in repairs if _identify_repair(step) == group)
+                nodes = sorted({*alike, *(known.changes[0].fields["all"].split() if known else ())})
                 fields = {**first.fields, "all": " ".join(nodes), "nodes": format_names(nodes, self._lang)}
-                prepared[group] = replace(remedy, changes=(replace(first, fields=fields),))
+                prepared[group] = replace(remedy, changes=(replace(first, fields=fields), *steps[1:]))
             elif is_shared and len(steps) == 1:
                 known = prepared.get(name := first.key if first.key.startswith("join.") else "start")
                 earlier = [item for item in known.changes if item.fields != first.fields] if known else []
@@ -325,6 +328,11 @@ class Verifier:
         if any(fix in _list_fixes(trial.world) for fix in fixes):
             return False
         return remaining.isdisjoint(addressed) and not (after and explanation.primitive and after.is_problem)
+
+
+def _identify_repair(change: RemedyChange) -> tuple[str, str, str]:
+    """Return a key that is equal for the same manual repair on different nodes."""
+    return change.key, change.fields["resource"], change.fields["text"]
 
 
 def _is_promising(remedy: Remedy, explanation: Explanation) -> bool:

@@ -6,6 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course import load_task
+from hasim.explain.remedies.changes import assess_risk, remove_constraint
 from hasim.importers.cib_explainer import CibExplainer
 
 NO_FENCING = "property stonith-enabled=false\n"
@@ -176,3 +177,82 @@ def test_invalid_score_is_not_called_unset() -> None:
     text = diagnose(play(session, "pcs resource meta a resource-stickiness=abc"))
     assert "is not a score" in text
     assert "were not set" not in text
+
+
+DUMMY = "primitive {} ocf:pacemaker:Dummy\n"
+WEBSITE = VIP.format("vip") + "primitive httpd apache op monitor interval=10s\ngroup web vip httpd\n"
+
+
+def test_score_on_a_node_names_the_settings_that_it_does_not_show() -> None:
+    session = build(DUMMY.format("app") + "clone apps app meta clone-max=1")
+    assert "clone-max=1" in str(session.why("apps", "node2"))
+    assert "clone-max" not in str(session.why("apps", "node1"))
+    assert "clone-max" not in str(play(session, "crm resource meta apps set clone-max 2").why("apps", "node2"))
+    assert "maintenance mode" in str(
+        build(DUMMY.format("app"), "crm_attribute -n maintenance-mode -v 1").why("app", "node2")
+    )
+
+
+def test_clone_max_of_zero_is_not_called_a_removal() -> None:
+    session = build(DUMMY.format("app") + "clone apps app meta clone-max=0")
+    assert "clone-max=0" in session.diagnose()[0].cause
+    assert play(session, *session.why("apps").remedies[0].commands).running()["app"]
+
+
+def test_clone_min_is_named() -> None:
+    clone = "clone bases base meta clone-min=2\nlocation off bases -inf: node2\norder o Mandatory: bases app"
+    assert "clone-min" in build(DUMMY.format("app") + DUMMY.format("base") + clone).why("app").cause
+
+
+@pytest.mark.parametrize("repaired", ["node1", "node2"])
+def test_remedies_for_a_disabled_resource_enable_it(repaired: str) -> None:
+    session = build("primitive httpd apache params configfile=/etc/httpd/conf/x.conf", "crm resource stop httpd")
+    (manual,) = session.why("httpd").remedies
+    assert "node1 and node2" in str(manual)
+    assert str(manual).endswith("then enable httpd (target-role=Started)")
+    session.run(repaired, "cp /etc/httpd/conf/httpd.conf /etc/httpd/conf/x.conf")
+    (typed,) = (remedy for remedy in session.why("httpd").remedies if not remedy.is_manual)
+    assert play(session, *typed.commands).running()["httpd"] == [repaired]
+
+
+def test_unmanaged_and_disabled_member_is_enabled_first() -> None:
+    session = build(WEBSITE, "pcs resource unmanage web", "pcs resource disable web")
+    assert play(session, *session.why("httpd").remedies[0].commands).why("httpd").situation == "running"
+
+
+@pytest.mark.parametrize(
+    ("ban", "risk"), [("role=Promoted -inf: {1}", ""), ("rule role=Promoted -inf: #uname ne {0}", "data")]
+)
+def test_only_a_pinned_promotion_is_a_safeguard_for_data(ban: str, risk: str) -> None:
+    session = build(STATEFUL.format("") + f"location l dbs {ban.format('node1', 'node2')}", "crm node standby node1")
+    constraint = session.cib().by_id("l")
+    assert constraint is not None
+    assert assess_risk(session.cib(), [remove_constraint(constraint)]) == risk
+
+
+def test_parameter_is_not_completed_to_an_unrelated_one() -> None:
+    assert "unique_clone_address" not in diagnose(build("primitive vip IPaddr2 params address=192.168.0.210"))
+
+
+def test_misplaced_parameter_that_fails_the_probe_comes_first() -> None:
+    session = build("primitive vip IPaddr2 meta ip=192.168.0.210")
+    finding = session.diagnose()[0]
+    assert finding.cause.startswith("ip is ignored as a meta-attribute")
+    assert play(session, *finding.remedies[0].commands).running()["vip"]
+
+
+@pytest.mark.parametrize(
+    ("configure", "lines", "text"),
+    [
+        (VIP.format("vip").replace(".210", ".1"), [], "which another host on the network already has"),
+        ("primitive httpd apache params testregex=nothing", [], "correct the testregex"),
+        ("primitive httpd apache op monitor interval=10s on-fail=fence", ["pkill -9 httpd"], "on-fail=fence"),
+        (
+            "primitive httpd apache meta multiple-active=stop_only",
+            ["ssh node2 httpd -k start", "crm resource refresh"],
+            "ordered a stop because httpd was found active on",
+        ),
+    ],
+)
+def test_first_finding_names_the_setting(configure: str, lines: list[str], text: str) -> None:
+    assert text in str(build(configure, *lines).diagnose()[0])

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.cluster.agents.stub import can_promote
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node
@@ -495,6 +495,12 @@ class BlockerSearch:
             if other is None or other is leaf:
                 continue
             kind = "stops-after" if action.task in ("stop", "stopped") else "after"
+            if (
+                kind == "after"
+                and other.top is not leaf.top
+                and (parse_integer(other.top.meta.get("clone-min")) or 0) > 1
+            ):
+                kind = "after-min"
             link = ResourceDependency(
                 kind, leaf.name, other.name if isinstance(other, Primitive) else other.configured_id
             )

@@ -130,6 +130,8 @@ class FailureCauseBuilder:
         policy = configured.get("on-fail") if configured is not None else None
         if key in ("failed", "blocked", "blocked-other") and policy in ("stop", "block"):
             key, fields["policy"] = "failed-policy", policy
+        elif key == "failed" and policy == "fence" and not self.cluster.options.fencing_enabled:
+            key, fields["policy"] = "failed-policy", "fence (stonith-enabled=false)"
         if dependency := find_missing_constraints(self.cluster, failure):
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)

@@ -57,7 +57,8 @@ def add_mistakes(
     errors = sorted(find_config_errors(decision), key=lambda error: leaf.top.id not in error.related)
     own = [error for error in errors if leaf.top.id in error.related]
     symptoms = {Symptom.PLACEMENT} if explanation.situation.startswith("running") else set()
-    if any(item.resource.top is leaf.top and item.operation.operation == "start" for item in decision.cluster.failures):
+    failed = (item.operation for item in decision.cluster.failures if item.resource.top is leaf.top)
+    if any(item.operation == "start" or (item.operation == "monitor" and not item.interval_ms) for item in failed):
         symptoms.add(Symptom.FAILURE)
     corrections = [(error, error.correction) for error in errors if error.correction][:MAX_CORRECTIONS]
     deciding = [error for error, correction in corrections if changes_outcome(correction)]

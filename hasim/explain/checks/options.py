@@ -151,10 +151,10 @@ def _check_name(cluster: WorkingSet, option: _Option) -> Iterator[ConfigError]:
 
 
 def _find_similar(name: str, known: Collection[str]) -> list[str]:
-    """Return the known names that resemble a name or are its only completion, as ``stickiness`` has."""
+    """Return the known names that resemble a name or are its only completion by one word, as ``stickiness`` has."""
     word = name.lower().replace("_", "-").removeprefix("default-")
     spellings = {item.lower().replace("_", "-"): item for item in sorted(known)}
-    longer = [item for item in spellings if item.endswith(f"-{word}")]
+    longer = [item for item in spellings if item.partition("-")[2] == word]
     matches = get_close_matches(word, spellings, 1, MIN_SIMILARITY) or (longer if len(longer) == 1 else [])
     return [spellings[match] for match in matches]
 

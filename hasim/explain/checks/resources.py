@@ -115,12 +115,16 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
             yield ConfigError(key, name, related, "check.error.duplicate", fields, Symptom.PLACEMENT)
 
 
-def check_node_addresses(cluster: WorkingSet, addresses: Mapping[str, str]) -> Iterator[ConfigError]:
-    """Yield an error for each floating address that is the permanent address of a machine."""
-    for leaf, (node, address) in product(list_enabled(cluster), addresses.items()):
+def check_node_addresses(
+    cluster: WorkingSet, addresses: Mapping[str, str], hosts: Iterable[str]
+) -> Iterator[ConfigError]:
+    """Yield an error for each floating address that is the permanent address of a node or of one of the other `hosts`."""
+    owners = [*addresses.items(), *(("", address) for address in sorted(hosts))]
+    for leaf, (node, address) in product(list_enabled(cluster), owners):
         if leaf.type in ADDRESS_TYPES and get_parameters(leaf).get("ip") == address:
             name, fields = leaf.configured_id, {"node": node, "address": address}
-            yield ConfigError(f"resource:{name} ip", name, frozenset({leaf.top.id}), "check.error.node-address", fields)
+            message = "check.error.node-address" if node else "check.error.host-address"
+            yield ConfigError(f"resource:{name} ip", name, frozenset({leaf.top.id}), message, fields)
 
 
 def check_cloned_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:

@@ -435,7 +435,7 @@ def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
         if change.key == "remove-constraint":
             constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
             if constraint is not None and _is_protective(constraint):
-                risks.add("data" if constraint.tag == "rsc_ticket" or _names_promotion(constraint) else "protection")
+                risks.add("data" if constraint.tag == "rsc_ticket" or _pins_promotion(constraint) else "protection")
     return next((risk for risk in ("data", "protection") if risk in risks), "")
 
 
@@ -444,17 +444,18 @@ def assess_command_risk(command: str) -> str:
     return next((risk for pair, risk in UNSAFE_PROPERTIES.items() if "=".join(pair) in command.lower().split()), "")
 
 
-def _names_promotion(constraint: Element) -> bool:
-    """Return whether a constraint concerns the promoted role, as the one from DRBD's fence handler does."""
-    roles = (element.get(name) or "" for element in constraint.walk() for name in ("role", "with-rsc-role"))
-    return any(role.lower() in ("promoted", "master") for role in roles)
+def _pins_promotion(constraint: Element) -> bool:
+    """Return whether a rule allows promotion on one named node only, as the one from DRBD's fence handler does."""
+    elements = list(constraint.walk())
+    is_pinned = any((item.get("attribute"), item.get("operation")) == ("#uname", "ne") for item in elements)
+    return is_pinned and any((item.get("role") or "").lower() in ("promoted", "master") for item in elements)
 
 
 def _is_protective(constraint: Element) -> bool:
-    """Return whether a constraint is mandatory, concerns promotion, or depends on a custom attribute."""
+    """Return whether a constraint is mandatory, pins promotion to a node, or depends on a custom attribute."""
     if constraint.tag == "rsc_location":
         attributes = {element.get("attribute") for element in constraint.walk() if element.tag == "expression"}
-        return _names_promotion(constraint) or bool(attributes - BUILT_IN_ATTRIBUTES)
+        return _pins_promotion(constraint) or bool(attributes - BUILT_IN_ATTRIBUTES)
     if constraint.tag == "rsc_colocation":
         return abs(parse_score(constraint.get("score"))) >= INFINITY
     return constraint.tag in ("rsc_order", "rsc_ticket")
