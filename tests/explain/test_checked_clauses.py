@@ -225,16 +225,18 @@ def test_unmanaged_and_disabled_member_is_enabled_first() -> None:
 )
 def test_only_a_pinned_promotion_is_a_safeguard_for_data(ban: str, risk: str) -> None:
     session = build(STATEFUL.format("") + f"location l dbs {ban.format('node1', 'node2')}", "crm node standby node1")
-    constraint = session.cib().by_id("l")
+    cib = session.cib()
+    assert cib is not None
+    constraint = cib.by_id("l")
     assert constraint is not None
-    assert assess_risk(session.cib(), [remove_constraint(constraint)]) == risk
+    assert assess_risk(cib, [remove_constraint(constraint)]) == risk
 
 
 def test_parameter_is_not_completed_to_an_unrelated_one() -> None:
     assert "unique_clone_address" not in diagnose(build("primitive vip IPaddr2 params address=192.168.0.210"))
 
 
-def test_misplaced_parameter_that_fails_the_probe_comes_first() -> None:
+def test_misplaced_parameter_that_fails_the_probe_comes_first_and_its_correction_suffices() -> None:
     session = build("primitive vip IPaddr2 meta ip=192.168.0.210")
     finding = session.diagnose()[0]
     assert finding.cause.startswith("ip is ignored as a meta-attribute")

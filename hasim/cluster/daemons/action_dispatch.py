@@ -182,9 +182,13 @@ def _delete(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction
 def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
     """Delete a resource's fail counts and its last failure from the history, after the failure has expired."""
     if action.primitive is not None:
-        resource = action.primitive.id
+        resource, daemon = action.primitive.id, sim.stacks[dc].attributes
         clear_fail_counts(sim, dc, action.node, resource, cause="expired")
+        cib = sim.stacks[dc].cib
         operation_history.drop_entries(sim, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
+        # A failed probe leaves no fail count, whose deletion would make the scheduler run again.
+        if sim.stacks[dc].attributes == daemon and sim.stacks[dc].cib is not cib:
+            abort(sim, dc, "Resource operation removal")
     confirm(sim, dc, run.number, action.id)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Hashable, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from ipaddress import ip_interface
 from itertools import product
@@ -118,7 +118,7 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
 def check_node_addresses(
     cluster: WorkingSet, addresses: Mapping[str, str], hosts: Iterable[str]
 ) -> Iterator[ConfigError]:
-    """Yield an error for each floating address that is the permanent address of a node or of one of the other `hosts`."""
+    """Yield an error for each floating address that is the permanent address of a node or of other `hosts`."""
     owners = [*addresses.items(), *(("", address) for address in sorted(hosts))]
     for leaf, (node, address) in product(list_enabled(cluster), owners):
         if leaf.type in ADDRESS_TYPES and get_parameters(leaf).get("ip") == address:
