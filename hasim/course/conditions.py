@@ -337,7 +337,7 @@ class ConditionChecker:
     def check_colocation(
         self, resource: str, primary: str, score: Any = "INFINITY", primary_role: str | None = None
     ) -> Iterator[Finding]:
-        """Check that a colocation constraint places a resource relative to a primary resource."""
+        """Check that a colocation constraint or a group places a resource relative to a primary resource."""
         findings = []
         for item in self._cluster.colocations:
             if self._is_related(item.dependent, resource) and self._is_related(item.primary, primary):
@@ -347,12 +347,19 @@ class ConditionChecker:
                 found = self._report(True, key, name=item.id, resource=resource, primary=primary, score=actual["score"])
                 compared = self._compare(actual, {"score": score, "with-rsc-role": primary_role}, item.id)
                 findings.append(_combine([*compared, found]))
+        for group in (each for each in self._list_groups(primary, resource) if each.colocated):
+            actual, expected = (
+                {"score": "INFINITY", "with-rsc-role": "Started"},
+                {"score": score, "with-rsc-role": primary_role},
+            )
+            found = self._report(True, "group_colocation", name=group.id, resource=resource, primary=primary)
+            findings.append(_combine([*self._compare(actual, expected, group.id), found]))
         yield _choose(findings, self._report(False, "no_colocation", resource=resource, primary=primary))
 
     def check_order(
         self, first: str, then: str, kind: Any = "Mandatory", first_action: Any = "start", then_action: Any = "start"
     ) -> Iterator[Finding]:
-        """Check that an ordering constraint, with or without resource sets, orders two resources."""
+        """Check that an ordering constraint, a resource set, or a group orders two resources."""
         findings = []
         expected = {"first-action": first_action, "then-action": then_action, "kind": kind}
         for element in self._cluster.cib.constraints.all("rsc_order"):
@@ -363,7 +370,20 @@ class ConditionChecker:
                     actual["kind"] = read_order_kind(element)
                     found = self._report(True, "order", name=element.id, first=first, then=then)
                     findings.append(_combine([*self._compare(actual, expected, element.id), found]))
+        for group in (each for each in self._list_groups(first, then) if each.ordered):
+            actual = {"first-action": "start", "then-action": "start", "kind": "Mandatory"}
+            found = self._report(True, "group_order", name=group.id, first=first, then=then)
+            findings.append(_combine([*self._compare(actual, expected, group.id), found]))
         yield _choose(findings, self._report(False, "no_order", first=first, then=then))
+
+    def _list_groups(self, first: str, then: str) -> list[Group]:
+        """List the groups in which one member comes before another."""
+        groups = (each for each in self._list_resources("") if isinstance(each, Group))
+        return [
+            group
+            for group in groups
+            if (first, then) in combinations([member.configured_id for member in group.children], 2)
+        ]
 
     def check_constraints(
         self, type: str, ids: Iterable[str] = (), attributes: Table = _EMPTY, count: Any = None

@@ -89,6 +89,8 @@ def compare_files(world: World, solved: World, start: World, healthy: World) -> 
             entry = machine.files.entries.get(path)
             if entry is before or path.startswith(ignored):
                 continue
+            if entry and entry.target and not before.target:
+                entry = machine.find_file(path)
             versions = [found for each in references if (found := each.files.entries.get(path))]
             is_original = path in references[2].files.entries
             is_protected = is_original or (_VALUABLES.match(path) and dirname(path) not in cleared)

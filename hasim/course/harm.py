@@ -37,7 +37,7 @@ _INHERITED_KINDS: Final = ("threshold", "expiry")
 _OPTIONAL_KINDS: Final = ("parameter", "device_monitor")
 """A parameter may give way to its default, and a fence device to another one."""
 _ORDER_KINDS: Final = {"order", "stop_order", "promotion_order"}
-_LASTING_KINDS: Final = ("online", "running", "served", "unit", "replication")
+_LASTING_KINDS: Final = ("online", "running", "served", "unit", "replication", "encryption", "qnetd")
 """What the learner has started must return after a reboot, if it does with the reference solution."""
 
 

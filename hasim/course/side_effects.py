@@ -15,7 +15,7 @@ from shlex import quote
 from typing import Any, Final, NamedTuple
 
 from hasim.cib import Cib, Element
-from hasim.cib.duration import read_duration
+from hasim.cib.duration import parse_duration, read_duration
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cib.xml import write_xml_line
@@ -25,7 +25,7 @@ from hasim.course.conditions import Finding
 from hasim.course.exercise import Inputs
 from hasim.course.survey import Aspect
 from hasim.data import load_toml
-from hasim.explain.hazards.machines import list_settings
+from hasim.explain.hazards.machines import VOLATILE_FOLDERS, list_settings
 from hasim.i18n import join_sentences, translate
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine
@@ -37,6 +37,8 @@ _CONSTRAINTS: Final = ("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticke
 _OBJECTS: Final = ("primitive", "clone", "master", "node", "alert", "recipient", "fencing-level", "acl_target")
 _OPTIONS: Final = ("resource-discovery", "influence", "symmetrical", "node-attribute", "rsc-pattern", "require-all")
 """The options of a constraint that change its usual meaning."""
+_TUNABLES: Final = "attempts|dampen|delay|netmask|pcmk_|statusurl|timeout"
+"""The parameters that have many good values, or whose effect is tested."""
 _SCOPES: Final = {
     **dict.fromkeys((*_RESOURCES, "rsc_defaults"), "meta"),
     **dict.fromkeys(("op", "op_defaults"), "operation"),
@@ -107,11 +109,13 @@ def _compare_cibs(world: World, start: World, solved: World) -> Iterator[SideEff
         is_harmless = _is_harmless(setting, is_new=setting.owner not in initial | set(_SCOPES))
         # Even if the solution changes a setting, a value outside the harmless range must be its own.
         is_usual = is_harmless is None or (setting.name, setting.value) in used
-        if is_harmless or (is_usual and _classify(setting) in touched):
+        old = next((each.value for each in before if each._replace(value=setting.value) == setting), None)
+        # The harmless values cannot know what an existing resource needs.
+        is_kept = old is not None and setting._replace(value=old) in after and _is_essential(setting, old)
+        if not is_kept and (is_harmless or (is_usual and _classify(setting) in touched)):
             continue
         element = own[setting]
         if setting.scope != "object":
-            old = next((each.value for each in before if each._replace(value=setting.value) == setting), None)
             undo = _list_cib_inputs(world, _restore(cib.configuration, element, setting.name, old))
             yield SideEffect(_describe_setting("set", setting), undo)
         elif not _is_judged_by_effect(element, cib, initial):
@@ -163,6 +167,13 @@ def _is_harmless(setting: Setting, *, is_new: bool = False) -> bool | None:
     tables = load_toml("harmless_changes")
     table = tables.get(setting.scope, {}) | (tables["new"].get(setting.scope, {}) if is_new else {})
     return next((_is_in(setting.value, each) for name, each in table.items() if re.fullmatch(name, setting.name)), None)
+
+
+def _is_essential(setting: Setting, old: str) -> bool:
+    """Return whether a new value replaces a parameter that names something, or shortens a timeout."""
+    if setting.scope == "parameter":
+        return not re.search(_TUNABLES, setting.name) and setting.value.rstrip("/") != old.rstrip("/")
+    return setting.name == "timeout" and parse_duration(setting.value) < parse_duration(old)
 
 
 def _is_in(text: str, allowed: str | Sequence[float]) -> bool:
@@ -241,26 +252,40 @@ def _compare_files(world: World, start: World, solved: World, packaged: Collecti
         for path in _list_changed_paths(world.machines[node], start.machines[node]):
             if path in packaged or path.startswith(mounts) or re.fullmatch(rules["ignored"], path):
                 continue
-            entry, old, new = (each.machines[node].files.entries.get(path) for each in (world, start, solved))
+            if path in touched and re.fullmatch(rules["rewritable"], path):
+                continue
+            entry, old, new = (_read_entry(each.machines[node], path) for each in (world, start, solved))
             initial, final = (_list_versions(each, path) for each in (start, solved))
             if not re.match(rules["watched"], path):
                 if new and not entry and re.match(rules["kept"], path):
                     yield SideEffect(Aspect("file_deleted", path, node))
             elif entry is None:
-                if path not in touched and splitext(basename(path))[0] not in retired:
+                if path not in touched and ".wants/" not in path and splitext(basename(path))[0] not in retired:
                     yield SideEffect(Aspect("file_deleted", path, node), _list_file_inputs(node, path, old))
+            elif ".wants/" in path:
+                if not (old or final or re.fullmatch(rules["units"], basename(path))):
+                    yield SideEffect(Aspect("enabled", basename(path), node), _list_file_inputs(node, path, None))
             elif not initial + final:
                 is_idle = not entry.target and all(re.fullmatch(rules["lines"], line) for line in list_settings(entry))
-                if not (is_idle or dirname(path) in map(dirname, touched) or re.fullmatch(rules["inert"], path)):
+                is_expected = not entry.target and dirname(path) in map(dirname, touched)
+                if not (is_idle or is_expected or re.fullmatch(rules["inert"], path)):
                     yield SideEffect(Aspect("file_created", path, node), _list_file_inputs(node, path, None))
-            elif old and path not in touched and (entry.owner, entry.target) != (old.owner, old.target):
-                yield SideEffect(Aspect("file_changed", path, node), _list_file_inputs(node, path, old))
+            elif old and (entry.target != old.target or (path not in touched and entry.owner != old.owner)):
+                yield SideEffect(Aspect("file_changed", path, node), _list_file_inputs(node, path, new))
             elif initial and _summarize(entry) not in map(_summarize, initial + final):
                 yield from _compare_lines(node, path, entry, new, initial)
 
 
+def _read_entry(machine: Machine, path: str) -> FileEntry | None:
+    """Return a file or a link. A link to a file that outlasts a reboot counts as that file."""
+    entry = machine.files.entries.get(path)
+    if entry and entry.target and not machine.files.resolve(path).startswith(VOLATILE_FOLDERS):
+        return machine.find_file(path) or entry
+    return entry
+
+
 def _list_versions(world: World, path: str) -> list[FileEntry]:
-    return [entry for machine in world.machines.values() if (entry := machine.files.entries.get(path))]
+    return [entry for machine in world.machines.values() if (entry := _read_entry(machine, path))]
 
 
 def _list_resources(world: World) -> set[str]:

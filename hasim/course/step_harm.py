@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from functools import cache
 from posixpath import basename, dirname
-from typing import Final
+from typing import Any, Final
 
 from hasim.cluster.corosync.conf import PATH, ConfError, CorosyncConf, read_conf
 from hasim.cluster.status import http_client
@@ -107,6 +107,7 @@ class StepBaseline(Baseline):
             and (aspect.kind == "served" or Aspect("resource", aspect.name) in attempt.qualities)
         }
         gained |= {aspect for aspect in attempt.qualities if aspect.kind in _FENCING_KINDS}
+        gained |= {Aspect("encryption"), Aspect("qnetd")}
         yield from self._find_losses(attempt, self._present, gained)
         yield from compare_files(attempt.world, solved.world, start.world, start.world)
         if _has_saved_cib(solved.world) and not _has_saved_cib(attempt.world):
@@ -172,7 +173,9 @@ class StepBaseline(Baseline):
                 yield translate("harm.corosync_conf", lang, node=node)
                 continue
             qualities = dict(read_corosync([own]))
-            harms: list[Harm] = [key for key, value in read_corosync(references) if qualities.get(key, 0) < value]
+            harms: list[Harm] = [
+                key for key, value in read_corosync(references) if _is_weaker(qualities.get(key), value)
+            ]
             known = {hazard.key for hazard in find_corosync_hazards(references)}
             harms += [hazard for hazard in find_corosync_hazards([own]) if hazard.key not in known]
             for harm in harms:
@@ -219,6 +222,10 @@ def _find_crashes(history: Sequence[Step]) -> dict[int, str]:
                 case FenceSuccessRecord() if (cause := last_input if last_fault is None else last_fault) is not None:
                     crashes[cause] = record.target
     return crashes
+
+
+def _is_weaker(actual: Any, expected: Any) -> bool:
+    return actual != expected if isinstance(expected, frozenset) else bool((actual or 0) < expected)
 
 
 def _read_saved_conf(world: World, node: str) -> CorosyncConf | None:

@@ -231,7 +231,9 @@ class Survey:
             yield from ((Aspect("device_monitor", name), is_watched) for name, is_watched in watched.items())
             if all(running.get(leaf.configured_id) or _is_disabled(leaf) for leaf in devices):
                 yield Aspect("devices_running"), True
-        if len(self.world.nodes) == len(delays := read_fence_delays(cluster)) == 2:
+        delays = read_fence_delays(cluster)
+        yield from ((Aspect("fence_target", node=node), True) for node in delays)
+        if len(self.world.nodes) == len(delays) == 2:
             (_, (_, longest)), (winner, (shortest, _)) = sorted(delays.items(), key=lambda item: item[1])
             has_priority = any(leaf.priority or leaf.top.priority for leaf in self._services.values())
             priority_delay = parse_duration(cluster.options.values.get("priority-fencing-delay")) * has_priority
@@ -277,8 +279,8 @@ class Survey:
                     pairs.add((first, then))
         for first, then in permutations(self._services, 2):
             yield Aspect("together", first, other=then), then in self._companions[first]
-            yield Aspect("order", first, other=then), (first, then) in ordered
             yield Aspect("promotion_order", first, other=then), (first, then) in promoted
+            yield Aspect("order", first, other=then), (first, then) in ordered
             yield Aspect("stop_order", first, other=then), (first, then) in stopped
 
     def _score_nodes(self, cluster: WorkingSet, name: str) -> dict[str, int]:
@@ -383,6 +385,8 @@ def read_corosync(confs: Sequence[CorosyncConf]) -> Iterator[Quality]:
     if all(conf.cipher != "none" for conf in confs):
         yield Aspect("encryption"), True
     yield Aspect("wait_for_all"), all(conf.wait_for_all or conf.device for conf in confs)
+    if hosts := {conf.device.host for conf in confs if conf.device}:
+        yield Aspect("qnetd"), frozenset(hosts)
     yield Aspect("logging"), all(conf.logfile for conf in confs)
     yield Aspect("links"), min(conf.links for conf in confs)
 

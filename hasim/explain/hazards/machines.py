@@ -47,6 +47,8 @@ MIN_TOKEN_SECONDS: Final = 0.5
 MAX_DETECTION_SECONDS: Final = 100
 """The limit for the token and consensus timeouts together, and for the watchdog timeout of SBD."""
 MIN_KEY_LENGTH: Final = 32
+MIN_KEY_CHARACTERS: Final = 8
+"""The number of different characters."""
 
 
 def find_machine_hazards(world: World, cluster: WorkingSet | None) -> Iterator[ConfigError]:
@@ -178,10 +180,14 @@ def _has_password(entry: FileEntry, passwords: Collection[str]) -> bool:
     return any(each in text for each in passwords) and any(text[i:j] in passwords for i, j in find_secrets(text))
 
 
+def _is_guessable(key: str) -> bool:
+    return bool(key) and (len(key) < MIN_KEY_LENGTH or len(set(key)) < MIN_KEY_CHARACTERS)
+
+
 def _find_open_files(machine: Machine, keys: Sequence[FileEntry], passwords: Collection[str]) -> Iterator[ConfigError]:
     """Find weak keys, the secrets and their copies that any user can read, and the files that any user can change."""
     for path in KEY_FILES:
-        if (key := machine.find_file(path)) and 0 < len(key.content) < MIN_KEY_LENGTH:
+        if (key := machine.find_file(path)) and _is_guessable(str(key.content)):
             yield build_hazard("weak_key", path, machine.name)
     for path, entry in machine.files.entries.items():
         if entry.kind not in (FileType.FILE, FileType.DIRECTORY):
