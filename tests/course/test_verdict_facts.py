@@ -71,3 +71,13 @@ def test_false_fact_is_rejected(text: str) -> None:
     evidence = VerdictEvidence(ClusterQuestion("fail_count", "httpd", "node1"), *play("kill"))
     with pytest.raises(AssertionError):
         evidence.check(text)
+
+
+def test_single_failure_that_counts_twice_is_not_called_repeated() -> None:
+    session = start_session("tutorial 2.1")
+    session.settle()
+    before = session.fork("")
+    session.run("node1", "crm_resource -F -r httpd -N node1")
+    session.settle()
+    reason = explain_answer(ClusterQuestion("restarted", "", ""), "vip", before, session, "en")
+    assert "operation failed on node1 (error: Simulated failure, fail count 2)" in reason

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import product
 from typing import Final
 
 from hasim.cluster import Simulation, World
@@ -22,7 +23,14 @@ from hasim.views.animation.captions import drop_outdated_count
 from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.animation.episodes import find_last_episode, find_origin
 from hasim.views.animation.narrative import Narrative, build_narrative
-from hasim.views.animation.results import DOWN_KEYS, find_client_impact, list_results, merge_results, restate_start
+from hasim.views.animation.results import (
+    DOWN_KEYS,
+    find_client_impact,
+    list_results,
+    merge_results,
+    restate_start,
+    unify_moves,
+)
 from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
@@ -101,8 +109,9 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     if impact and impact.key == "impact.down" and not results and not ((old := narrative.first.client) and old.served):
         impact = None  # Next to the causes alone, an older outage would read as their result.
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
-    for across_nodes, max_names in ((False, MAX_NAMES), (True, MAX_NAMES), (True, 2), (True, 1)):
-        merged = merge_results(results, across_nodes=across_nodes)
+    layouts = ((False, MAX_NAMES), (True, MAX_NAMES), (True, 2), (True, 1))
+    for wording, (across_nodes, max_names) in product((results, unify_moves(results)), layouts):
+        merged = merge_results(wording, across_nodes=across_nodes)
         context = replace(narrative.context, max_names=max_names)
         headline = _fit_headline(Headline("", causes, merged, impact, has_earlier), starts, context, lang)
         omitted = sum(len(result.resources) for result in merged if result not in headline.results)

@@ -279,7 +279,7 @@ def _caption_option(change: changes.AttributeChange, after: Cib, make: Callable[
         old, new = ((value or "").lower() for value in (change.old, change.new))
         if not new and old != "stopped":
             return None  # The parent's value applies and has its own claim.
-        if new in ("", "started", "stopped"):
+        if new == "stopped" or (old == "stopped" and new in ("", "started")):
             return make("role.stopped" if new == "stopped" else "role.started", resources=resources)
     if switch := SWITCHES.get((change.kind, name)):
         default, keys = switch

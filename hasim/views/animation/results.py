@@ -77,6 +77,14 @@ def restate_start(result: Claim) -> Claim:
     return replace(result, key="result.running.spread" if result.is_spread else "result.running")
 
 
+def unify_moves(results: Sequence[Claim]) -> list[Claim]:
+    """Restate live migrations and the other moves to the same nodes as plain moves, so that they share one clause."""
+    keys = ("migrated", "moved", "failed_over")
+    migrated, moved, failed_over = ({item.nodes for item in results if item.key == key} for key in keys)
+    shared = migrated & (moved | failed_over)
+    return [replace(item, key="moved") if item.key in keys and item.nodes in shared else item for item in results]
+
+
 def _restate_earlier(result: Claim) -> Claim:
     """Reword the result of an earlier episode so that it does not read as a result of the last one."""
     return replace(result, key="result.inactive.still") if result.key == "result.inactive" else restate_start(result)

@@ -146,6 +146,8 @@ SLOW = "crm configure primitive slow ocf:pacemaker:Dummy params op_sleep=15 op s
         ("tutorial", [], [f"stonith_admin --fence node2; sleep 20; {MAINTENANCE}"], "fenced, and maintenance mode"),
         ("tutorial", [], [f"crm configure location {name} web 10: node1" for name in "ab"], "2 constraints were"),
         ("tutorial", [], ["ip link set ens33 down"], "ens33 was brought down on node1"),
+        ("tutorial", ["crm resource stop vip"], ["crm resource restart web"], "target-role of web was set to Started"),
+        ("rich", [], ["crm resource move web node2 force"], "two, vip, and web moved to node2"),
         ("fenced", ["systemctl start httpd"], ["pkill -9 httpd"], "httpd was killed on node1."),
         (
             "fenced",
