@@ -20,8 +20,15 @@ EXPECTED_SITUATIONS = (
 )
 """The prefixes of the situations that are not problems."""
 _ROUTINE_OPERATIONS = re.compile(r"(?: op (?!monitor )\S+ interval=0s? timeout=\S+(?= op | meta |$)){2,}")
+_OUTDATED_MESSAGES = {
+    "running": "running.reported",
+    "unmanaged": "unmanaged.reported",
+    "unpromoted": "unpromoted.reported",
+    "stop-blocked": "stop-blocked.reported",
+    "stopping.impossible": "stop-blocked.reported",
+}
 REQUESTED_CAUSES = frozenset(
-    ("target-role", "standby", "maintenance-mode", "unmanaged", "offline-power", "offline-software")
+    ("target-role", "standby", "maintenance-mode", "unmanaged", "offline-power", "offline-booting", "offline-software")
 )
 """The keys of the causes that a user normally brings about on purpose."""
 
@@ -62,6 +69,8 @@ class Explanation:
         A sentence about what the website's client sees, or "". Only `Session.diagnose` sets it.
     warnings : tuple of str
         All configuration mistakes that concern the resource.
+    is_outdated : bool
+        Whether the situation rests on a status that differs from what runs, so it is worded as the cluster's view.
 
     Examples
     --------
@@ -88,6 +97,7 @@ class Explanation:
     agent_error: str = ""
     symptom: str = ""
     warnings: tuple[str, ...] = ()
+    is_outdated: bool = False
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
 
@@ -144,7 +154,9 @@ class Explanation:
             for cause in then.causes
             if cause.key.partition("-")[0] not in current and cause not in recovery and cause.depth < CauseDepth.DETAIL
         ]
-        if then.situation.startswith("restarts") and not (recovery and "restarted" in current):
+        if then.situation.startswith("restarts"):
+            if recovery and "restarted" in current:  # It was on this node before, and the restart is already told.
+                return self
             earlier = [then.fields["reason"]]
             if current <= {"equal", "sticky"}:  # The restart says more than the reason for staying.
                 return self._with_event("restarted", when=when, reason=earlier[0])
@@ -253,7 +265,8 @@ class Explanation:
             parts += describe_links(self.causes[: len(parts)], lang)
         parts += [translate("explanation.more-causes", lang, count=more)] if more else []
         causes = translate("why.separator", lang).join(parts)
-        sentence = translate(f"situation.{self.situation}", lang, subject=self.subject, causes=causes, **self.fields)
+        key = _OUTDATED_MESSAGES.get(self.situation, self.situation) if self.is_outdated else self.situation
+        sentence = translate(f"situation.{key}", lang, subject=self.subject, causes=causes, **self.fields)
         return join_sentences([sentence, self.actual_state], lang)
 
     def describe_omitted(self, causes: Iterable[Cause]) -> list[str]:

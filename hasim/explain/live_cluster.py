@@ -191,7 +191,9 @@ def _explain_from(
     if actual is not None:
         frozen = [node for node, stack in world.stacks.items() if "corosync" in stack.frozen]
         is_split = any(facts.missing_nodes.get(node) == "network" or node in frozen for node in actual)
-        is_unfenced = is_split and not unpack_cached(cib, now, world.timezone).options.fencing_enabled
+        options = unpack_cached(cib, now, world.timezone).options
+        may_fence = viewpoint.is_quorate or options.no_quorum_policy == "ignore"
+        is_unfenced = is_split and may_fence and not options.fencing_enabled
         explanation = explanation.with_actual_nodes(actual, is_unfenced=is_unfenced)
     cluster = unpack_cached(cib, now, world.timezone)
     blamed = {(id_, node) for cause in explanation.causes for id_ in cause.elements for node in cause.nodes}
@@ -298,7 +300,7 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
     keys = [cause.key for cause in explanation.causes]
     if explanation.is_problem and (not keys or any(key.startswith(MEMBERSHIP_CAUSES) for key in keys)):
         # A node that has been removed is explained by that fact, not by its missing files.
-        is_removed = keys == ["absent"] and obstacles[0].key in ("join.no-conf", "offline-software", "offline-power")
+        is_removed = keys == ["absent"] and obstacles[0].key.startswith(("join.no-conf", "offline-"))
         causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
         if any(cause.key in SETTINGS_CAUSES for cause in obstacles):  # The network is not to blame.
             causes = [cause for cause in causes if cause.key != "offline-network" or len(cause.nodes) > 1]

@@ -231,6 +231,13 @@ class ResourceExplainer:
                 explanation = replace(explanation, situation="running.assumed")
         nodes = tuple(self._status.state.current)
         explanation = replace(explanation, primitive=leaf.configured_id, nodes=nodes, notes=tuple(notes))
+        if (actual := self._facts.running.get(leaf.configured_id)) is not None:
+            # An instance that the cluster does not know of may be promoted.
+            differing = {*actual} - {*nodes} if explanation.situation == "unpromoted" else {*nodes} - {*actual}
+            explanation = replace(explanation, is_outdated=bool(differing))
+            if explanation.situation == "starts" and {*actual} >= {*self._status.state.planned} > {*nodes}:
+                fields = {**explanation.fields, "nodes": format_list(list(actual), lang)}
+                explanation = replace(explanation, situation="starts.unconfirmed", fields=fields)
         return add_mistakes(explanation, self._decision, leaf, self._changes_outcome)
 
     def _changes_outcome(self, edit: CibEdit) -> bool:
@@ -284,6 +291,8 @@ class ResourceExplainer:
             return Explanation(status.leaf.name, "removed", lang=lang)
         causes, is_proven = self.find_causes()
         nodes = status.state.planned if status.situation in ("waiting", "unpromoted") else status.state.current
+        if status.situation == "waiting":  # Some instances of a clone may be running already.
+            nodes = {node: role for node, role in nodes.items() if node not in status.state.current} or nodes
         fields = {"nodes": format_list(self._list_affected(nodes), lang)}
         situation = status.situation if causes else f"{status.situation}.unknown"
         if situation == "stopping" and "stop" not in status.state.tasks:

@@ -24,7 +24,7 @@ from hasim.cluster.fencing.devices import (
 from hasim.cluster.fencing.state import list_fencers
 from hasim.cluster.observation import Observation
 from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
-from hasim.cluster.status.cluster_status import read_cib_status
+from hasim.cluster.status.cluster_status import find_running, read_cib_status
 from hasim.cluster.status.records import OperationResultRecord
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.support.agent_notices import AgentNotice, find_agent_notices
@@ -66,7 +66,9 @@ class RuntimeFacts:
     votes: QuorumVotes | None = None
     fencing: Mapping[str, FencingProblem] = field(default_factory=dict)
     missing_nodes: Mapping[str, str] = field(default_factory=dict)
-    """The actual reason why each missing node is absent: ``power``, ``software``, ``network`` or ``joining``."""
+    """The actual reason why each missing node is absent: power, booting, software, network or joining."""
+    running: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    """The nodes on which each primitive actually runs."""
     unknown_attributes: frozenset[str] = frozenset()
     """Node attributes that may be set on the real nodes although the CIB lacks them."""
     is_status_assumed: bool = False
@@ -115,6 +117,7 @@ def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[E
         votes,
         problems,
         missing,
+        find_running(world),
         unknown,
         notices=notices,
         journals=journals,
@@ -131,13 +134,14 @@ def _can_reach(sim: Simulation, node: str, host: str) -> bool:
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:
     """Yield each node that is not a cluster member, with the reason."""
     corosync = world.stacks[node].corosync
-    yield from ((name, "power") for name, item in world.machines.items() if name not in world.nodes and not item.on)
+    down = {name: "power" if item.power == "off" else "booting" for name, item in world.machines.items() if not item.on}
+    yield from ((name, reason) for name, reason in down.items() if name not in world.nodes)
     for name in world.nodes:
         if corosync is None or name in corosync.members:
             continue
         stack = world.stacks[name]
-        if not world.machines[name].on:
-            yield name, "power"
+        if name in down:
+            yield name, down[name]
         elif stack.corosync is None or stack.launcher is None:
             yield name, "software"
         else:

@@ -139,7 +139,9 @@ class VerdictEvidence:
             "<nodes> (?:is|are) (?:offline because (?:it is|they are) )?powered off": lambda nodes: all(
                 machines[node].power == "off" for node in names(nodes)
             ),
-            "<name> is still booting": lambda node: not machines[node].on and machines[node].power != "off",
+            "<name> is (?:offline because it is )?still booting": lambda node: (
+                not machines[node].on and machines[node].power != "off"
+            ),
             "cluster services are not running on <name>": lambda node: not (stacks[node].corosync or stacks[node].cib),
             "Pacemaker is not running on <name>": lambda node: not (stacks[node].launcher or stacks[node].cib),
             "<name> is running the cluster services": lambda node: self._get_ring(node) and stacks[node].cib,
@@ -205,6 +207,7 @@ class VerdictEvidence:
             "does not restart <name>": lambda resource: not hosts(resource),
             "<name> cannot start on <nodes> yet": lambda resource, nodes: not names(nodes) & hosts(resource),
             "<name> is blocked": lambda resource: any(view.resources.get(resource) for view in self._list_views()),
+            "still counts <name> as active": lambda name: any(view.resources.get(name) for view in self._list_views()),
             "<name> cannot be promoted on <name>|<name> is not promoted on any": lambda *found: all(
                 role != "Promoted" or found[1] not in (None, node)
                 for node in hosts(found[0] or found[2])

@@ -82,10 +82,6 @@ class Explainer:
 
     def _is_current(self, cause: Cause) -> bool:
         """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
-        if cause.key == "offline-power":  # The scheduler's facts count a booting node as powered off.
-            return all(self.world.machines[node].power == "off" for node in cause.nodes)
-        if cause.key == "limit":  # An instance without a node does not count.
-            return len(self.after.running().get(self.resource, ())) == int(cause.fields["most"])
         hosts = cause.fields["hosts"].split() if cause.key == "unreachable" else ()
         is_reachable = self.world.network.is_host_reachable
         wired = [node for node in cause.nodes if hosts and self.world.machines[node].addresses]
@@ -118,8 +114,7 @@ class Explainer:
         if state.situation == "unmanaged" and not actual:
             return self._say("unmanaged", resource=state.primitive, causes=self._join(state.causes[:1]))
         if state.situation in LASTING_PROBLEMS:
-            claims_activity = state.situation in ("unmanaged", "stop-blocked")
-            return "" if claims_activity and {*state.nodes} != {*actual} else state.cause
+            return "" if state.situation == "unmanaged" and {*state.nodes} != {*actual} else state.cause
         unnoticed = find_unnoticed_failure(self.world, search.cib, state.primitive, self.lang)
         is_monitored = unnoticed and self._list_members(unnoticed.nodes[0])
         return unnoticed.cause if unnoticed and is_monitored and state.situation == "running" else ""

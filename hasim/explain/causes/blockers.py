@@ -281,7 +281,7 @@ class BlockerSearch:
                 yield from self._blame_health(node)
             case CauseKind.CAPACITY:
                 yield self._blame_capacity(owner, node)
-            case CauseKind.LIMIT:
+            case CauseKind.LIMIT if _is_limit_reached(owner, node):
                 yield from self.blame_clone_limit(owner)
             case CauseKind.DISCOVERY:
                 yield from self._blame_constraints(
@@ -517,6 +517,15 @@ class BlockerSearch:
                 yield Cause(
                     "order", fields, removal.edit, (), (removal,), elements=(ordering.id,), depth=CauseDepth.RELATION
                 )
+
+
+def _is_limit_reached(owner: Resource, node: Node) -> bool:
+    """Return whether a clone has all of its instances assigned, in total or on a node."""
+    if not isinstance(clone := owner.in_clone, Clone):
+        return False
+    name = next(owner.leaves()).configured_id
+    hosts = [leaf.assigned for leaf in clone.leaves() if leaf.configured_id == name and leaf.assigned]
+    return len(hosts) >= clone.clone_max or hosts.count(node) >= clone.clone_node_max
 
 
 def _find_root_actions(actions: Iterable[Action]) -> list[Action]:

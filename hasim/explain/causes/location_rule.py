@@ -40,6 +40,9 @@ def blame_attribute(
         if name in facts.unknown_attributes:
             return blame_unknown_attribute(name, constraint.id, node, edit, facts)
         key, details = _diagnose_unset_attribute(cluster, name, node)
+        is_apart = facts.missing_nodes.get(node.name) in ("network", "joining")
+        if is_apart or (key == "attribute-unwritten" and node.name in facts.running.get(details["writer"], ())):
+            key, details = "attribute-unreported", {}
         return Cause(key, fields | details, edit, (node.name,), elements=(constraint.id, details.get("writer", "")))
     is_permanent = name in node.permanent and name not in node.transient
     fixes = (

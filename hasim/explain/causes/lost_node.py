@@ -47,7 +47,7 @@ class LostNodeCauseBuilder:
         """Suggest a change that makes a node rejoin. Suggest nothing for a network fault, which no command repairs."""
         problem = self.facts.missing_nodes.get(node.name)
         is_member = problem is None and self.facts.votes is not None
-        if problem in ("network", "joining") or is_member:
+        if problem in ("network", "joining", "booting") or is_member:
             return ()
         return (changes.power_on(node.name) if problem == "power" else changes.start_node(node.name),)
 

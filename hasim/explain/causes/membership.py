@@ -67,7 +67,9 @@ def _has_packaged_cluster(world: World, node: str) -> bool:
 def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     """Yield the first thing that a machine lacks to run the cluster services, if any."""
     machine, stack, address = world.machines[node], world.stacks[node], world.network.addresses[node]
-    if not machine.on:
+    if machine.power == "booting":
+        yield Cause("offline-booting", {}, lambda cib: cib, (node,))
+    elif not machine.on:
         yield Cause("offline-power", {}, lambda cib: cib, (node,), (changes.power_on(node),))
     elif address not in machine.addresses:
         yield _blame("address", node, address=address)

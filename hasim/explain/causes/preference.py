@@ -65,7 +65,9 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     clone = leaf.in_clone
     if not promoted and isinstance(clone, Clone) and _count_instances(clone, leaf) >= clone.clone_max:
         yield from (replace(cause, nodes=(node.name,)) for cause in search.blame_clone_limit(leaf))
-    if deciding is not None and rival_total <= -INFINITY:
+    if promoted and search.find_instance(leaf, node) is None:
+        yield build("no-instance")
+    elif deciding is not None and rival_total <= -INFINITY:
         yield build("excluded", next((term for term in rival_terms if term.score <= -INFINITY), deciding))
     elif deciding is not None and (own_total > rival_total or (own_total == rival_total and stays)):
         key = "sticky" if deciding.kind is CauseKind.STICKINESS else "preferred"

@@ -59,7 +59,12 @@ def describe_hidden_cause(world: World, cib: Cib, name: str, lang: str) -> str:
             has_link = (ring := world.stacks[node].corosync) and ring.conf.links > 1 and len(ring.members) > 1
             if node in world.network.unplugged and has_link and not is_watched:
                 return translate("hidden_cause.network", lang, node=node)
-            if leaf.type.startswith(WEB_AGENT_PREFIXES) and (port := find_blocked_port(world.machines[node])):
+            is_sole = leaf.in_clone or len(running[leaf.configured_id]) == 1  # Clients may reach another copy.
+            if (
+                is_sole
+                and leaf.type.startswith(WEB_AGENT_PREFIXES)
+                and (port := find_blocked_port(world.machines[node]))
+            ):
                 return translate("hidden_cause.firewall", lang, node=node, port=port, resource=leaf.name)
     return ""
 
@@ -90,7 +95,8 @@ def describe_enabled_unit(world: World, leaf: Primitive, lang: str) -> str:
 def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
     """Return the cause that explains why the failure has not been detected."""
     if not world.machines[node.name].on:
-        return Cause("loss-undetected", {}, lambda cib: cib, (node.name,))
+        key = "loss-undetected" if world.machines[node.name].power == "off" else "loss-undetected.booting"
+        return Cause(key, {}, lambda cib: cib, (node.name,))
     executor = world.stacks[node.name].executor
     requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
     intervals = [
