@@ -9,6 +9,7 @@ from datetime import UTC, tzinfo
 from hasim.cib import Cib
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
+from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.explain.activity import Activity, describe_operations, rank_activity
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
@@ -305,6 +306,9 @@ class ResourceExplainer:
                 "stopping.impossible" if causes and self._facts.fencing.keys() >= set(hosts) else "instance.stops"
             )
             fields = {"nodes": format_list(hosts, lang)}
+            if all(node.unclean and not can_fence(self._decision.cluster, node) for node in status.leaf.active_on):
+                search = BlockerSearch(self._decision, self._facts)
+                situation, causes = "stopping.impossible", merge_causes(search.find_stop_blockers(status.leaf))
         is_certain = any(not cause.nodes and not cause.is_uncertain for cause in causes)
         if not is_certain and any(cause.is_uncertain for cause in causes):
             situation = "undetermined.promotion" if status.situation == "unpromoted" else "undetermined"

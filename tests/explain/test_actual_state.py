@@ -88,3 +88,16 @@ def test_running_instance_is_not_said_to_wait_for_fencing() -> None:
         session.wait(1)
     assert "node3" in session.running()["state"]
     assert "cannot start on node2 yet" in describe(session, "state")
+
+
+def test_clone_does_not_move_to_a_node_on_which_it_stays() -> None:
+    session = play("fenced 2.1", {"at": "node3", "run": "crm node standby"}, {"wait": 0.1})
+    assert describe(session, "state").startswith("state will move from node3 to node2:")
+
+
+def test_instance_on_a_node_that_cannot_be_fenced_is_not_said_to_stop() -> None:
+    freeze = {"at": "node1", "run": "crm configure property no-quorum-policy=freeze"}
+    off: list[dict[str, object]] = [{"fault": "power-off", "node": node} for node in ("node2", "node3")]
+    session = play("fenced 2.1", freeze, SETTLE, *off, {"wait": 12})
+    assert "will be stopped" not in describe(session, "spreads")
+    assert "cannot be fenced without quorum" in describe(session, "spreads")

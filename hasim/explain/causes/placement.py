@@ -127,7 +127,8 @@ def explain_placement(
     if old_nodes and not new_nodes:
         situation = "instance.leaves"
     staying = [node for node in state.planned if node in state.current]
-    nodes = {"starts": new_nodes, "restarts": staying, "instance.leaves": old_nodes}.get(situation, [*state.planned])
+    affected = {"starts": new_nodes, "moves": new_nodes, "restarts": staying, "instance.leaves": old_nodes}
+    nodes = affected.get(situation, [*state.planned])
     for instance in instances if situation == "running" else ():
         if instance.next_role is Role.PROMOTED and instance.role is not Role.PROMOTED and instance.assigned is not None:
             situation, nodes = "promotes", [instance.assigned.name]
