@@ -50,7 +50,7 @@ MEMBERSHIP_CAUSES = ("no-quorum", "offline", "unclean", "unfenced", "pending", "
 """The prefixes of the keys of the causes that result from a missing node."""
 
 SETTINGS_CAUSES = tuple(
-    f"join.{key}" for key in ("restart", "mismatch", "unlisted", "loopback", "bindnetaddr", "frozen")
+    f"join.{key}" for key in ("restart", "mismatch", "unlisted", "wrong-host", "loopback", "bindnetaddr", "frozen")
 )
 """The keys of the causes that separate nodes although the network works."""
 
@@ -246,7 +246,8 @@ def explain_problems(
     names = find_unsettled_resources(schedule(cib, int(world.now), zone=get_timezone(world.timezone)))
     names += [name for name, state in status.nodes.items() if state != "online"]
     names += [name for name in world.nodes if name not in status.nodes and world.stacks[name].corosync is not None]
-    return [explain_subject(world, records, name, lang, seen_from) for name in names]
+    # A remote node and its connection share a name.
+    return [explain_subject(world, records, name, lang, seen_from) for name in dict.fromkeys(names)]
 
 
 def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequence[EventRecord] = ()) -> Explanation:
@@ -321,7 +322,8 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         else:
             explanation = replace(explanation, actual_state=join_sentences([explanation.actual_state, sentence], lang))
         explanation = replace(explanation, find_remedies=lambda: [*original.remedies, *fixes])
-    notes = explanation.describe_omitted((*obstacles, *(explanation.causes if explanation.is_problem else ())))
+    omitted = [cause for cause in obstacles if cause.describe(lang) not in explanation.hidden_cause]
+    notes = explanation.describe_omitted((*omitted, *(explanation.causes if explanation.is_problem else ())))
     return replace(explanation, notes=tuple(dict.fromkeys((*notes, *explanation.notes))))
 
 

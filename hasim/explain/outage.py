@@ -73,6 +73,9 @@ def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: View
 
 def _inspect_server(world: World, response: http_client.ClientResponse, lang: str) -> tuple[str, dict[str, str]]:
     """Return the message key and fields for what the machine with the address does with the client's request."""
+    holders = [name for name, item in world.machines.items() if item.on and response.address in item.addresses]
+    if holders and all(name in world.network.unplugged for name in holders):
+        return "unplugged", {"nodes": format_list(holders, lang)}
     if len(response.servers) != 1:
         return "unknown", {}
     machine, target = world.machines[response.servers[0]], (response.address, http_client.PORT)

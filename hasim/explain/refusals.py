@@ -16,7 +16,7 @@ from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.data import load_toml
 from hasim.explain.cause import Cause
-from hasim.explain.causes.membership import diagnose_hosts, diagnose_node
+from hasim.explain.causes.membership import diagnose_hosts, diagnose_node, diagnose_peer_pcsd
 from hasim.explain.explanation import Explanation
 from hasim.explain.remedies import Remedy, changes
 from hasim.i18n import translate
@@ -36,6 +36,7 @@ _KEYWORDS = ("op", "meta", "params", "interval")
 PREPARATIONS = ("package", "unit", "firewall", "password", "file")
 """The topics of the commands that every node needs."""
 CLUSTER_SERVICES = re.compile(r"\b(corosync|pacemaker|cluster start)\b")
+_START_FAILURE = re.compile(r"Job for corosync|dependency job for pacemaker")
 _MISSING_MEMBER = re.compile(r"ERROR: (\S+) refers to missing object (\S+)")
 _ERROR = re.compile(r"(?i)error|not found|no match|no provider|no such|unable|cannot|failed|invalid")
 
@@ -112,12 +113,14 @@ def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
     """Yield what keeps a command from starting Corosync or from reaching the machines that it names."""
     change = _parse_line(command.line)[0]
     if change.topic in ("unit", "cluster-services") and CLUSTER_SERVICES.search(command.line):
-        if "Job for corosync" in command.result.stderr or change.topic == "cluster-services":
+        if _START_FAILURE.search(command.result.stderr) or change.topic == "cluster-services":
             yield from (cause for cause in diagnose_node(world, command.node) if cause.key.startswith("join."))
     elif change.topic == "authentication" or "scp" in change.verbs:
         # A host that is given with its address needs no entry.
         named = set() if "addr=" in command.line else {word.partition(":")[0] for word in change.operands}
         yield from diagnose_hosts(world, command.node, [node for node in world.nodes if node in named])
+        for peer in (node for node in world.nodes if f"communicate with {node}" in command.result.stderr):
+            yield from diagnose_peer_pcsd(world, command.node, peer)
 
 
 def _find_incomplete_group(command: PastCommand, world: World) -> str:

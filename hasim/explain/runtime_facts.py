@@ -163,12 +163,12 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
 def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingProblem | None:
     """Return why the partition of `node` has no device with which it could even try to fence a target, if so."""
     devices, levels = list_configured_devices(sim, node), read_topology(sim, node, target)
-    has_sbd = sim.stacks[node].sbd is not None
-    has_watchdog = has_sbd and bool(get_watchdog_timeout(sim, node))
+    sbd = sim.stacks[node].sbd
+    has_watchdog = sbd is not None and bool(get_watchdog_timeout(sim, node))
     if has_watchdog and not levels:  # The fencer falls back on waiting for the watchdog.
         return None
     if not devices and not has_watchdog:
-        return FencingProblem("no-watchdog-timeout" if has_sbd else "disabled")
+        return FencingProblem("no-watchdog-timeout" if sbd and not sbd.settings.devices else "disabled")
     peers = [name for name in list_fencers(sim, node) if name != target] or [node]
     matching = [device for device in devices if any(can_fence(sim, peer, device, target) for peer in peers)]
     if not matching and not has_watchdog:

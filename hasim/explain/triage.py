@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import partial
 
 from hasim.cib.score import parse_score
+from hasim.cluster.fencing.devices import read_devices
 from hasim.cluster.settle import settle
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
@@ -106,7 +107,9 @@ def _list_findings(
     recovered = [item for item in recovered if item.primitive not in explained]
     missing = [item for item in problems if refusals and (item.situation == "missing" or item.subject in outsiders)]
     others = [item for item in problems if item not in missing]
-    others.sort(key=lambda item: (item.subject not in looping, not _is_repeating(item)))
+    devices = {device.id for device in read_devices(viewpoint.cib, int(world.now))}
+    others = [item for item in others if item.primitive not in devices or not _only_follows_nodes(item)]
+    others.sort(key=lambda item: (item.subject not in looping, not _is_repeating(item), item.primitive in devices))
     requested = [item for item in others if item.is_requested and item.subject not in looping]
     others = [item for item in others if item not in requested]
     attempts = [item for command, item in refused if item in refusals and _is_attempted_repair(command, others)]
@@ -124,7 +127,9 @@ def _list_findings(
     leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
     mistakes = [item for item in mistakes if item not in leftovers]
     leftovers = [_explain_lost_move(item, world, records, viewpoint) for item in leftovers]
-    ranked = [*findings, *mistakes, *requested, *futile, *recovered, *leftovers]
+    flawed = [item for item in recovered if item.mistake]
+    recovered = [item for item in recovered if not item.mistake]
+    ranked = [*findings, *flawed, *mistakes, *requested, *futile, *recovered, *leftovers]
     ranked += _explain_lost_preference(world, records, commands, viewpoint, lang)
     return [*ranked, *_explain_hazards(world, ranked, viewpoint, lang)]
 
@@ -228,6 +233,13 @@ def _find_outsiders(world: World, commands: Sequence[PastCommand], viewpoint: Vi
 def _find_top(world: World, viewpoint: Viewpoint, primitive: str) -> str:
     leaves = unpack_cached(viewpoint.cib, int(world.now), world.timezone).leaves()
     return next((leaf.top.id for leaf in leaves if leaf.configured_id == primitive), "")
+
+
+def _only_follows_nodes(explanation: Explanation) -> bool:
+    """Return whether a resource's problem is only that of its nodes, which have findings of their own."""
+    keys = explanation.cause_keys
+    is_plain = bool(keys) and not explanation.mistake and not explanation.agent_error
+    return is_plain and all(key.startswith(("unclean", "unfenced", "offline", "standby")) for key in keys)
 
 
 def _is_repeating(explanation: Explanation) -> bool:

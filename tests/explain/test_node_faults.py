@@ -167,11 +167,159 @@ def test_double_mount_is_reported() -> None:
 
 
 def test_new_drbd_resource_needs_its_first_synchronization() -> None:
+    session = build_drbd()
+    assert "its first synchronization has not been started" in list_causes(session)[0]
+    assert "DRBD" not in " ".join(list_causes(run(session, "node1", "drbdadm primary --force r0")))
+
+
+def build_drbd(name: str = "r0") -> Session:
     hosts = "".join(f"on node{number} {{ address 192.168.0.20{number}:7788; }} " for number in (1, 2))
     write = (
         f"echo 'resource r0 {{ device /dev/drbd0; disk /dev/sdd; meta-disk internal; {hosts}}}' > /etc/drbd.d/r0.res"
     )
     session = run(build(UNFENCED), "node1 node2", "dnf install -y drbd-utils", write, "drbdadm create-md r0")
-    run(session, "node1", "pcs resource create data ocf:linbit:drbd drbd_resource=r0 promotable notify=true")
-    assert "its first synchronization has not been started" in list_causes(session)[0]
-    assert "DRBD" not in " ".join(list_causes(run(session, "node1", "drbdadm primary --force r0")))
+    create = f"pcs resource create data ocf:linbit:drbd drbd_resource={name} promotable notify=true"
+    return run(session, "node1", create)
+
+
+def test_standalone_drbd_is_reported_until_it_is_connected() -> None:
+    session = run(run(build_drbd(), "node1", "drbdadm primary --force r0"), "node2", "drbdadm disconnect r0")
+    assert "r0 is StandAlone on node2" in " ".join(list_causes(session))
+    assert "StandAlone" not in " ".join(list_causes(run(session, "node2", "drbdadm connect r0")))
+
+
+def test_failed_notification_does_not_keep_an_instance_from_stopping() -> None:
+    session = build_drbd("wrong")
+    assert "FAILED" not in session.run("node1", "crm_mon -1").stdout
+    assert list_causes(session)[0].startswith("data is not running")
+
+
+@pytest.mark.parametrize(
+    "ban", ["location away pdu -inf: node2", "property symmetric-cluster=false\nlocation spare app 0: node2"]
+)
+def test_allowing_a_banned_fence_device_is_the_first_remedy(ban: str) -> None:
+    session = build(f"{FENCED}{ban}\n")
+    session.power("node1", on=False)
+    session.wait(90)
+    first = session.diagnose()[0]
+    assert first.subject == "app"
+    assert first.remedies[0].commands[0].startswith(("crm configure delete away", "crm configure location pdu-"))
+    run(session, "node2", *first.remedies[0].commands).wait(60)
+    assert "UNCLEAN" not in session.run("node2", "crm_mon -1").stdout
+    assert session.running()["app"] != []
+
+
+def test_service_is_explained_before_a_fence_device() -> None:
+    device = PDU.format("node1:1;node2:2").replace("password=apc", "password=wrong")
+    session = build(f"{device}{APP}location one app -inf: node1\nlocation two app -inf: node2\n")
+    assert [finding.subject for finding in session.diagnose()][:2] == ["app", "pdu"]
+
+
+def test_fence_device_has_no_finding_that_only_repeats_those_of_the_nodes() -> None:
+    session = run(build(FENCED), "node1", "pcs node standby --all")
+    assert [finding.subject for finding in session.diagnose()] == ["app", "node1", "node2"]
+
+
+def test_wrong_victim_is_named_although_another_fencing_has_followed() -> None:
+    session = build(APP + PDU.format("node1:1;node2:1"))
+    session.fault("unplug", node="node2")
+    session.wait(150)
+    assert "pdu switches node1 when it is asked to fence node2" in list_causes(session)[0]
+
+
+def test_unplugged_node_with_the_address_explains_the_outage() -> None:
+    session = Session("two-servers", nodes=["node1"], configure="property stonith-enabled=false")
+    address = "pcs resource create vip IPaddr2 ip=192.168.0.210 cidr_netmask=24 --group web"
+    run(session, "node1", address, "pcs resource create httpd apache --group web").fault("unplug", node="node1")
+    assert "The network cable of node1, which has the address, is unplugged." in list_causes(session)[0]
+
+
+def test_excessive_expected_votes_are_named() -> None:
+    edit = "sed -i '/expected_votes/d; s/two_node: 1/expected_votes: 5/' /etc/corosync/corosync.conf"
+    session = run(build(UNFENCED), "node1 node2", edit, *RESTART)
+    session.wait(60)
+    first = session.diagnose()[0]
+    assert "sets expected_votes to 5, but its members have only 2 votes" in first.cause
+    assert len(first.remedies) == 1
+    run(session, "node1 node2", "sed -i /expected_votes/d /etc/corosync/corosync.conf", *RESTART).wait(60)
+    assert list_causes(session) == []
+
+
+def test_firewall_keeps_a_node_from_an_external_quorum_device() -> None:
+    prepare = "dnf install -y corosync-qdevice; sed -i '/expected_votes/d' /etc/corosync/corosync.conf"
+    session = run(build(UNFENCED), "node1 node2", prepare)
+    add = "pcs quorum device add model net host=192.168.0.252 algorithm=ffsplit"
+    run(session, "node1", add, "iptables -A OUTPUT -p tcp --dport 5403 -j DROP")
+    run(session, "node2", RESTART[0]).wait(60)
+    assert list_causes(session)[0].startswith("app is not running: corosync-qdevice on node1 cannot reach")
+
+
+def test_watchdog_reset_of_the_survivor_is_named() -> None:
+    session = run(build(APP), "node1 node2", "modprobe softdog; echo softdog > /etc/modules-load.d/dog.conf")
+    run(session, "node1 node2", "systemctl enable sbd", *RESTART).wait(60)
+    run(session, "node1", "crm configure property stonith-watchdog-timeout=10").power("node1", on=False)
+    session.wait(120)
+    assert list_causes(session)[0].startswith("Earlier, the watchdog reset node2 because it lost its peer")
+
+
+def test_sbd_with_a_disk_is_not_called_watchdog_only() -> None:
+    session = run(build(APP), "node1", "sbd -d /dev/sdc create")
+    prepare = "modprobe softdog; systemctl enable sbd; echo SBD_DEVICE=/dev/sdc >> /etc/sysconfig/sbd"
+    run(session, "node1 node2", prepare, *RESTART).wait(60)
+    assert list_causes(session)[0].endswith("unable to fence node1 and node2: no fence device is enabled.")
+
+
+INSTALL = (
+    "dnf install -y --enablerepo=highavailability pacemaker pcs",
+    "systemctl enable --now pcsd",
+    "echo practice | passwd --stdin hacluster",
+)
+AUTHENTICATE = "pcs host auth node1 node2 -u hacluster -p practice"
+
+
+def set_up_with_pcs() -> Session:
+    session = run(Session("bare", os="el9"), "node1 node2", *INSTALL)
+    run(session, "node1", AUTHENTICATE, "pcs cluster setup demo node1 node2 --start").wait(60)
+    return run(session, "node1", "pcs property set stonith-enabled=false")
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ((), "pcs is not installed on node2"),
+        (INSTALL[:1], "pcsd is not running on node2"),
+        ((*INSTALL, "firewall-cmd --add-service=http"), "the firewall on node2 blocks pcsd"),
+    ],
+)
+def test_failed_authentication_names_what_the_peer_lacks(lines: tuple[str, ...], expected: str) -> None:
+    session = run(run(Session("bare", os="el9"), "node2", *lines), "node1", *INSTALL, AUTHENTICATE)
+    assert expected in list_causes(session)[0]
+
+
+def test_failed_dependency_of_pacemaker_is_named() -> None:
+    session = run(Session("bare", os="el9"), "node1 node2", *INSTALL, "systemctl start pacemaker")
+    assert "corosync.conf does not exist on node1" in list_causes(session)[0]
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("sed -i s/192.168.0.201/192.168.0.21/ /etc/hosts", "/etc/hosts on node2 maps node1 to 192.168.0.21,"),
+        ("sed -i s/192.168.0.202/127.0.1.1/ /etc/hosts", "loopback"),
+        ("rm /etc/corosync/authkey; touch /etc/corosync/authkey", "Could only read 0 bits of minimum 1024 bits"),
+    ],
+)
+def test_file_that_keeps_a_restarted_node_out_is_named(line: str, expected: str) -> None:
+    session = run(set_up_with_pcs(), "node2", line, *RESTART)
+    session.wait(60)
+    causes = list_causes(session)
+    assert expected in causes[0]
+    assert "does not list" not in " ".join(causes)
+
+
+def test_powered_off_remote_node_is_explained_once() -> None:
+    remote = "primitive web1 ocf:pacemaker:remote params server=192.168.0.204 op monitor interval=10s\n"
+    session = Session("two-servers", remotes=["web1"], configure=UNFENCED + remote)
+    session.power("web1", on=False)
+    session.wait(300)
+    assert [finding.subject for finding in session.diagnose()].count("web1") == 1

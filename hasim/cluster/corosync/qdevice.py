@@ -16,7 +16,7 @@ from hasim.cib import is_number
 from hasim.cluster.corosync.conf import DeviceConf
 from hasim.cluster.daemons.daemon_state import CorosyncState
 from hasim.linux.machine import Machine
-from hasim.linux.network.reachability import ConnectFailure, connect, resolve
+from hasim.linux.network.reachability import ConnectFailure, connect, passes_firewalls, resolve
 from hasim.linux.process import find_pids
 
 if TYPE_CHECKING:
@@ -70,7 +70,8 @@ def find_qnetd(sim: Simulation, node: str) -> str:
         return ""
     address = device.host if device.host in sim.network.hosts else resolve(sim, node, device.host) or ""
     if not address or address in sim.network.hosts:
-        return address if sim.network.is_host_reachable(node, address) else ""
+        is_reachable = sim.network.is_host_reachable(node, address)
+        return address if is_reachable and passes_firewalls(sim, node, address, "tcp", device.port) else ""
     target = connect(sim, node, address, device.port)
     return "" if isinstance(target, ConnectFailure) or find_qnetd_port(sim.machines[target]) != device.port else target
 

@@ -186,7 +186,9 @@ def _read_authkey(sim: Simulation, node: str, conf: CorosyncConf) -> str:
     file = sim.machines[node].find_file(conf.keyfile)
     if file is None:
         raise StartupError(f"Could not open {conf.keyfile}: No such file or directory")
-    return str(file.content)
+    if not (key := str(file.content)):  # Simulated keys are stand-ins, so their length is not checked otherwise.
+        raise StartupError(f"Could only read 0 bits of minimum 1024 bits from {conf.keyfile}.")
+    return key
 
 
 def _find_local_entry(sim: Simulation, node: str, conf: CorosyncConf) -> NodeEntry | None:

@@ -48,7 +48,8 @@ def process_result(sim: Simulation, event: ScheduledEvent[events.OperationResult
             schedule_recheck(sim, dc)
         return
     current = current and run is not None and int(action) not in run.confirmed
-    bad = is_failure(outcome)
+    # A notification always counts as successful (`pcmk__create_history_xml`). Otherwise, it would be repeated forever.
+    bad = is_failure(outcome) and request.operation != "notify"
     ignored = current and request.meta.get("CRM_meta_on_fail") == "ignore"
     if bad:
         _log_unexpected(sim, dc, node, outcome, "" if current else "arrived after initial scheduling")

@@ -25,9 +25,9 @@ def add_device_fault(
         _describe_wrong_address(explanation, world, cib)
         or _describe_wrong_login(explanation, world, cib)
         or _describe_silent_device(explanation, world, cib, members)
-        or _describe_wrong_victim(explanation, world, records, cib)
     )
-    return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], explanation.lang))
+    sentences = [_describe_wrong_victim(explanation, world, records, cib), sentence, explanation.hidden_cause]
+    return replace(explanation, hidden_cause=join_sentences(sentences, explanation.lang))
 
 
 def _describe_wrong_address(explanation: Explanation, world: World, cib: Cib) -> str:
@@ -84,10 +84,10 @@ def _describe_silent_device(explanation: Explanation, world: World, cib: Cib, me
 
 
 def _describe_wrong_victim(explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib) -> str:
-    """Name a device that switches no machine or the wrong one for the last fencing, if a node is missing."""
+    """Name a device that switches no machine or the wrong one for the last fencing of a node, if a node is missing."""
     is_affected = any(key.startswith(("offline", "unclean", "unfenced", "no-quorum")) for key in explanation.cause_keys)
     requests = [record for record in records if isinstance(record, FenceRequestRecord)] if is_affected else []
-    for request in requests[-1:]:
+    for request in {request.target: request for request in requests}.values():
         for device in read_devices(cib, int(world.now)):
             if device.agent is None or request.target not in (device.hosts or device.aliases):
                 continue

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from hasim.cib import Cib
+from hasim.cib.score import parse_score
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unclean_nodes import can_fence
@@ -13,6 +14,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.explain.runtime_facts import RuntimeFacts
+from hasim.explain.what_if import compose_edits
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +80,7 @@ class LostNodeCauseBuilder:
         return (changes.power_off(node.name),) if is_stuck and is_cut_off else ()
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
-        """Yield a change that adds the node to a fence device that does not cover it, or another attempt."""
+        """Yield another attempt, or the changes that let a fence device cover the node or be used on a survivor."""
         problem = self.facts.fencing.get(node.name)
         if problem is not None and problem.may_work:
             yield changes.fence_again(node.name)
@@ -86,6 +88,23 @@ class LostNodeCauseBuilder:
             fix = changes.add_fence_target(self.cib, device, node.name)
             if fix is not None:
                 yield fix
+        for device in problem.devices if problem is not None and problem.key == "banned" else ():
+            for fix in self._suggest_allowing(device):  # The scheduler alone does not know that fencing then succeeds.
+                yield replace(fix, edit=compose_edits(fix.edit, changes.confirm_fencing(node.name).edit))
+
+    def _suggest_allowing(self, device: str) -> Iterator[changes.RemedyChange]:
+        """Yield the changes that allow a fence device on an online node."""
+        online = [node.name for node in self.cluster.nodes if node.online and not node.unclean and not node.is_remote]
+        bans = [
+            constraint
+            for constraint in self.cib.constraints.all("rsc_location")
+            if constraint.get("rsc") == device
+            and constraint.get("node") in online
+            and parse_score(constraint.get("score")) < 0
+        ]
+        yield from (changes.unmove(constraint, self.cib) for constraint in bans)
+        if online and not bans and not self.cluster.options.symmetric:
+            yield changes.prefer_node(device, online[0], "0", lambda id: self.cib.by_id(id) is not None)
 
     def blame_unclean(self, node: Node) -> Cause:
         """Return the cause for an unclean node, including why it has not been fenced."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from hasim.cluster.status.records import FatalErrorRecord, OperationRecord
+from hasim.cluster.status.records import FatalErrorRecord, OperationRecord, WatchdogRecord
 from hasim.cluster.world import World
 from hasim.engine import EventRecord
 from hasim.explain.cause import format_names
@@ -15,7 +15,7 @@ from hasim.i18n import join_sentences, translate
 
 
 def add_machine_facts(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Start an explanation with Pacemaker's fatal error, or with an sbd that still waits for a restart."""
+    """Start an explanation with Pacemaker's fatal error, a watchdog reset, or an sbd that still waits for a restart."""
     if not explanation.is_problem:
         return explanation
     lang, sentences = explanation.lang, []
@@ -28,6 +28,13 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
             exits.setdefault(last.reason, []).append(node)
     for reason, nodes in exits.items():
         sentences.append(translate("hidden_cause.exited", lang, nodes=format_names(nodes, lang), reason=reason))
+    if any(key.endswith("no-quorum-two-node") for key in explanation.cause_keys):  # Only a new Corosync has to wait.
+        resets = {item.node: item for item in records if isinstance(item, WatchdogRecord) and item.why == "alone"}
+        for node, reset in resets.items():
+            starts = (item for item in records if isinstance(item, OperationRecord) and item.operation == "start")
+            if not any(item.time > reset.time for item in starts):
+                event = translate("event.watchdog.alone", lang, node=node)
+                sentences.append(translate("hidden_cause.earlier", lang, event=event))
     if explanation.cause_keys & {"no-fence-device", "unclean-no-device"}:
         running = (node for node in world.nodes if world.stacks[node].launcher and not world.stacks[node].sbd)
         if idle := [node for node in running if has_idle_sbd(world, node)]:

@@ -178,7 +178,9 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
         return  # The other causes would describe files that have changed since.
     for (name, state), (target, _) in permutations(((node, own), (peer, other))):
         if not is_listed(sim, name, target):
-            yield _blame("unlisted", name, peer=target, address=world.network.addresses[target])
+            named = [target] if any(entry.address == target for entry in state.conf.peers) else []
+            unlisted = _blame("unlisted", name, peer=target, address=world.network.addresses[target])
+            yield next(diagnose_hosts(world, name, named), unlisted)
         elif is_loopback(state.bind_address):
             if state.conf.network and not state.conf.nodes:
                 yield _blame("bindnetaddr", name, network=state.conf.network)
@@ -218,6 +220,10 @@ def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
         yield _blame("restart", node, _RESTART)  # The other causes would describe a file that has changed since.
     elif not conf.provider:
         yield _blame("no-provider", node)
+    elif conf.nodes and (listed := replace(conf, expected=0).votes) < 2 * corosync.total <= conf.expected:
+        fix = changes.advise("join.expected-votes", {}, lambda cib: cib)  # The highest value of any node applies.
+        fields = {"expected": str(conf.expected), "listed": str(listed)}
+        yield Cause("join.expected-votes", fields, fix.edit, (node,), (fix,))
     elif len(conf.nodes) > len(world.nodes) and not conf.expected:
         stale = [entry for entry in conf.nodes if not any(is_entry_for(sim, node, entry, n) for n in world.nodes)]
         # The entries are to blame only if the partition would have a majority without their votes.
@@ -259,6 +265,19 @@ def diagnose_pcsd(world: World) -> Iterator[Cause]:
         causes = [cause for cause in hosts if cause.key == "join.wrong-host"]
         causes += [_blame("auth", node) for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
     yield from causes
+
+
+def diagnose_peer_pcsd(world: World, node: str, peer: str) -> Iterator[Cause]:
+    """Yield the reason why pcs on a node gets no answer from the pcsd of a peer."""
+    machine = world.machines[peer]
+    if not machine.on or world.has_implicit_pcsd:
+        return
+    if "pcs" not in machine.packages:
+        yield _blame("package", peer, name="pcs")
+    elif not machine.is_active("pcsd.service"):
+        yield _blame("pcsd", peer, "systemctl enable --now pcsd")
+    elif peer != node:
+        yield from _diagnose_firewall(world, peer, node, "pcsd", "tcp", pcsd_client.PORT)
 
 
 def _diagnose_firewall(world: World, node: str, peer: str, daemon: str, protocol: str, port: int) -> Iterator[Cause]:
