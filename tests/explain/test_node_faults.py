@@ -323,3 +323,15 @@ def test_powered_off_remote_node_is_explained_once() -> None:
     session.power("web1", on=False)
     session.wait(300)
     assert [finding.subject for finding in session.diagnose()].count("web1") == 1
+
+
+@pytest.mark.exhaustive
+def test_fencing_loop_ends_when_its_resource_is_deleted() -> None:
+    session = run(build(FENCED), "node1 node2", "systemctl enable corosync pacemaker")
+    session.write("node2", "/usr/lib/ocf/resource.d/pacemaker/Dummy", "#!/bin/sh\nexit 1\n")
+    session.run("node2", "chmod +x /usr/lib/ocf/resource.d/pacemaker/Dummy; crm resource refresh app")
+    session.wait(300)
+    assert "fencing loop" in list_causes(session)[0]
+    session.run("node1", "crm --force configure delete home app")
+    assert session.cib().by_id("app") is None
+    assert "fencing loop" not in " ".join(list_causes(session))

@@ -98,7 +98,7 @@ PROBLEMS = (
         "primitive d Dummy\n" + DEVICE.format(hosts="n1 n2") + "location l f -inf: n1\nlocation m f -inf: n2",
         "d",
         "(f) is banned from all remaining nodes",
-        "verify that n1 is powered off",
+        "remove the constraint m",
         (LOST,),
     ),
     ProblemCase(
