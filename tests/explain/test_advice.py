@@ -89,7 +89,7 @@ def test_advice_ends_a_fencing_loop(tools: str) -> None:
     count = len(session.records())
     session.wait(300)
     assert "fenced" not in {record.kind for record in session.records()[count:]}
-    assert "repair app on node2" in str(session.why("node2").remedies[0])
+    assert "app is repaired on node2" in str(session.why("node2").remedies[0])
 
 
 @pytest.mark.exhaustive
