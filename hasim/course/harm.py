@@ -26,7 +26,8 @@ from hasim.replay.sandbox import Sandbox
 
 Harm = Aspect | ConfigError
 _IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
-    **dict.fromkeys(("votes", "links", "monitor", "running"), operator.ge),
+    **dict.fromkeys(("votes", "links", "running"), operator.ge),
+    "monitor": lambda actual, expected: actual >= expected / 2,
     "unit": lambda actual, expected: True,
     "stickiness": lambda actual, expected: actual > 0,
     "fence_delay": lambda actual, expected: actual == expected or (bool(actual) and EITHER_NODE in (actual, expected)),
@@ -133,9 +134,11 @@ def describe_harm(aspect: Harm, lang: str) -> str:
 
 def _find_disabled_unit(aspect: Aspect, rebooted: World) -> str:
     """Return the unit that an aspect needs and that a reboot did not start because it is disabled, or ""."""
-    if not (unit := {"online": "pacemaker", "unit": aspect.name}.get(aspect.kind)):
+    if aspect.kind not in ("online", "unit"):
         return ""
-    machine, name = rebooted.machines[aspect.node], normalize_unit_name(unit)
+    machine = rebooted.machines[aspect.node]
+    unit = aspect.name or ("pacemaker" if "pacemaker" in machine.packages else "pacemaker_remote")
+    name = normalize_unit_name(unit)
     return unit if machine.on and not machine.is_active(name) and name not in list_boot_units(machine.files) else ""
 
 

@@ -87,7 +87,7 @@ def examine_side_effects(attempt: Session, solved: World, meets_goals: Callable[
     )
     for aspect, undo in found:
         with suppress(SessionError):  # The node that would undo the change is off.
-            if undo and not meets_goals(simulate(attempt, *undo)):
+            if undo and not meets_goals(simulate(attempt, *undo, {"settle": True}, settle=False)):
                 continue
         change = translate(f"side_effect.{aspect.kind}", lang, name=aspect.name, node=aspect.node, other=aspect.other)
         return Finding(False, join_sentences([change, translate("side_effect.advice", lang)], lang))
@@ -145,6 +145,8 @@ def _read_settings(parent: Element, owner: str = "", operation: str = "") -> Ite
             task = element.get("name") or ""
             values = ((key, value) for key, value in element.attributes.items() if key not in ("id", "name", "role"))
             yield from ((Setting("operation", key, name, value, task), element) for key, value in values)
+        elif tag == "select":
+            yield Setting("alert", tag, name, ",".join(each.tag for each in element.children)), element
         elif tag in _SCOPES:
             name = element.id if tag in _RESOURCES else tag
         scope = _SCOPES.get(parent.tag, parent.tag)
@@ -346,10 +348,18 @@ def _compare_networks(world: World, start: World, solved: World) -> Iterator[Sid
                 yield SideEffect(Aspect("address", address, node))
         if all(machine.gateway != each.gateway for each in references):
             yield SideEffect(Aspect("gateway", node=node))
-        if not is_cut and any(machine.zones == each.zones for each in references):
-            own, *others = (_list_blocking_rules(each) for each in (machine, *references))
-            if own.difference(*others) and others[0] >= others[1]:
-                yield SideEffect(Aspect("packet_filter", node=node))
+        own, *others = (_list_blocking_rules(each) for each in (machine, *references))
+        # firewalld rejects whatever its zone does not admit.
+        is_new = own.difference(*others) and any(machine.zones == each.zones for each in references)
+        saved, *initial = (_count_saved_blocks(each) for each in (machine, *references))
+        if not is_cut and ((is_new and others[0] >= others[1]) or saved > max(initial)):
+            yield SideEffect(Aspect("packet_filter", node=node))
+
+
+def _count_saved_blocks(machine: Machine) -> int:
+    """Count the permanent rich rules of firewalld that block traffic."""
+    zones = (entry for path, entry in machine.files.entries.items() if re.fullmatch(r"/etc/firewalld/.*\.xml", path))
+    return sum(len(re.findall(r"\b(?:drop|reject)\b", str(entry.content))) for entry in zones)
 
 
 def _list_blocking_rules(machine: Machine) -> set[object]:

@@ -45,7 +45,7 @@ FREE_PARAMETERS: Final = ("device", "state", "dampen", "multiplier", "host_list"
 """The parameters that have several spellings, or that are judged by their effect."""
 URL_HOST: Final = re.compile(r"^https?://[^/]*")
 """The part of a URL that may change, because a server has several addresses."""
-USUAL_INTERVAL_SECONDS: Final = 30
+USUAL_INTERVAL_SECONDS: Final = 15
 """Monitor intervals up to this length count as equivalent."""
 MAX_FENCE_INTERVAL_SECONDS: Final = 7200
 LATENT_PROPERTIES: Final = {
@@ -147,6 +147,8 @@ class Survey:
                 and self.qualities[Aspect("order", aspect.other, other=aspect.name)]
             ):
                 found.add(aspect._replace(kind="order_loop"))
+        follows = {(each.dependent.id, each.primary.id) for each in cluster.colocations if each.score >= INFINITY}
+        found |= {Aspect("colocation_loop", name, other=other) for name, other in follows if (other, name) in follows}
         found |= {aspect._replace(kind="allowed") for aspect in self.qualities if aspect.kind == "banned"}
         for name, leaf in self._services.items():
             can_move = not leaf.in_clone or leaf.top.promotable
