@@ -241,7 +241,8 @@ class Explanation:
     def cause(self) -> str:
         """The first line: the state and its cause, and the deciding mistake or a warning about a running resource."""
         warnings = self.warnings[:1] if self.situation.startswith("running") and not self.mistake else ()
-        situation = "" if self.situation in ("config-error", "hazard") else self._describe_situation()
+        is_told = bool(self.mistake) and self.situation == "unpromoted.unknown"
+        situation = "" if is_told or self.situation in ("config-error", "hazard") else self._describe_situation()
         return join_sentences(
             [self.symptom, self.hidden_cause, self.agent_error, self.mistake, situation, *warnings], self.lang
         )

@@ -299,7 +299,8 @@ class ResourceExplainer:
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
             causes = self._find_cycle() or causes
-        cycle = [cause for cause in causes if cause.key == "ordering-cycle"]
+        unpredictable = [cause for cause in causes if cause.key == "ordering-cycle"]
+        unpredictable += _select_before_promotion(causes)
         if situation == "instance" and status.leaf.active_on:
             hosts = [node.name for node in status.leaf.active_on]
             situation = (
@@ -322,7 +323,9 @@ class ResourceExplainer:
             lang=lang,
             actual_state=self._describe_takeover() if situation == "stop-blocked" else "",
             find_evidence=lambda: evidence.find_lines(causes, lang),
-            find_remedies=lambda: self.find_remedies(causes) or list_single_remedies(cycle, self._scheduler.cib, lang),
+            find_remedies=lambda: (
+                self.find_remedies(causes) or list_single_remedies(unpredictable, self._scheduler.cib, lang)
+            ),
         )
 
     def _list_affected(self, nodes: Iterable[str]) -> list[str]:
@@ -364,6 +367,8 @@ class ResourceExplainer:
             return suspects, state is not None and self._status.is_resolved(state)
         for _ in range(MAX_SEARCH_ROUNDS):
             proven = prove_causes(suspects, self._runner, self._status.is_resolved)
+            if proven and all(cause.key == "colocation" for cause in proven):
+                proven = _select_before_promotion(suspects) or proven
             if proven:
                 return self._add_quorum(proven, suspects), True
             decision = self._scheduler.try_schedule(*(cause.edit for cause in suspects), explain=True)
@@ -492,6 +497,15 @@ def list_single_remedies(causes: Iterable[Cause], cib: Cib, lang: str) -> list[R
     """Return each change that the causes suggest as a remedy of its own."""
     changes = dict.fromkeys(change for cause in causes for change in cause.remedies)
     return [Remedy(adapt_changes([change], cib), risk=assess_risk(cib, [change]), lang=lang) for change in changes]
+
+
+def _select_before_promotion(causes: Iterable[Cause]) -> list[Cause]:
+    """Return the causes that disable a clone whose promoted instance is needed.
+
+    The scheduler cannot prove them, because the agent sets a promotion score only once it runs.
+    """
+    disabled = (cause for cause in causes if cause.key == "target-role")
+    return [cause for cause in disabled if any(link.key == "with-promoted" for link in cause.links)]
 
 
 def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:

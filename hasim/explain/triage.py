@@ -43,6 +43,7 @@ TYPO_ERRORS = tuple(
     f"check.error.{kind}" for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max")
 )
 """The mistakes that are reported although they may be intended."""
+_UNMANAGED_CAUSES = frozenset({"maintenance-mode", "unmanaged"})
 
 
 def diagnose_cluster(
@@ -129,7 +130,10 @@ def _list_findings(
     leftovers = [_explain_lost_move(item, world, records, viewpoint) for item in leftovers]
     flawed = [item for item in recovered if item.mistake]
     recovered = [item for item in recovered if not item.mistake]
-    ranked = [*findings, *flawed, *mistakes, *requested, *futile, *recovered, *leftovers]
+    # Nobody keeps a resource down on purpose by leaving it unmanaged, so an ignored option matters less.
+    held = [item for item in requested if item.situation == "stopped" and item.cause_keys <= _UNMANAGED_CAUSES]
+    requested = [item for item in requested if item not in held]
+    ranked = [*findings, *flawed, *held, *mistakes, *requested, *futile, *recovered, *leftovers]
     ranked += _explain_lost_preference(world, records, commands, viewpoint, lang)
     return [*ranked, *_explain_hazards(world, ranked, viewpoint, lang)]
 

@@ -1,7 +1,7 @@
 """Verification of explanations and remedies on copies of a simulated cluster.
 
 The scheduler only proposes remedies. One is offered if its commands succeed, the problem is gone once the cluster has
-settled, and nothing that worked has stopped. A manual repair cannot be tried, so it is offered without a command.
+settled, and nothing that worked has stopped. A remedy with a manual step cannot be tried, so it has no commands.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
-from itertools import groupby
+from itertools import chain, groupby
 
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, unpack_cached
@@ -71,7 +71,8 @@ class Verifier:
         """
         if explanation.situation == "refused":  # Its commands have been tried, and they may be meant to stop something.
             return explanation
-        return replace(self._update_faults(explanation), find_remedies=partial(self._select, explanation, others))
+        updated = self._add_masked_fault(self._update_faults(explanation))
+        return replace(updated, find_remedies=partial(self._select, explanation, others))
 
     def verify_placement(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
         """Return the remedies that leave a resource running on a node."""
@@ -124,6 +125,18 @@ class Verifier:
             sentences.append(translate("actual_state.only-cleanup", lang, resource=resource, nodes=nodes))
         return replace(explanation, agent_error=error, actual_state=join_sentences(sentences, lang))
 
+    def _add_masked_fault(self, explanation: Explanation) -> Explanation:
+        """Start with the error of a resource whose failure was cleared while the cluster may not start it."""
+        name = explanation.primitive
+        if explanation.situation != "stopped" or not explanation.is_requested or self._viewpoint is None:
+            return explanation
+        for node in sorted(node for resource, node in self._witnessed if resource == name)[:MAX_RETESTS]:
+            retest = self._retest(changes.clean_up(name, node, {}, ()))
+            if retest and retest.error and retest.error.kind == "error":
+                text = translate("hidden_cause.masked", self._lang, resource=name, node=node, text=retest.error.text)
+                return replace(explanation, agent_error=text)
+        return explanation
+
     # -- candidates --
 
     def _prepare(self, remedies: Iterable[Remedy]) -> list[Remedy]:
@@ -133,9 +146,7 @@ class Verifier:
             if not (steps := [step for change in remedy.changes for step in self._convert(change)]):
                 continue
             if repairs := [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]:
-                # The other steps can be tried only after the repair, so they get no command either.
-                rest = (replace(step, crm="", pcs="", low="") for step in steps if not step.key.startswith(_CLEANUPS))
-                steps = [repairs[0], *rest]
+                steps = [repairs[0], *(step for step in steps if not step.key.startswith(_CLEANUPS))]
             first, key = steps[0], tuple(steps)
             is_shared = first.key.startswith("join.") and bool(first.crm) and first.key != "join.packaged"
             is_shared |= self._viewpoint is None and first.key in ("start-node", "power-on")
@@ -166,7 +177,7 @@ class Verifier:
             return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
         if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
             return (replace(change, key="reconnect.firewall"),)
-        return (replace(change, crm="", pcs="", low=""),) if _PLACEHOLDER.search(change.crm) else (change,)
+        return (_remove_commands(change),) if _PLACEHOLDER.search(change.crm) else (change,)
 
     def _list_unknown_hosts(self, names: str) -> list[str]:
         """Return those of the hosts that do not exist, as opposed to being unreachable."""
@@ -217,13 +228,13 @@ class Verifier:
     # -- trials --
 
     def _filter(self, remedies: Iterable[Remedy], goal: Goal, resource: str) -> list[Remedy]:
-        """Return the manual remedies, and those that reach the goal with the side effects that they had."""
+        """Return the manual remedies without commands, and those that reach the goal, with their side effects."""
         kept: list[Remedy] = []
         for remedy in remedies:
             if remedy.changes[0].key == "timeout" and any(item.changes[0].key == "timeout" for item in kept):
                 continue  # A shorter timeout was enough.
             if remedy.is_manual:
-                kept.append(replace(remedy, effects=()))
+                kept.append(replace(remedy, changes=tuple(map(_remove_commands, remedy.changes)), effects=()))
             for tried, trial in self._try_tools(remedy, lambda *both: goal(*both) and not self._does_harm(both[1])):
                 before, after = (_read_placement(world) for world in (self._baseline, trial.world))
                 own = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
@@ -231,30 +242,34 @@ class Verifier:
         return kept
 
     def _try_tools(self, remedy: Remedy, goal: Goal) -> Iterator[tuple[Remedy, Trial]]:
-        """Yield a remedy and its trial if it works. The commands of a tool that fails are replaced by working ones."""
-        working: dict[str, Trial] = {}
+        """Yield a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another."""
+        working: dict[str, tuple[list[str], Trial]] = {}
         for tool in () if remedy.is_manual else ("crm", "pcs", "low"):
             if tool != "low" or not working:
-                trial = self._run(tuple(step for change in remedy.changes for step in self._list_steps(change, tool)))
+                lines = [getattr(change, tool) or change.low for change in remedy.changes]
+                trial = self._run(tuple(chain.from_iterable(map(self._list_steps, remedy.changes, lines))))
                 if trial.has_succeeded and goal(remedy, trial):
-                    working[tool] = trial
-        for best, trial in list(working.items())[:1]:
-            failing = [tool for tool in ("crm", "pcs") if tool not in working]
+                    working[tool] = lines, trial
+        for best in list(working.values())[:1]:
+            (crm_lines, trial), (pcs_lines, _) = working.get("crm", best), working.get("pcs", best)
             steps = (
-                replace(change, node=self._place(change), **dict.fromkeys(failing, getattr(change, best)))
-                for change in remedy.changes
+                replace(change, node=self._place(change), crm=crm, pcs=pcs)
+                for change, crm, pcs in zip(remedy.changes, crm_lines, pcs_lines, strict=True)
             )
             yield replace(remedy, changes=tuple(steps)), trial
 
     def _place(self, change: RemedyChange) -> str:
         """Return the node for a change's command, or "" if every node would do."""
-        view = self._viewpoint
-        return change.node or (view.node if change.crm and view and view.is_partitioned else "")
+        view, world = self._viewpoint, self._world
+        if change.node or not change.crm or view is None:
+            return change.node
+        is_idle = any(world.machines[node].on and world.stacks[node].launcher is None for node in world.nodes)
+        return view.node if view.is_partitioned or is_idle else ""
 
-    def _list_steps(self, change: RemedyChange, tool: str) -> list[TrialStep]:
+    def _list_steps(self, change: RemedyChange, line: str) -> list[TrialStep]:
         if change.key == "power-on":
             return [TrialStep(node := change.fields["node"], ""), TrialStep(node, "systemctl start pacemaker")]
-        return [TrialStep(self._place(change), getattr(change, tool) or change.low)]
+        return [TrialStep(self._place(change), line)]
 
     def _run(self, steps: tuple[TrialStep, ...]) -> Trial:
         if steps not in self._trials:
@@ -328,6 +343,10 @@ class Verifier:
         if any(fix in _list_fixes(trial.world) for fix in fixes):
             return False
         return remaining.isdisjoint(addressed) and not (after and explanation.primitive and after.is_problem)
+
+
+def _remove_commands(change: RemedyChange) -> RemedyChange:
+    return replace(change, crm="", pcs="", low="")
 
 
 def _identify_repair(change: RemedyChange) -> tuple[str, str, str]:

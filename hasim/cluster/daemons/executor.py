@@ -296,9 +296,10 @@ def on_timeout(sim: Simulation, event: ScheduledEvent[events.OperationTimeout]) 
     """Kill an agent that has exceeded its operation's timeout."""
     flight = _get_in_flight(sim, event)
     if flight:
-        seconds = flight.request.timeout // 1000
+        timeout = flight.request.timeout
+        limit = f"{timeout // 1000}s" if timeout >= 1000 else f"{timeout}ms"
         kind = "Fence" if flight.request.agent_class == "stonith" else "Resource"
-        reason = flight.note or f"{kind} agent did not complete within {seconds}s"
+        reason = flight.note or f"{kind} agent did not complete within {limit}"
         _complete_operation(sim, event.node, flight, 1, TIMED_OUT, reason)
 
 

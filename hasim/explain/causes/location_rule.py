@@ -35,7 +35,7 @@ def blame_attribute(
         return None
     name, value, alternative = deciding
     edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value=alternative)
-    fields = {"name": name, "id": constraint.id}
+    fields, removal = {"name": name, "id": constraint.id}, changes.remove_constraint(constraint)
     if value is None:
         if name in facts.unknown_attributes:
             return blame_unknown_attribute(name, constraint.id, node, edit, facts)
@@ -43,7 +43,9 @@ def blame_attribute(
         is_apart = facts.missing_nodes.get(node.name) in ("network", "joining")
         if is_apart or (key == "attribute-unwritten" and node.name in facts.running.get(details["writer"], ())):
             key, details = "attribute-unreported", {}
-        return Cause(key, fields | details, edit, (node.name,), elements=(constraint.id, details.get("writer", "")))
+        is_orphaned = key != "attribute-unwritten" and all(name not in other.attributes for other in cluster.nodes)
+        elements = (constraint.id, details.get("writer", ""))
+        return Cause(key, fields | details, edit, (node.name,), (removal,) if is_orphaned else (), elements=elements)
     is_permanent = name in node.permanent and name not in node.transient
     fixes = (
         (changes.set_node_attribute(node.name, name, alternative),) if is_permanent and alternative is not None else ()
@@ -63,7 +65,7 @@ def blame_attribute(
         answers = {facts.can_reach(node.name, host) for host in fields["hosts"].split()}
     if is_healthy or False not in answers:
         key = "attribute" if answers != {True} else "reachable" if is_healthy else "attribute-stale"
-        return Cause(key, fields, edit, (node.name,), fixes, elements=elements)
+        return Cause(key, fields, edit, (node.name,), (removal,) if key == "reachable" else fixes, elements=elements)
     lost = (host for host in fields["hosts"].split() if not (facts.can_reach and facts.can_reach(node.name, host)))
     repairs = (changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost)}, edit), *fixes)
     key = "unreachable.some" if True in answers else "unreachable"

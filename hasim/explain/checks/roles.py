@@ -36,7 +36,8 @@ def check_roles(cluster: WorkingSet) -> Iterator[ConfigError]:
             for resource in mistaken:
                 key = f"constraint:{constraint.id} {resource.id}=not-promotable"
                 fields = {"resource": resource.id, "setting": f"{name}={value}"}
-                yield ConfigError(key, constraint.id, related, message, fields, Symptom.PLACEMENT)
+                removal = changes.remove_constraint(constraint).edit
+                yield ConfigError(key, constraint.id, related, message, fields, Symptom.PLACEMENT, correction=removal)
 
 
 def _is_promotable(resource: Resource) -> bool:
@@ -71,10 +72,13 @@ def check_promotion(cluster: WorkingSet) -> Iterator[ConfigError]:
             name, message = leaf.top.id, "check.error.promotable"
             yield ConfigError(f"resource:{name} promotable", name, frozenset({name}), message, is_certain=False)
     for top in cluster.resources:
-        if isinstance(top, Clone) and top.promotable and top.clone_max and not top.promoted_max:
-            key, fix = f"resource:{top.id} promoted-max", changes.set_meta_attribute(top.id, "promoted-max", "1")
+        if not (isinstance(top, Clone) and top.promotable and top.clone_max):
+            continue
+        if not (top.promoted_max and top.promoted_node_max):
+            name = "promoted-node-max" if top.promoted_max else "promoted-max"
+            key, fix = f"resource:{top.id} {name}", changes.set_meta_attribute(top.id, name, "1")
             related, message = frozenset({top.id}), "check.error.promoted-max"
-            yield ConfigError(key, top.id, related, message, {}, Symptom.PLACEMENT, False, fix.edit, fix)
+            yield ConfigError(key, top.id, related, message, {"name": name}, Symptom.PLACEMENT, False, fix.edit, fix)
     for item in cluster.colocations:
         own, clone = item.dependent.top, item.primary.top
         promoted = {leaf.assigned for leaf in clone.leaves() if leaf.next_role is Role.PROMOTED}

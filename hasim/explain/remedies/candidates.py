@@ -257,7 +257,7 @@ class CandidateGenerator:
             holder = clone.configured_id
             if clone.clone_max < len(self.cluster.nodes):
                 yield changes.set_meta_attribute(holder, "clone-max", str(clone.clone_max + 1))
-            if clone.unique:
+            if clone.unique or not clone.clone_node_max:
                 yield changes.set_meta_attribute(holder, "clone-node-max", str(clone.clone_node_max + 1))
 
     def suggest_discovery_fixes(self, owner: Resource) -> Iterator[RemedyChange]:

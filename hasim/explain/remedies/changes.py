@@ -216,6 +216,7 @@ _META_KEYS = {
     "resource-stickiness": "stickiness",
     "clone-max": "clone-max",
     "promoted-max": "promoted-max",
+    "promoted-node-max": "promoted-max",
     "clone-node-max": "clone-node-max",
 }
 
@@ -223,8 +224,8 @@ _META_KEYS = {
 def set_meta_attribute(resource: str, name: str, value: str) -> RemedyChange:
     """Set a resource's meta-attribute."""
     edit = partial(cib_edits.set_meta_attribute, resource=resource, name=name, value=value)
-    fields = {"resource": resource, "value": value}
-    return _build(_META_KEYS[name], "remedy.meta", edit, fields, target=resource, name=name)
+    fields = {"resource": resource, "name": name, "value": value}
+    return _build(_META_KEYS[name], "remedy.meta", edit, fields, target=resource)
 
 
 def set_default(name: str, value: str) -> RemedyChange:

@@ -101,6 +101,7 @@ class _ConfigParser:
         self.configuration = defaults
         self.directives = set(load_toml("apache")["core"])
         """The known directives in lowercase, extended by each loaded module."""
+        self.listeners: set[str] = set()
         self.depth = 0
 
     def read(self, path: str) -> None:
@@ -211,7 +212,9 @@ class _ConfigParser:
         if key == "serverroot":
             configuration.server_root = first
         elif key == "documentroot":
-            configuration.document_root = configuration.resolve_path(first)
+            configuration.document_root = root = configuration.resolve_path(first)
+            if not self.files.is_dir(root):  # In a virtual host, this is only a warning.
+                raise position.error(f"DocumentRoot '{root}' is not a directory, or is not readable")
         elif key == "pidfile":
             configuration.pid_file = configuration.resolve_path(first)
         elif key == "errorlog":
@@ -221,6 +224,9 @@ class _ConfigParser:
             configuration.modules.add(module)
             self.directives.update(load_toml("apache")["modules"].get(module, ()))
         elif key == "listen":
+            if first in self.listeners:
+                raise position.error("Cannot define multiple Listeners on the same IP:port")
+            self.listeners.add(first)
             configuration.listen.append(_parse_listen(first, position))
         elif key == "servername":
             configuration.server_name = first
