@@ -62,15 +62,27 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
     result = _judge_trial(trial, leaf, node, must_stop=must_stop)
     decisive = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
     for failed in decisive[:1] if result and result.error is None else ():
-        operation = leaf.operation_by_key.get((failed.operation, failed.interval))
-        if failed.status == TIMED_OUT and operation is not None:
-            old = operation.get("timeout")
-            seconds = max(GENEROUS_TIMEOUT_S, 2 * parse_duration(old) // 1000)
-            longer = changes.adapt_changes([changes.extend_timeout(resource, operation, seconds)], viewpoint.cib)[0]
+        if failed.status == TIMED_OUT and (found := _extend_timeout(leaf, failed)):
+            longer, setting = changes.adapt_changes([found[0]], viewpoint.cib)[0], found[1]
             trial = run_trial(world, [TrialStep(viewpoint.node, longer.low), *steps])
-            if _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest():
-                return Retest(longer, Observation("timeout", f"op {failed.operation} timeout={old}") if old else None)
+            remaining = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
+            is_probed = (failed.operation, failed.interval) == ("monitor", 0) and trial.list_results(resource, node)
+            if (is_probed and not remaining) or _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest():
+                return Retest(longer, Observation("timeout", setting) if setting else None)
     return result
+
+
+def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[RemedyChange, str] | None:
+    """Return a change that gives an operation much more time, and the setting that limits it now, if there is one."""
+    operation = leaf.operation_by_key.get((failed.operation, failed.interval))
+    own = operation.get("timeout") if operation is not None else None
+    defaults = (pair for block in leaf.cluster.cib.configuration.all("op_defaults") for pair in block.walk())
+    default = next((pair.get("value") for pair in defaults if pair.get("name") == "timeout"), None)
+    seconds = max(GENEROUS_TIMEOUT_S, 2 * parse_duration(own or default) // 1000)
+    if operation is not None:
+        setting = f"op {failed.operation} timeout={own}" if own else ""
+        return changes.extend_timeout(leaf.configured_id, operation, seconds), setting
+    return (changes.extend_default_timeout(seconds), f"op_defaults timeout={default}") if default else None
 
 
 def _list_enabling_commands(leaf: Primitive, host: Node) -> list[str]:

@@ -143,7 +143,7 @@ class Verifier:
         """Decide between a cleanup and a repair, and join the steps that several nodes need alike."""
         prepared: dict[object, Remedy] = {}
         for remedy in remedies:
-            if not (steps := [step for change in remedy.changes for step in self._convert(change)]):
+            if not (steps := list(dict.fromkeys(chain.from_iterable(map(self._convert, remedy.changes))))):
                 continue
             if repairs := [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]:
                 steps = [repairs[0], *(step for step in steps if not step.key.startswith(_CLEANUPS))]

@@ -37,6 +37,10 @@ def build_session(*lines: str) -> Session:
             [DB, APP, "pcs constraint colocation add app with Promoted db-clone", "pcs resource disable db"],
             "db is disabled",
         ),
+        (
+            ["crm configure op_defaults timeout=1ms", "crm configure primitive app apache"],
+            "too short (op_defaults timeout=1ms)",
+        ),
         ([f"{APP} meta is-managed=false managed=true"], "(is-managed=false)"),
     ],
 )

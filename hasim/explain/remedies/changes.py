@@ -416,6 +416,14 @@ def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyCha
     return _build("timeout", "remedy.timeout", edit, fields, target=resource, interval=interval, xml=xml)
 
 
+def extend_default_timeout(seconds: int) -> RemedyChange:
+    """Set the timeout in the operation defaults. Only a trial can test this change, so it has no edit."""
+    value = f"{seconds}s"
+    crm, pcs = f"crm configure op_defaults timeout={value}", f"pcs resource op defaults update timeout={value}"
+    low = f"crm_attribute --type op_defaults --name timeout --update {value}"
+    return RemedyChange("timeout.default", crm, low, lambda cib: cib, {"value": value}, pcs=pcs)
+
+
 UNSAFE_PROPERTIES = {
     ("stonith-enabled", "false"): "data",
     ("no-quorum-policy", "ignore"): "data",
