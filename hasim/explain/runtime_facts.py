@@ -18,6 +18,7 @@ from hasim.cluster.fencing.devices import (
     find_device_problem,
     list_capable_devices,
     list_configured_devices,
+    list_disabled_devices,
     read_devices,
     read_topology,
 )
@@ -199,6 +200,9 @@ def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevic
 def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
     """Diagnose why a target has not been fenced: no device can be tried, or the last attempt failed."""
     if problem := find_fencing_obstacle(sim, node, target):
+        if problem.key == "disabled":
+            usable = (device for device in list_disabled_devices(sim, node) if can_fence(sim, node, device, target))
+            return FencingProblem("disabled", tuple(device.id for device in usable))
         return problem
     fencer = sim.stacks[node].fencer
     last = next((operation for operation in fencer.history(target) if operation.ended), None) if fencer else None

@@ -56,7 +56,8 @@ def test_fencing_is_confirmed_only_for_a_node_that_is_off() -> None:
         assert "power off node2 by hand" in text
         assert "--confirm" not in text
     session.fault("power-off", node="node2")
-    remedy = session.why("app").remedies[0]
+    enable, remedy = session.why("app").remedies
+    assert enable.commands == ("crm resource meta f set target-role Started",)
     assert remedy.commands == ("stonith_admin --confirm node2",)
     assert "warning" in str(remedy)
 

@@ -335,3 +335,26 @@ def test_fencing_loop_ends_when_its_resource_is_deleted() -> None:
     session.run("node1", "crm --force configure delete home app")
     assert session.cib().by_id("app") is None
     assert "fencing loop" not in " ".join(list_causes(session))
+
+
+@pytest.mark.parametrize(("policy", "is_offered"), [("stop", False), ("ignore", True)])
+def test_fence_device_is_suggested_only_to_a_partition_that_may_fence(policy: str, is_offered: bool) -> None:
+    session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=f"property no-quorum-policy={policy}")
+    session.power("node2", on=False)
+    session.power("node3", on=False)
+    session.wait(60)
+    findings = [str(finding) for finding in session.diagnose() if "UNCLEAN" in finding.cause]
+    assert findings
+    assert any("configure a fence device" in text for text in findings) == is_offered
+
+
+def test_disabled_device_that_covers_the_lost_node_is_the_first_remedy() -> None:
+    session = run(build(APP + BMC.format(1) + BMC.format(2)), "node1", "pcs stonith disable f1 f2")
+    session.power("node1", on=False)
+    session.wait(60)
+    assert "primitive f1 " in str(session.diagnose()[0])
+    remedies = session.remedies("app")
+    assert not any("f2" in str(remedy) for remedy in remedies)
+    assert remedies[0].commands == ("crm resource meta f1 set target-role Started",)
+    run(session, "node2", *remedies[0].commands).wait(120)
+    assert session.running()["app"]

@@ -147,6 +147,16 @@ def list_configured_devices(sim: Simulation, node: str) -> list[FenceDevice]:
     )
 
 
+def list_disabled_devices(sim: Simulation, node: str) -> list[FenceDevice]:
+    """Return the devices with ``target-role=Stopped`` in the node's copy of the CIB."""
+    cib = sim.stacks[node].cib
+    if cib is None:
+        return []
+    cluster = unpack_cluster(cib.with_section(Element("status")), int(sim.now), zone=get_timezone(sim.timezone))
+    disabled = (leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.target_role is Role.STOPPED)
+    return list({leaf.configured_id: _build_device(leaf, cluster, sim.stub_agents) for leaf in disabled}.values())
+
+
 def read_devices(cib: Cib, now: int) -> tuple[FenceDevice, ...]:
     """Return the enabled devices in an offline CIB, at a time in epoch seconds."""
     return _read_devices_cached(_CacheKey(cib), now, "UTC", frozenset())

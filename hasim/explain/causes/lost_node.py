@@ -88,9 +88,13 @@ class LostNodeCauseBuilder:
             fix = changes.add_fence_target(self.cib, device, node.name)
             if fix is not None:
                 yield fix
-        for device in problem.devices if problem is not None and problem.key == "banned" else ():
-            for fix in self._suggest_allowing(device):  # The scheduler alone does not know that fencing then succeeds.
-                yield replace(fix, edit=compose_edits(fix.edit, changes.confirm_fencing(node.name).edit))
+        fixes: list[changes.RemedyChange] = []
+        if problem is not None and problem.key == "banned":
+            fixes = [fix for device in problem.devices for fix in self._suggest_allowing(device)]
+        elif problem is not None and problem.key == "disabled" and can_fence(self.cluster, node):
+            fixes = [changes.set_meta_attribute(device, "target-role", "Started") for device in problem.devices]
+        for fix in fixes:  # The scheduler alone does not know that fencing then succeeds.
+            yield replace(fix, edit=compose_edits(fix.edit, changes.confirm_fencing(node.name).edit))
 
     def _suggest_allowing(self, device: str) -> Iterator[changes.RemedyChange]:
         """Yield the changes that allow a fence device on an online node."""
@@ -116,9 +120,9 @@ class LostNodeCauseBuilder:
         if not self.cluster.options.fencing_enabled:
             return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, elements=("stonith-enabled",))
         if not self.cluster.has_fence_device:
-            return Cause(
-                "unclean-no-device", {}, start.edit, (node.name,), (*fixes, changes.add_fence_device(self.cib))
-            )
+            if can_fence(replace(self.cluster, has_fence_device=True), node):  # A device is useless without quorum.
+                fixes = (*fixes, changes.add_fence_device(self.cib))
+            return Cause("unclean-no-device", {}, start.edit, (node.name,), fixes)
         if not can_fence(self.cluster, node) and not node.is_guest:
             quorum = self.blame_quorum()
             key = "unclean-no-quorum-votes" if self.facts.votes is not None else "unclean-no-quorum"
