@@ -84,7 +84,8 @@ def test_advice_ends_a_fencing_loop(tools: str) -> None:
     explanation = session.why("node2")
     assert explanation.cause.startswith("node2 has been in a fencing loop")
     assert session.diagnose()[0].cause.startswith("node2 has been in a fencing loop")
-    while session.run("node2", getattr(explanation.remedies[0].changes[0], tools)).exit:
+    assert "as soon as node2 is up, keep its cluster services from starting at boot" in str(explanation.remedies[0])
+    while session.run("node2", f"{tools} cluster disable").exit:  # A remedy with a manual step shows no commands.
         session.wait(1)
     session.wait(200)
     count = len(session.records())
