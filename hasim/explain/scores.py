@@ -8,10 +8,11 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.core.breakdown import ScoreBreakdown, ScoreIndex
-from hasim.core.resource import Primitive
+from hasim.core.resource import Group, Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
+from hasim.explain.cause import merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.reason_text import describe_reason
 from hasim.explain.transition_prediction import resolve_primitives
@@ -92,15 +93,19 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
 def describe_unscored_causes(
     cib: Cib, now: int, resource: str, node: str, lang: str, *, zone: tzinfo = UTC
 ) -> tuple[str, ...]:
-    """Describe the settings that keep a resource off a node although its score there does not show them."""
+    """Describe what keeps a resource off a node although its score there does not show them."""
     search = BlockerSearch(schedule(cib, now, explain=True, zone=zone))
     leaves, host = resolve_primitives(search.cluster, resource), search.cluster.node(node)
     if host is None or not leaves or any(leaf.assigned is host for leaf in leaves):
         return ()
-    causes = [*search.find_node_problems(host), *search.find_unmanaged_causes(leaves[0])]
-    causes += search.blame_clone_limit(leaves[0]) if all(leaf.assigned or leaf.removed for leaf in leaves) else ()
-    keys = ("standby", "node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
-    texts = (cause.describe(lang) for cause in causes if cause.key in keys and cause.nodes in ((), (node,)))
+    settings = [*search.find_unmanaged_causes(leaves[0])]
+    settings += search.blame_clone_limit(leaves[0]) if all(leaf.assigned or leaf.removed for leaf in leaves) else ()
+    keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
+    causes = [*search.find_node_problems(host), *(cause for cause in settings if cause.key in keys)]
+    is_group = isinstance(search.cluster.resource(resource), Group)
+    if is_group and host.available and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
+        causes += search.find_blockers_on_node(leaves[0], host)  # The score of a group omits those of its members.
+    texts = (cause.describe(lang) for cause in merge_causes(each for each in causes if each.nodes in ((), (node,))))
     return tuple(translate("explanation.also", lang, cause=text) for text in texts)
 
 

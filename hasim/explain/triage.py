@@ -40,7 +40,8 @@ from hasim.linux.time_formats import get_timezone
 from hasim.tools.runtime.shell_runner import run_line
 
 TYPO_ERRORS = tuple(
-    f"check.error.{kind}" for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max")
+    f"check.error.{kind}"
+    for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned")
 )
 """The mistakes that are reported although they may be intended."""
 _UNMANAGED_CAUSES = frozenset({"maintenance-mode", "unmanaged"})

@@ -193,6 +193,35 @@ def test_score_on_a_node_names_the_settings_that_it_does_not_show() -> None:
     )
 
 
+def test_score_on_a_node_says_that_the_node_is_unavailable() -> None:
+    session = build(WEBSITE.replace("apache op monitor", "apache op monitor on-fail=standby"), "pkill -9 httpd")
+    (note,) = session.why("web", "node1").notes
+    assert "node1 went into standby because the monitor operation of httpd failed" in note
+    assert build(WEBSITE, "ssh node2 crm cluster stop").why("vip", "node2").notes == ("In addition, node2 is offline.",)
+
+
+def test_score_of_a_group_names_what_excludes_a_member() -> None:
+    session = build(WEBSITE + "rsc_defaults migration-threshold=1")
+    assert not session.why("web", "node2").notes
+    breakdown = play(session, "pkill -9 httpd").why("web", "node1")
+    assert breakdown.score == 0
+    assert "httpd reached its migration threshold on node1" in str(breakdown)
+    assert not session.why("vip", "node1").notes  # Its own score shows the threshold.
+
+
+PING = "primitive {} ocf:pacemaker:ping params host_list=192.168.0.1 op monitor interval=10s\n"
+PING_RULE = "location connected web rule -inf: not_defined pingd or pingd lt 1\n"
+
+
+@pytest.mark.parametrize(
+    ("configure", "is_reported"),
+    [(PING_RULE, True), ("", False), (PING_RULE + "clone pings p", False), (PING_RULE + PING.format("q"), False)],
+)
+def test_uncloned_ping_is_reported_if_a_rule_depends_on_it_alone(configure: str, is_reported: bool) -> None:
+    session = build(WEBSITE + PING.format("p") + configure)
+    assert ("p is not cloned, so it sets pingd only on" in diagnose(session)) is is_reported
+
+
 def test_clone_max_of_zero_is_not_called_a_removal() -> None:
     session = build(DUMMY.format("app") + "clone apps app meta clone-max=0")
     assert "clone-max=0" in session.diagnose()[0].cause

@@ -32,6 +32,7 @@ _CHECKS = (
     dependencies.check_orders_and_addresses,
     resources.check_fence_targets,
     resources.check_locations,
+    resources.check_uncloned_pings,
     resources.check_connectivity,
     resources.check_monitors,
     dependencies.check_storage,

@@ -201,6 +201,19 @@ def is_exclusive_mount(values: Mapping[str, str]) -> bool:
     return is_block_device and not is_read_only and fstype not in CLONEABLE_FILE_SYSTEMS
 
 
+def check_uncloned_pings(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield a possible error for each location rule whose attribute only one uncloned ping resource sets."""
+    pings = [leaf for leaf in list_enabled(cluster) if leaf.type in PING_AGENTS and len(cluster.nodes) > 1]
+    names = [get_parameters(leaf).get("name", "pingd") for leaf in pings]
+    for (leaf, name), constraint in product(
+        zip(pings, names, strict=True), cluster.cib.constraints.all("rsc_location")
+    ):
+        if not leaf.in_clone and names.count(name) == 1 and name in iter_tested_attributes(constraint):
+            related = frozenset(item.top.id for item in resolve(cluster, constraint.get("rsc") or ""))
+            key, fields = f"resource:{leaf.id} uncloned", {"name": name, "other": constraint.id}
+            yield ConfigError(key, leaf.id, related, "check.error.uncloned", fields, is_certain=False)
+
+
 def check_connectivity(cluster: WorkingSet) -> Iterator[ConfigError]:
     """Yield a possible error for each node that is disconnected according to an attribute that no rule reads."""
     tested = set(iter_tested_attributes(cluster.cib.configuration))
