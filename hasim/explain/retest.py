@@ -18,6 +18,7 @@ from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.causes.agent_error import read_logged_error
+from hasim.explain.checks.dependencies import find_later_storage
 from hasim.explain.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import iter_lineage
@@ -122,7 +123,9 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         key, text = "install.agent", f"ocf:{leaf.provider}:{leaf.type}"
     elif "Cannot assign requested address" in text and (provider := _find_address_resource(leaf, text)):
-        key, text, error = "repair.bind", provider, Observation("bind", provider)
+        key, text, error = "repair.order", provider, Observation("bind", provider)
+    elif failed.operation == "start" and (provider := find_later_storage(leaf, failed.rc)):
+        key, text, error = "repair.order", provider, Observation("storage-order", provider)
     elif error and error.kind.startswith("status."):
         key = "repair.testregex" if error.kind == "status.200" else "repair.status"
     elif error and error.kind == "subnet":

@@ -68,3 +68,32 @@ def test_short_stop_timeout_is_blamed_instead_of_the_probe_after_it(line: str, h
 def test_clone_is_unmanaged_only_on_the_node_in_maintenance(node: str) -> None:
     cause = build(NO_FENCING + CLONE, f"crm node maintenance {node}").why("apps").cause
     assert cause.startswith(f"app is active on {node} but unmanaged")
+
+
+STORAGE = """\
+primitive lvm LVM-activate params vgname=vg vg_access_mode=system_id
+primitive fs Filesystem params device="/dev/{group}/data" directory="/srv" fstype=xfs
+"""
+
+
+@pytest.mark.parametrize("order", ["group data fs lvm", "order wrong Mandatory: fs lvm"])
+def test_storage_that_starts_after_its_user_is_named(order: str) -> None:
+    first = build(f"{NO_FENCING}{STORAGE.format(group='vg')}{order}\n", "pcs resource cleanup").why("fs")
+    assert "fs needs the storage that lvm provides, but it is configured to start before lvm." in first.cause
+    assert "make fs start after lvm" in str(first)
+    assert "install what is missing" not in str(first)
+
+
+@pytest.mark.parametrize(("group", "members"), [("other", "fs lvm"), ("vg", "lvm fs")])
+def test_order_of_unrelated_or_earlier_storage_is_not_blamed(group: str, members: str) -> None:
+    session = build(f"{NO_FENCING}{STORAGE.format(group=group)}group data {members}\n", "pcs resource cleanup")
+    assert session.running()["fs"] == []
+    assert "configured to start before" not in str(session.why("fs"))
+
+
+def test_wrong_own_address_in_the_nodelist_is_named() -> None:
+    session = Session("tutorial")
+    for line in ("crm cluster stop", "sed -i s/0.202/0.212/ /etc/corosync/corosync.conf", "crm cluster start"):
+        session.run("node2", line)
+        session.settle()
+    assert "no ring0_addr in its corosync.conf is the node's own address" in session.diagnose()[0].cause

@@ -147,6 +147,8 @@ def _blame_conf(node: str, text: str, error: str) -> Cause:
         return _blame("space", node, line=str(text.count("\n", 0, space.end()) + 1), code=f"U+{ord(space[1]):04X}")
     if name := re.fullmatch(r"failed to parse node address '([A-Za-z][\w.-]*)'", error):
         return _blame("unresolved", node, name=name[1])
+    if "No valid name found for local host" in error:
+        return _blame("not-listed", node, error=error)
     return _blame("no-key" if re.search(r"authkey: No such file", error) else "bad-conf", node, error=error)
 
 

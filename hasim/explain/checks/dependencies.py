@@ -169,6 +169,16 @@ def _iter_ordered_pairs(cluster: WorkingSet, constraint: Element) -> Iterator[tu
                     yield first, then
 
 
+def find_later_storage(leaf: Primitive, rc: int) -> str:
+    """Return the storage that a primitive needs but is ordered before, if its absence gives this exit status, or ""."""
+    cluster, group = leaf.cluster, leaf.parent
+    pairs = [pair for item in cluster.cib.constraints.all("rsc_order") for pair in _iter_ordered_pairs(cluster, item)]
+    pairs += combinations(group.children, 2) if isinstance(group, Group) and group.ordered else ()
+    later = {other.configured_id for first, then in pairs if leaf in first.leaves() for other in then.leaves()}
+    needed = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())
+    return next((item.on[0].id for item in needed if item.missing.rc == rc and {e.id for e in item.on} <= later), "")
+
+
 def find_stranded_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
     """Yield an error for each floating address on a node where none of the servers that it is meant for runs.
 
