@@ -3,6 +3,8 @@
 The archive is the ``revisions`` entry of a compiled lesson. ``changes[id][revision]`` lists the keys in which an old
 table differs from the current one. Their values are stored in ``parts`` by hash, so that a part that many activities
 share, such as the base of the incidents, is stored once.
+
+Each build of an instructor's lesson archives what it replaces. A built-in revision is archived only at a release.
 """
 
 from __future__ import annotations
@@ -63,12 +65,16 @@ def read_revisions(compiled: Table, name: str) -> dict[str, Table]:
         for revision, changes in archive.get("changes", {}).get(name, {}).items()
     }
     if _is_graded(current):
-        tables[compute_revision(current)] = current
+        tables.pop(revision := compute_revision(current), None)
+        tables[revision] = current
     return tables
 
 
-def update_archive(previous: Table, activities: Mapping[str, Table]) -> dict[str, Any]:
-    """Return the archive for a new build. It has each revision of the `previous` build that is no longer current."""
+def update_archive(previous: Table, activities: Mapping[str, Table], *, is_draft: bool = False) -> dict[str, Any]:
+    """Return the archive for a new build. It has each revision of the `previous` build that is no longer current.
+
+    If that build `is_draft`, the result has only the revisions that were already in its archive.
+    """
     changes: dict[str, dict[str, Table]] = {}
     parts: dict[str, Any] = {}
 
@@ -79,7 +85,10 @@ def update_archive(previous: Table, activities: Mapping[str, Table]) -> dict[str
 
     for name in sorted(list_graded_ids(previous)):
         current, tables = activities.get(name, {}), read_revisions(previous, name)
-        tables.pop(compute_revision(current), None)
+        if is_draft:
+            tables = {key: tables[key] for key in previous.get("revisions", {}).get("changes", {}).get(name, {})}
+        else:
+            tables.pop(compute_revision(current), None)
         for revision, table in tables.items():
             changes.setdefault(name, {})[revision] = {
                 key: store(table[key]) if key in table else None
@@ -87,3 +96,9 @@ def update_archive(previous: Table, activities: Mapping[str, Table]) -> dict[str
                 if json.dumps(table.get(key)) != json.dumps(current.get(key))  # The order of `values` matters.
             }
     return {"changes": changes, "parts": parts} if changes else {}
+
+
+def archive_release(compiled: Table) -> dict[str, Any]:
+    """Return the archive of a built-in lesson with its current revisions added, so that later builds keep them."""
+    everything = {"revisions": update_archive(compiled, {})}
+    return update_archive(everything, compiled["activities"], is_draft=True)

@@ -60,7 +60,9 @@ class Build:
 
     def render(self, course: Sequence[Lesson]) -> dict[Path, str]:
         """Return the files that need no simulation. The compiled file is the last."""
-        compiled = self._compiled | {"revisions": update_archive(self._previous, self._compiled["activities"])}
+        is_builtin = self._target.parent == COMPILED_FOLDER
+        archive = update_archive(self._previous, self._compiled["activities"], is_draft=is_builtin)
+        compiled = self._compiled | {"revisions": archive}
         return {self._target: json.dumps(compiled, ensure_ascii=False, indent=1) + "\n"}
 
     def simulate(self, recorder: Recorder, report: Reporter) -> dict[Path, str]:

@@ -14,7 +14,7 @@ from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
 from hasim.course.lessons import read_compiled
 from hasim.course.registry import find_revisions
-from hasim.course.revisions import compute_revision, read_revisions, update_archive
+from hasim.course.revisions import archive_release, compute_revision, read_revisions, update_archive
 from hasim.data import load_toml
 from scripts.save_attempts import find_missing, read_attempts, solve_activity
 from tests.support.exercise_cases import define_activity, revise_activity
@@ -82,6 +82,18 @@ def test_archive_keeps_every_revision_but_no_rewording() -> None:
     assert read_revisions(compiled, "mine/move") == {compute_revision(table): table for table in tables}
     reworded = MOVE | {"text": "Go.", "goals": MOVE["goals"] | {"text": "moved"}, "solution": "crm resource ban web"}
     assert update_archive({"activities": {"mine/move": MOVE}}, {"mine/move": reworded}) == {}
+
+
+def test_only_released_revisions_of_builtin_activity_are_kept() -> None:
+    tables = [MOVE | {"removes": [name]} for name in ("draft", "released", "second-draft", "current")]
+    compiled: dict[str, Any] = {}
+    for table in tables:
+        activities = {"mine/move": table}
+        compiled = {"activities": activities, "revisions": update_archive(compiled, activities, is_draft=True)}
+        if table is tables[1]:
+            compiled["revisions"] = archive_release(compiled)
+            assert update_archive(compiled, activities, is_draft=True) == compiled["revisions"]
+    assert list(read_revisions(compiled, "mine/move").values()) == [tables[1], tables[3]]
 
 
 @pytest.mark.parametrize("change", [{"setup": {"inputs": "touch /tmp/a"}}, {"goals": {"not": {"runs": "httpd"}}}])
