@@ -26,7 +26,7 @@ from hasim.replay.sandbox import Sandbox
 
 Harm = Aspect | ConfigError
 _IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
-    **dict.fromkeys(("votes", "links", "running"), operator.ge),
+    **dict.fromkeys(("votes", "links", "running", "connectivity"), operator.ge),
     "monitor": lambda actual, expected: actual >= expected / 2,
     "unit": lambda actual, expected: True,
     "stickiness": lambda actual, expected: actual > 0,

@@ -14,7 +14,7 @@ from posixpath import basename, dirname, splitext
 from shlex import quote
 from typing import Any, Final, NamedTuple
 
-from hasim.cib import Cib, Element
+from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration, read_duration
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import parse_boolean
@@ -29,6 +29,7 @@ from hasim.explain.hazards.machines import VOLATILE_FOLDERS, list_settings
 from hasim.i18n import join_sentences, translate
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine
+from hasim.linux.services.unitfile import LOCAL
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
 
@@ -105,8 +106,13 @@ def _compare_cibs(world: World, start: World, solved: World) -> Iterator[SideEff
     touched |= {_classify(each) for each in before if each.name == "rsc_location" and each not in own}  # Rewritten
     initial = {each.owner for each in before if each.scope == "object"}
     used = {(each.name, each.value) for each in after}
+    mentioned = {
+        each.get(key) for each in cib.constraints.walk() for key in ("attribute", "score-attribute", "node-attribute")
+    }
     for setting in (each for each in own if each not in before):
         is_harmless = _is_harmless(setting, is_new=setting.owner not in initial | set(_SCOPES))
+        if setting.scope == "attribute" and setting.name in mentioned:
+            is_harmless = None
         # Even if the solution changes a setting, a value outside the harmless range must be its own.
         is_usual = is_harmless is None or (setting.name, setting.value) in used
         old = next((each.value for each in before if each._replace(value=setting.value) == setting), None)
@@ -196,7 +202,11 @@ def _is_judged_by_effect(element: Element, cib: Cib, initial: Collection[str]) -
         return not any(each.id in initial for each in element.children)
     if element.tag == "primitive":
         return element.get("class") == "stonith" or element.get("type") == "ping"
-    return element.tag in ("group", "rsc_colocation", "rsc_order", "fencing-level", "node", "recipient")
+    if element.tag in ("rsc_colocation", "rsc_order"):  # An initial resource must not come to depend on a new one.
+        dependent, primary = (element.get(a) or element.get(b) for a, b in (("rsc", "then"), ("with-rsc", "first")))
+        is_mandatory = parse_score(element.get("score") or "INFINITY") >= INFINITY and element.get("kind") != "Optional"
+        return not (is_mandatory and dependent in initial and primary not in initial)
+    return element.tag in ("group", "fencing-level", "node", "alert", "recipient")
 
 
 def _describe_setting(kind: str, setting: Setting) -> Aspect:
@@ -254,6 +264,8 @@ def _compare_files(world: World, start: World, solved: World, packaged: Collecti
         for path in _list_changed_paths(world.machines[node], start.machines[node]):
             if path in packaged or path.startswith(mounts) or re.fullmatch(rules["ignored"], path):
                 continue
+            if splitext(basename(path))[0] in retired and dirname(path) == LOCAL:
+                continue
             if path in touched and re.fullmatch(rules["rewritable"], path):
                 continue
             entry, old, new = (_read_entry(each.machines[node], path) for each in (world, start, solved))
@@ -262,7 +274,7 @@ def _compare_files(world: World, start: World, solved: World, packaged: Collecti
                 if new and not entry and re.match(rules["kept"], path):
                     yield SideEffect(Aspect("file_deleted", path, node))
             elif entry is None:
-                if path not in touched and ".wants/" not in path and splitext(basename(path))[0] not in retired:
+                if path not in touched and ".wants/" not in path:
                     yield SideEffect(Aspect("file_deleted", path, node), _list_file_inputs(node, path, old))
             elif ".wants/" in path:
                 if not (old or final or re.fullmatch(rules["units"], basename(path))):

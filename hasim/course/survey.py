@@ -147,6 +147,10 @@ class Survey:
                 and self.qualities[Aspect("order", aspect.other, other=aspect.name)]
             ):
                 found.add(aspect._replace(kind="order_loop"))
+        for order in cluster.cib.constraints.all("rsc_order"):  # An optional order can close a loop, too.
+            for (first, action), (then, then_action) in iter_ordered_pairs(order):
+                if action == then_action == "start" and self.qualities.get(Aspect("order", then, other=first)):
+                    found.add(Aspect("order_loop", first, other=then))
         follows = {(each.dependent.id, each.primary.id) for each in cluster.colocations if each.score >= INFINITY}
         found |= {Aspect("colocation_loop", name, other=other) for name, other in follows if (other, name) in follows}
         found |= {aspect._replace(kind="allowed") for aspect in self.qualities if aspect.kind == "banned"}
@@ -330,8 +334,10 @@ class Survey:
         sandbox.apply({"fault": "host-down", "host": self.world.network.gateway}, {"wait": 120})
         after = unpack_with_constraints(get_current_cib(sandbox.world) or cluster.cib, sandbox.world)
         for name in self._services:
-            if sum(self._score_nodes(after, name).values()) < sum(self._score_nodes(cluster, name).values()):
-                yield Aspect("connectivity", name), True
+            loss = sum(self._score_nodes(cluster, name).values()) - sum(self._score_nodes(after, name).values())
+            stickiness = reduce(add, (self._leaves[each].stickiness for each in self._companions[name]))
+            if loss > 0:  # A finite loss moves nothing unless it outweighs the stickiness.
+                yield Aspect("connectivity", name), 1 + (loss / len(cluster.nodes) >= stickiness)
 
     @cached_property
     def _filesystems(self) -> list[dict[str, str]]:
