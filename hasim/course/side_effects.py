@@ -201,7 +201,8 @@ def _is_judged_by_effect(element: Element, cib: Cib, initial: Collection[str]) -
     if element.tag in ("clone", "master"):
         return not any(each.id in initial for each in element.children)
     if element.tag == "primitive":
-        return element.get("class") == "stonith" or element.get("type") == "ping"
+        is_experiment = element.get("type") == "Dummy" and element in cib.resources.children
+        return is_experiment or element.get("class") == "stonith" or element.get("type") == "ping"
     if element.tag in ("rsc_colocation", "rsc_order"):  # An initial resource must not come to depend on a new one.
         dependent, primary = (element.get(a) or element.get(b) for a, b in (("rsc", "then"), ("with-rsc", "first")))
         is_mandatory = parse_score(element.get("score") or "INFINITY") >= INFINITY and element.get("kind") != "Optional"
