@@ -197,16 +197,17 @@ def _is_judged_by_effect(element: Element, cib: Cib, initial: Collection[str]) -
     if element.tag == "rsc_location":
         resource = cib.by_id(element.get("rsc") or "")
         is_free = resource is not None and (resource.id not in initial or resource.get("class") == "stonith")
-        return is_free or element.id.startswith("cli-")
+        return is_free or element.id.startswith("cli-") or 0 < parse_score(element.get("score") or "0") < INFINITY
     if element.tag in ("clone", "master"):
         return not any(each.id in initial for each in element.children)
     if element.tag == "primitive":
         is_experiment = element.get("type") == "Dummy" and element in cib.resources.children
         return is_experiment or element.get("class") == "stonith" or element.get("type") == "ping"
-    if element.tag in ("rsc_colocation", "rsc_order"):  # An initial resource must not come to depend on a new one.
+    if element.tag in ("rsc_colocation", "rsc_order"):  # No dependency on a fence device or a newer resource
         dependent, primary = (element.get(a) or element.get(b) for a, b in (("rsc", "then"), ("with-rsc", "first")))
         is_mandatory = parse_score(element.get("score") or "INFINITY") >= INFINITY and element.get("kind") != "Optional"
-        return not (is_mandatory and dependent in initial and primary not in initial)
+        is_device = (found := cib.by_id(primary or "")) is not None and found.get("class") == "stonith"
+        return not (is_mandatory and (is_device or (dependent in initial and primary not in initial)))
     return element.tag in ("group", "fencing-level", "node", "alert", "recipient")
 
 
@@ -271,7 +272,9 @@ def _compare_files(world: World, start: World, solved: World, packaged: Collecti
                 continue
             entry, old, new = (_read_entry(each.machines[node], path) for each in (world, start, solved))
             initial, final = (_list_versions(each, path) for each in (start, solved))
-            if not re.match(rules["watched"], path):
+            if entry and entry.target.startswith(("/run/", "/tmp/")) and new and not new.target:
+                yield SideEffect(Aspect("volatile", path, node, entry.target))
+            elif not re.match(rules["watched"], path):
                 if new and not entry and re.match(rules["kept"], path):
                     yield SideEffect(Aspect("file_deleted", path, node))
             elif entry is None:

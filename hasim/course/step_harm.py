@@ -120,6 +120,8 @@ class StepBaseline(Baseline):
             for node in attempt.world.nodes:
                 if not _can_fence(attempt.world, node) and _can_fence(solved.world, node):
                     yield Aspect("unfenceable", node=node)
+                if _resets_others(attempt.world, node) and not _resets_others(solved.world, node):
+                    yield Aspect("wrong_target", node=node)
 
     def _find_needless_ties(self, attempt: Survey, names: set[str]) -> Iterator[Aspect]:
         """Yield the mandatory relations between initial resources that neither the start nor the solution calls for."""
@@ -264,3 +266,11 @@ def _can_fence(world: World, node: str) -> bool:
     """Return whether isolating a node powers it off or reboots it."""
     after = apply_inputs(world, ({"fault": "unplug", "node": node}, {"wait": _FENCING_SECONDS})).machines[node]
     return not after.on or after.booted > world.machines[node].booted
+
+
+def _resets_others(world: World, node: str) -> bool:
+    """Return whether a request to fence a node also powers off or reboots another one."""
+    others = [name for name in read_statuses(world) if name != node]
+    request = ({"at": name, "run": f"stonith_admin --reboot {node}"} for name in others[:1])
+    after = apply_inputs(world, tuple(request)).machines
+    return any(not after[name].on or after[name].booted > world.machines[name].booted for name in others)

@@ -139,7 +139,8 @@ def _check_on_fail(leaf: Primitive) -> Iterator[tuple[str, str]]:
             kinds = STOP_ON_FAIL_KINDS if task == "stop" else ON_FAIL_KINDS
             if leaf.in_clone and reaction is OnFail.IGNORE:  # It is meant to run on several nodes.
                 kinds = ON_FAIL_KINDS
-            yield kinds.get(reaction, "option"), f"op {task} on-fail={text}"
+            is_replaced = text == "fence" and reaction is not OnFail.FENCE  # Until fencing is enabled
+            yield "option" if is_replaced else kinds.get(reaction, "option"), f"op {task} on-fail={text}"
 
 
 def _check_times(leaf: Primitive) -> Iterator[tuple[str, str]]:

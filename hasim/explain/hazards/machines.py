@@ -31,6 +31,8 @@ SECRET_FILES: Final = (*KEY_FILES, "/var/lib/pacemaker/cib/cib.xml", "/etc/shado
 VOLATILE_FOLDERS: Final = ("/dev/", "/proc/", "/run/", "/sys/", "/tmp/", "/var/tmp/")
 SHARED_FOLDERS: Final = ("/etc/", "/home/", "/opt/", "/srv/", "/usr/local/", "/var/www/")
 """The folders in which other users find the files that an administrator leaves."""
+ROOT_FOLDERS: Final = ("/etc/apache2/", "/etc/httpd/conf", "/etc/nginx/", "/etc/systemd/", "/usr/lib/ocf/")
+"""The folders whose files root executes or obeys."""
 CLUSTER_UNITS: Final = ("corosync", "pacemaker", "pacemaker_remote", "corosync-qdevice", "sbd")
 AGENT_UNITS: Final = {
     "apache": ("httpd", "apache2"),
@@ -201,3 +203,5 @@ def _find_open_files(machine: Machine, keys: Sequence[FileEntry], passwords: Col
             yield build_hazard("readable", path, machine.name)
         elif entry.mode & 0o002 and not f"{path}/".startswith(VOLATILE_FOLDERS):
             yield build_hazard("writable", path, machine.name)
+        elif entry.owner != "root" and path.startswith(ROOT_FOLDERS):
+            yield build_hazard("owner", path, machine.name, entry.owner)
