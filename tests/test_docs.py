@@ -25,7 +25,7 @@ from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
-MAX_PAGES = 34
+MAX_PAGES = 36
 PUBLIC_MODULES = (
     "session",
     "lab",

@@ -48,6 +48,12 @@ PLANS = (
     CoursePlan({"en": "Two days", "ja": "2 日"}, 840, tuple(lesson.number for lesson in LESSONS if lesson.is_core)),
     CoursePlan({"en": "Four days", "ja": "4 日"}, 1680, tuple(lesson.number for lesson in LESSONS)),
 )
+WORKSHOP_MINUTES = 90
+"""The estimated duration of the workshop's sections, without the start and the break."""
+WORKSHOP_PLAN = {
+    "en": ("Two hours", "[Workshop](run-the-workshop.md)"),
+    "ja": ("2 時間", "[ワークショップ](run-the-workshop-ja.md)"),
+}
 
 
 def _list_lessons(lang: str) -> Iterable[tuple[object, ...]]:
@@ -59,10 +65,12 @@ def _list_lessons(lang: str) -> Iterable[tuple[object, ...]]:
 
 def _list_plans(lang: str) -> Iterable[tuple[object, ...]]:
     separator, everything = {"en": (", ", "All"), "ja": ("、", "すべて")}[lang]
+    rows = [(WORKSHOP_MINUTES, *WORKSHOP_PLAN[lang])]
     for plan in PLANS:
         numbers = everything if len(plan.lessons) == len(LESSONS) else separator.join(map(str, plan.lessons))
-        minutes = sum(get_lesson(number).minutes for number in plan.lessons)
-        yield plan.name[lang], numbers, translate("course.minutes", lang, count=minutes)
+        rows.append((sum(get_lesson(number).minutes for number in plan.lessons), plan.name[lang], numbers))
+    for minutes, name, content in sorted(rows):
+        yield name, content, translate("course.minutes", lang, count=minutes)
 
 
 def _list_topics(lang: str) -> Iterable[tuple[object, ...]]:

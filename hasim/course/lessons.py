@@ -179,15 +179,18 @@ def list_own_lessons(folder: Path) -> list[Lesson]:
     return lessons
 
 
-LESSONS: Final = tuple(
-    Lesson.from_compiled(name, compiled) for name, compiled in load_builtin().items() if "minutes" in compiled["lesson"]
+_NOTEBOOKS: Final = tuple(
+    Lesson.from_compiled(name, compiled) for name, compiled in load_builtin().items() if "title" in compiled["lesson"]
 )
+LESSONS: Final = tuple(lesson for lesson in _NOTEBOOKS if lesson.minutes)
 """The lessons of the course, in order."""
+GUIDED_NOTEBOOKS: Final = tuple(lesson for lesson in _NOTEBOOKS if lesson.minutes or lesson.setups)
+"""The lessons and the workshop, which runs like a lesson but is not part of the course's sequence."""
 
 
 def get_lesson(number: int) -> Lesson:
-    """Return the lesson with the given number, or raise ValueError."""
-    for lesson in LESSONS:
+    """Return the lesson or the workshop with the given number, or raise ValueError."""
+    for lesson in GUIDED_NOTEBOOKS:
         if lesson.number == number:
             return lesson
     raise ValueError(f"There is no lesson {number!r}. Give a number from 1 to {len(LESSONS)}.")

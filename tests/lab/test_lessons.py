@@ -39,6 +39,11 @@ STATED_RESULTS = {
         "web-back": "node1 reports node1 and node2 as online",
         "host-dies": "web1 was stopped or restarted",
     },
+    "30-workshop": {
+        "kill-3": "httpd runs on node2",
+        "cut": "vip runs on node1 and node2",
+        "cut-again": "node2 was fenced",
+    },
 }
 """The prediction results that the lesson texts rely on. Lessons not listed here have their own tests."""
 LESSON_LANGUAGES = [lang for lang in LANGUAGES if resolve_lesson_language(lang) == lang]

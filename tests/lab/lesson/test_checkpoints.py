@@ -10,7 +10,7 @@ from unittest.mock import patch
 import pytest
 
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import LESSONS, Edition
+from hasim.course.lessons import GUIDED_NOTEBOOKS, LESSONS, Edition
 from hasim.lab import kernel
 from hasim.lab.lesson.recorder import record_cells
 from hasim.lab.magics import predict
@@ -203,7 +203,7 @@ def describe(session: Session) -> object:
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
-@pytest.mark.parametrize("name", [lesson.name for lesson in LESSONS if lesson.setups])
+@pytest.mark.parametrize("name", [lesson.name for lesson in GUIDED_NOTEBOOKS if lesson.setups])
 def test_every_cell_has_its_recorded_effect_after_a_disturbance(name: str, edition: str) -> None:
     """The other two editions have the same code cells."""
     recorded = parse_cells(get_builtin_path(name, "crm" if edition == "en" else "pcs").read_text(encoding="utf-8"))
