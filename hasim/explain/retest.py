@@ -76,6 +76,10 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
 def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[RemedyChange, str] | None:
     """Return a change that gives an operation much more time, and the setting that limits it now, if there is one."""
     operation = leaf.operation_by_key.get((failed.operation, failed.interval))
+    monitors = [key for key in leaf.operation_by_key if key[0] == "monitor"]
+    if operation is None and failed.operation == "monitor" and monitors:
+        shortest = leaf.operation_by_key[min(monitors)]  # A probe inherits the timeout of the most frequent monitor.
+        operation = shortest if shortest.get("timeout") else None
     own = operation.get("timeout") if operation is not None else None
     defaults = (pair for block in leaf.cluster.cib.configuration.all("op_defaults") for pair in block.walk())
     default = next((pair.get("value") for pair in defaults if pair.get("name") == "timeout"), None)

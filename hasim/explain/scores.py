@@ -8,7 +8,7 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.core.breakdown import ScoreBreakdown, ScoreIndex
-from hasim.core.resource import Group, Primitive
+from hasim.core.resource import Clone, Group, Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
@@ -99,12 +99,16 @@ def describe_unscored_causes(
     if host is None or not leaves or any(leaf.assigned is host for leaf in leaves):
         return ()
     settings = [*search.find_unmanaged_causes(leaves[0])]
-    settings += search.blame_clone_limit(leaves[0]) if all(leaf.assigned or leaf.removed for leaf in leaves) else ()
+    name = leaves[0].configured_id
+    instances = clone.leaves() if (clone := leaves[0].in_clone) else ()
+    spare = [leaf for leaf in instances if leaf.configured_id == name and not (leaf.assigned or leaf.removed)]
+    settings += () if spare else search.blame_clone_limit(leaves[0])
     keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
     causes = [*search.find_node_problems(host), *(cause for cause in settings if cause.key in keys)]
-    is_group = isinstance(search.cluster.resource(resource), Group)
-    if is_group and host.available and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
-        causes += search.find_blockers_on_node(leaves[0], host)  # The score of a group omits those of its members.
+    is_collective = isinstance(search.cluster.resource(resource), Group | Clone)
+    if is_collective and host.available and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
+        # The score of a group or clone omits those of its members or instances.
+        causes += search.find_blockers_on_node(spare[0] if spare else leaves[0], host)
     texts = (cause.describe(lang) for cause in merge_causes(each for each in causes if each.nodes in ((), (node,))))
     return tuple(translate("explanation.also", lang, cause=text) for text in texts)
 

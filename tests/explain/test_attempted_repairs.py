@@ -97,3 +97,66 @@ def test_wrong_own_address_in_the_nodelist_is_named() -> None:
         session.run("node2", line)
         session.settle()
     assert "no ring0_addr in its corosync.conf is the node's own address" in session.diagnose()[0].cause
+
+
+def test_probe_does_not_hide_the_short_monitor_timeout_that_it_inherits() -> None:
+    slow = "primitive app ocf:pacemaker:Dummy params op_sleep=3 meta migration-threshold=1"
+    session = build(NO_FENCING, f"crm configure {slow} op monitor interval=10s timeout=1s")
+    session.wait(60)
+    first = session.diagnose()[0]
+    assert first.cause.startswith("The timeout of app is too short (op monitor timeout=1s).")
+    for command in first.remedies[0].commands:
+        assert session.run("node1", command).exit == 0
+    session.wait(60)
+    assert session.running()["app"]
+
+
+@pytest.mark.parametrize("name", ["app", "apps"])
+def test_colocated_clone_is_kept_off_a_node_by_the_colocation_and_not_by_its_limits(name: str) -> None:
+    base = "primitive base ocf:pacemaker:Dummy\nlocation home base inf: node1\n"
+    text = str(build(NO_FENCING + CLONE + base + "colocation together inf: apps base\n").why(name, "node2"))
+    assert "together" in text
+    assert "clone-max" not in text
+
+
+def test_clone_min_above_the_number_of_nodes_is_named() -> None:
+    clone = CLONE.replace("apps app", "apps app meta clone-min=3")
+    session = build(NO_FENCING + clone + "primitive web ocf:pacemaker:Dummy\norder late Mandatory: apps web\n")
+    assert "3 instances of apps (clone-min=3, constraint late), but only 2 can run" in session.diagnose()[0].cause
+
+
+def test_colocation_with_the_unpromoted_role_names_the_role() -> None:
+    clone = "primitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true promoted-max=2\n"
+    reader = "primitive app ocf:pacemaker:Dummy\ncolocation reader inf: app:Started dbs:Unpromoted\n"
+    session = build(NO_FENCING + clone + reader)
+    session.wait(30)
+    assert "app must run with an unpromoted instance of dbs" in session.why("app").cause
+
+
+@pytest.mark.parametrize(("value", "is_misordered"), [("16", True), ("4", False)])
+def test_string_comparison_is_named_if_it_reverses_the_order_of_numbers(value: str, is_misordered: bool) -> None:
+    session = build(
+        NO_FENCING + "primitive app ocf:pacemaker:Dummy\n",
+        *(f"pcs node attribute {node} ram={value}" for node in ("node1", "node2")),
+        "pcs constraint location app rule score=-INFINITY ram lt string 8",
+    )
+    assert ("as strings, not as numbers" in session.diagnose()[0].cause) is is_misordered
+
+
+def test_long_fencing_delay_comes_first() -> None:
+    session = build(PDU.format(ip="192.168.0.250 pcmk_delay_base=3600", hosts="node1:1;node2:2") + CLONE)
+    session.power("node2", on=False)
+    session.wait(90)
+    assert "for node2 is configured to wait up to 3600 seconds" in session.diagnose()[0].cause
+
+
+def test_cipher_and_hash_are_named_together_if_both_differ() -> None:
+    session = Session("bare", os="el9")
+    for node in session.nodes:
+        session.run(node, "dnf install -y --enablerepo=highavailability pacemaker pcs; systemctl stop firewalld")
+        session.run(node, "systemctl start pcsd; echo practice | passwd --stdin hacluster")
+    session.run("node1", "pcs host auth node1 node2 -u hacluster -p practice; pcs cluster setup demo node1 node2")
+    session.run("node2", "sed -i 's/aes256/none/;s/sha256/none/' /etc/corosync/corosync.conf")
+    session.run("node1", "pcs cluster start --all")
+    session.wait(60)
+    assert "crypto_cipher/crypto_hash differs" in session.diagnose()[0].cause

@@ -409,7 +409,9 @@ class BlockerSearch:
         else:
             removal = changes.remove_constraint(constraint)
             fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
-            yield Cause("colocation", fields, removal.edit, (), (removal,), elements=(id,), depth=CauseDepth.RELATION)
+            is_unpromoted = colocation is not None and colocation.primary_role is Role.UNPROMOTED
+            key = "colocation-unpromoted" if is_unpromoted else "colocation"
+            yield Cause(key, fields, removal.edit, (), (removal,), elements=(id,), depth=CauseDepth.RELATION)
 
     def find_primary(self, leaf: Primitive, node: Node) -> tuple[Primitive, ResourceDependency] | None:
         """Return the running primitive that keeps `leaf` off a node through a mandatory colocation, and the link."""
@@ -513,10 +515,27 @@ class BlockerSearch:
                 action.required and not action.runnable for action in actions
             ):
                 removal = changes.remove_constraint(ordering)
-                fields = {"id": ordering.id, "resource": leaf.name}
+                first = self.cluster.resource(ordering.get("first") or "")
+                shortage = _find_instance_shortage(first) if first is not leaf.top else {}
+                key, fields = "order-min" if shortage else "order", {"id": ordering.id, "resource": leaf.name}
                 yield Cause(
-                    "order", fields, removal.edit, (), (removal,), elements=(ordering.id,), depth=CauseDepth.RELATION
+                    key,
+                    fields | shortage,
+                    removal.edit,
+                    (),
+                    (removal,),
+                    elements=(ordering.id,),
+                    depth=CauseDepth.RELATION,
                 )
+
+
+def _find_instance_shortage(clone: Resource | None) -> dict[str, str]:
+    """Return the message fields for a clone that has some instances, but fewer than its ``clone-min``."""
+    if not isinstance(clone, Clone):
+        return {}
+    least = parse_integer(clone.meta.get("clone-min")) or 0
+    placed = sum(all(leaf.assigned for leaf in instance.leaves()) for instance in clone.children)
+    return {"other": clone.configured_id, "least": str(least), "placed": str(placed)} if 0 < placed < least else {}
 
 
 def _is_limit_reached(owner: Resource, node: Node) -> bool:

@@ -13,6 +13,7 @@ from hasim.cluster.support.agent_notices import find_missing_hardware
 from hasim.cluster.world import Simulation, World
 from hasim.engine import EventRecord
 from hasim.explain.explanation import Explanation
+from hasim.explain.hazards.configuration import find_long_fence_delay
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.network.reachability import resolve
 
@@ -25,6 +26,7 @@ def add_device_fault(
         _describe_wrong_address(explanation, world, cib)
         or _describe_wrong_login(explanation, world, cib)
         or _describe_silent_device(explanation, world, cib, members)
+        or _describe_delay(explanation, world)
     )
     sentences = [_describe_wrong_victim(explanation, world, records, cib), sentence, explanation.hidden_cause]
     return replace(explanation, hidden_cause=join_sentences(sentences, explanation.lang))
@@ -80,6 +82,14 @@ def _describe_silent_device(explanation: Explanation, world: World, cib: Cib, me
             return translate(
                 "hidden_cause.no-route", explanation.lang, nodes=format_list(nodes, explanation.lang), **fields
             )
+    return ""
+
+
+def _describe_delay(explanation: Explanation, world: World) -> str:
+    """Name the long delay of a fencing that is due and has no other known obstacle."""
+    for node in (node for cause in explanation.causes if cause.key in ("unfenced", "unclean") for node in cause.nodes):
+        if seconds := find_long_fence_delay(world, node):
+            return translate("hidden_cause.fence-delay", explanation.lang, node=node, seconds=seconds)
     return ""
 
 

@@ -51,6 +51,9 @@ def blame_attribute(
         (changes.set_node_attribute(node.name, name, alternative),) if is_permanent and alternative is not None else ()
     )
     fields["value"] = value
+    if limit := _find_misordered_limit(rule, name, value):
+        fields["limit"] = limit
+        return Cause("attribute-string", fields, edit, (node.name,), (removal,), elements=(constraint.id,))
     writer = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
     if writer is None:
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
@@ -70,6 +73,20 @@ def blame_attribute(
     repairs = (changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost)}, edit), *fixes)
     key = "unreachable.some" if True in answers else "unreachable"
     return Cause(key, fields, edit, (node.name,), repairs, elements=elements)
+
+
+def _find_misordered_limit(rule: Element | None, name: str, value: str) -> str:
+    """Return the number with which a rule compares an attribute as a string, if that reverses their order, or ""."""
+    for expression in rule.walk() if rule is not None and value.isdecimal() else ():
+        limit = expression.get("value") or ""
+        if (
+            (expression.get("attribute"), expression.get("type")) == (name, "string")
+            and expression.get("operation") in ("lt", "lte", "gt", "gte")
+            and limit.isdecimal()
+            and (value < limit) != (int(value) < int(limit))
+        ):
+            return limit
+    return ""
 
 
 def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:

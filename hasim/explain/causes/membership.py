@@ -192,6 +192,8 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
     if setting := find_mismatch(own, other):
         if setting.startswith("mcast") and own.conf.cluster_name != other.conf.cluster_name:
             setting = "cluster_name"  # The default multicast address is derived from it.
+        elif setting == "crypto_cipher" and own.conf.hash != other.conf.hash:
+            setting = "crypto_cipher/crypto_hash"  # Corosync refuses to start with a cipher but no hash.
         yield _blame("mismatch", peer, peer=node, setting=setting)
 
 
