@@ -95,4 +95,7 @@ def _summarize_submission(
         for item, grade in grades.items()
         if grade.status not in (GradeStatus.GRADED, GradeStatus.UNANSWERED)
     ]
+    problems += dict.fromkeys(
+        f"{each.exercise}: {each.revision_remark}" for each in grades.values() if each.revision_remark
+    )
     return replace(summarize_progress(submission.learner, files, text), problems=(*submission.remarks, *problems))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from argparse import Namespace
+from pathlib import Path
 
 from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
@@ -19,7 +20,8 @@ from hasim.cli.output_files import check_output
 from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import find_compiled_file
-from hasim.course.grading.gradebook import BOM, format_gradebook, summarize_learning_gain
+from hasim.course.grading.feedback_pages import name_pages, render_feedback, translate_grades
+from hasim.course.grading.gradebook import BOM, LearnerGrades, format_gradebook, summarize_learning_gain
 from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
@@ -54,18 +56,27 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument(
         "--report", metavar="FILE", help="HTML class report (default: NAME.html if the output is NAME.csv)"
     )
+    parser.add_argument(
+        "--feedback", metavar="FOLDER", help="one HTML page per learner (default: NAME-feedback for NAME.csv)"
+    )
     parser.add_language_option()
 
 
 def run(args: Namespace) -> ExitStatus:
-    """Write the gradebook as CSV and the class report as HTML. If the gradebook cannot be written, print it instead."""
+    """Write the gradebook, the class report, and the feedback. If the gradebook cannot be written, print it instead."""
     options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds, args.exercises)
     own = list_own_exercises(args.exercises)
     try:
         roster = parse_roster(read_text(args.roster)) if args.roster else []
     except ValueError as error:
         raise CommandError(f"{args.roster}: {error}", ExitStatus.INVALID_DATA) from error
-    submissions = find_submissions(args.paths, args.lang, exclude=args.exercises)
+    stem, suffix = os.path.splitext(args.output or "")
+    feedback_folder = args.feedback or (f"{stem}-feedback" if suffix.lower() == ".csv" else "")
+    submissions = [
+        submission
+        for submission in find_submissions(args.paths, args.lang, exclude=args.exercises)
+        if submission.files or submission.learner != Path(feedback_folder).name  # It may be in the class folder.
+    ]
     if not submissions:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
@@ -73,7 +84,6 @@ def run(args: Namespace) -> ExitStatus:
         submissions = apply_roster(submissions, roster, args.lang)
     sources = list({str(path) for submission in submissions for path in submission.files})
     sources += filter(None, (args.exercises, args.exercises and str(find_compiled_file(args.exercises)), args.roster))
-    stem, suffix = os.path.splitext(args.output or "")
     report_path = args.report or (f"{stem}.html" if suffix.lower() == ".csv" else "")
     if args.output and report_path and os.path.realpath(args.output) == os.path.realpath(report_path):
         raise CommandError("--report and --output must be different files", ExitStatus.USAGE)
@@ -91,7 +101,7 @@ def run(args: Namespace) -> ExitStatus:
     status = ExitStatus.INVALID_DATA if errors else ExitStatus.OK
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
-    if not _write_gradebook(format_gradebook(learners, report.tasks, args.lang), args.output, sources):
+    if not _write_gradebook(format_gradebook(learners, report.max_points, args.lang), args.output, sources):
         return ExitStatus.CANNOT_WRITE
     if report_path:
         with report_write_errors(report_path):
@@ -101,7 +111,22 @@ def run(args: Namespace) -> ExitStatus:
             translate(f"class_report.{'written' if report_path else 'offer'}", args.lang, path=report_path),
             file=sys.stderr,
         )
+    if feedback_folder:
+        with show_progress("Writing feedback") as progress:
+            translated = translate_grades(submissions, learners, options, exam_tasks, progress)
+        _write_feedback(translated, report.max_points, feedback_folder, sources)
+        print(translate("feedback_page.written", args.lang, path=feedback_folder), file=sys.stderr)
     return status
+
+
+def _write_feedback(
+    learners: list[tuple[LearnerGrades, str]], max_points: dict[str, int], folder: str, sources: list[str]
+) -> None:
+    with report_write_errors(folder):
+        os.makedirs(folder, exist_ok=True)
+    for name, (learner, lang) in zip(name_pages(learner.name for learner, _ in learners), learners, strict=True):
+        with report_write_errors(path := os.path.join(folder, name)):
+            write_text(path, render_feedback(learner, max_points, lang), sources=sources)
 
 
 def _write_gradebook(text: str, path: str | None, sources: list[str]) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from functools import partial
-from typing import Literal
+from typing import Final, Literal
 
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.incidents import INCIDENT_PREFIX, Incident
@@ -18,6 +18,14 @@ from hasim.course.task import Goal, Misconception, Task, build_incident_goals
 from hasim.course.variants import Table, Text, build_variant, draw_option
 
 Activity = Task | Question
+TASK_POINTS: Final = 100
+QUESTION_POINTS: Final = 20
+"""The default points. A question is worth less, because it takes a minute and can be guessed."""
+
+
+def get_max_points(table: Table) -> int:
+    """Return the points that a graded activity is worth."""
+    return int(table.get("points", QUESTION_POINTS if "ask" in table else TASK_POINTS))
 
 
 def classify_table(table: Table) -> Literal["step", "exercise", "incident", "quiz"]:

@@ -17,10 +17,10 @@ from typing import Any, Final
 from hasim.course.variants import Table
 
 _UNGRADED_KEYS: Final = {
-    *("title", "text", "question", "hint", "hints", "notes", "labels", "misconceptions", "live"),
+    *("title", "text", "question", "hint", "hints", "notes", "labels", "misconceptions", "live", "points"),
     *("solution", "alternatives", "wrong", "symptom", "evidence", "level", "topic", "kind", "lesson", "causes"),
 }
-"""The keys of an activity that affect neither its initial cluster nor the points."""
+"""The keys of an activity that affect neither its initial cluster nor whether an attempt is correct."""
 
 
 def compute_revision(table: Table) -> str:

@@ -263,7 +263,8 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
     )
     answers = _describe_mapping(SOLUTION)
     task = {"text": TEXT, "solution": SOLUTION, "alternatives": answers, "wrong": answers}
-    graded = {"title": TEXT, "text": TEXT, "values": _describe_values()}
+    points: Schema = _INTEGER | {"minimum": 0}
+    graded: dict[str, Schema] = {"title": TEXT, "text": TEXT, "points": points, "values": _describe_values()}
     own_cluster = {"setup": SETUP, "node": _NODE, "exam": BOOLEAN}
     removes, lesson = _describe_list(_PRIMITIVE), _INTEGER | {"minimum": 1}
     step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
@@ -308,7 +309,7 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
         "exercise": describe_table(task | graded | own_cluster | exercise, "title", "text", "goals", "solution"),
         "incident": describe_table(task | graded | incident, "title", "text", "solution"),
         "quiz": describe_table(graded | own_cluster | quiz, "title", "text", "ask", "inputs"),
-        "one_of": describe_table({"title": TEXT, "exam": BOOLEAN, "one_of": candidates}, "title"),
+        "one_of": describe_table({"title": TEXT, "points": points, "exam": BOOLEAN, "one_of": candidates}, "title"),
     }
 
 

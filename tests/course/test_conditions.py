@@ -124,6 +124,26 @@ def test_condition_tests_state_and_explains_it(cluster: str, met: str, unmet: st
 
 
 @pytest.mark.parametrize(
+    ("statements", "met"),
+    [
+        ("group front app proxy\norder o Mandatory: db front", [True, True, True]),
+        ("group stack db app proxy", [True, True, True]),
+        ("order o Mandatory: db app proxy\ncolocation c inf: db app proxy", [True, True, True]),
+        ("order o Mandatory: db ( app proxy )\ncolocation c inf: ( proxy db ) app", [True, False, True]),
+        ("order o Mandatory: ( db app ) proxy\ncolocation c inf: ( proxy app ) db", [False, True, False]),
+        ("group front proxy app\norder o Mandatory: front db", [False, False, False]),
+    ],
+)
+def test_group_or_resource_set_orders_and_colocates(statements: str, met: list[bool]) -> None:
+    primitives = "".join(f"primitive {name} ocf:pacemaker:Dummy\n" for name in ("db", "app", "proxy"))
+    session = Session("two-servers", configure=f"property stonith-enabled=no\n{primitives}{statements}")
+    session.settle()
+    goals = [f'order = {{first="{first}", then="{then}"}}' for first, then in (("db", "app"), ("app", "proxy"))]
+    goals.append('colocation = {resource="proxy", primary="app"}')
+    assert [evaluate(session, goal).met for goal in goals] == met
+
+
+@pytest.mark.parametrize(
     ("expected", "accepted", "rejected"),
     [
         (True, ["yes", "1", "On"], ["no", "", "2"]),

@@ -10,13 +10,14 @@ from itertools import islice
 from os import PathLike
 
 from hasim._version import __version__
-from hasim.course.activity import Activity, build_activity
+from hasim.course.activity import TASK_POINTS, Activity, build_activity, get_max_points
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.quiz import Question
 from hasim.course.registry import PRACTICE_EXAM, find_revisions
 from hasim.course.revisions import read_revisions
+from hasim.course.task import Task
 from hasim.course.variants import Table
 from hasim.i18n import translate
 from hasim.replay.autosave_journal import (
@@ -43,6 +44,7 @@ from hasim.session import Session, SessionError
 MAX_INPUTS = 5_000
 """The maximum number of inputs. Longer sessions are rejected without being replayed."""
 MAX_ID_CHARACTERS, MAX_ACTION_CHARACTERS, MAX_REMARK_CHARACTERS = 100, 200, 300
+MAX_ADVICE_CHARACTERS = 1_000
 MAX_ACTIONS, MAX_HINTS, MAX_SEED_BITS = 500, 99, 63
 """The limits on what a grade repeats from a submission."""
 
@@ -71,9 +73,11 @@ class SessionGrade:
         Whether the exercise is solved.
     goals_met, goals : int
         The number of goals met and the total number of goals.
-    points : int
-        100 if solved, or else the percentage of the initially unmet goals that are now met. If they all are, but
+    points : float
+        `max_points` if solved, or else its share for the initially unmet goals that are now met. If they all are, but
         something else is broken, one of them counts half. Meaningful only if `status` is ``"graded"``.
+    max_points : int
+        The points that the exercise is worth.
     misconception : str
         The id of the detected misconception, or ``""``.
     inputs : int
@@ -97,16 +101,24 @@ class SessionGrade:
         The number, counted from 1, and the description of each unmet goal of a task.
     answer, answer_label : str
         The answer to a question, and the label of that choice.
+    title, question : str
+        The title of the exercise and, if it is a question, its text as Markdown.
+    correct_answer : str
+        The label of the correct choice, if the learner's is wrong.
+    advice : tuple of str
+        The hints for an unsolved task or a wrong answer.
     seed : int or None
         The variant of the task. None in the exam and if the task has no variants.
     actions : tuple of str
-        The learner's commands, written files, and faults, for finding similar work. Long ones are shortened.
+        The learner's commands, written files, and faults. Long ones are shortened.
     version : str
         The version of hasim that saved the session, or ``""`` if it is unknown.
     revision : str
         The revision of the exercise that was used for grading, or else the one that the session names.
     is_superseded : bool
-        Whether the exercise has changed since that revision.
+        Whether the exercise has changed since the revision that the session names.
+    revision_remark : str
+        How the session was graded if it does not name the current revision, or ``""``.
     """
 
     learner: str
@@ -114,7 +126,8 @@ class SessionGrade:
     done: bool = False
     goals_met: int = 0
     goals: int = 0
-    points: int = 0
+    points: float = 0
+    max_points: int = TASK_POINTS
     misconception: str = ""
     inputs: int = 0
     seconds: float = 0.0
@@ -127,11 +140,16 @@ class SessionGrade:
     unmet_goals: tuple[tuple[int, str], ...] = ()
     answer: str = ""
     answer_label: str = ""
+    title: str = ""
+    question: str = ""
+    correct_answer: str = ""
+    advice: tuple[str, ...] = ()
     seed: int | None = None
     actions: tuple[str, ...] = ()
     version: str = ""
     revision: str = ""
     is_superseded: bool = False
+    revision_remark: str = ""
 
 
 def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
@@ -141,7 +159,7 @@ def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
 
 def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeStatus.REJECTED) -> SessionGrade:
     """Return a copy of `grade` that says why the session has no points."""
-    return replace(grade, status=status, remark=shorten(remark, MAX_REMARK_CHARACTERS))
+    return replace(grade, done=False, points=0, status=status, remark=shorten(remark, MAX_REMARK_CHARACTERS))
 
 
 def grade_session(
@@ -247,37 +265,42 @@ def _grade_attempt(
     if not isinstance(seed, int) or seed.bit_length() > MAX_SEED_BITS:
         raise SessionError("seed must be a 64-bit integer")
     names = list(revisions)
-    is_known = claim.revision in ("", *names)
-    if claim.revision:
-        names = names[names.index(claim.revision) if is_known else -1 :]
-    tables = (revisions[name] for name in names)
-    activities = [build_activity(claim.exercise, table, exam if table.get("exam") else seed) for table in tables]
-    if activities[0].table.get("exam") and header.get("exam") != exam:
+    is_known = claim.revision in revisions
+    tables = [revisions[name] for name in names[names.index(claim.revision) if is_known else -1 :]]
+    if tables[0].get("exam") and header.get("exam") != exam:
         return mark_ungraded(claim, translate("grade.other-exam", lang, number=exam))
 
     session = Session.loads(format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2])
-    origins = activities[:1] if claim.revision else activities
-    origin = next((each for each in origins if each.setup.is_origin_of(session)), None)
-    if origin is None and claim.revision in revisions and not _has_other_version(claim):
-        return mark_ungraded(claim, translate("grade.wrong-initial-state", lang))
-    if origin is None or (isinstance(origin, Question) and not is_known):
+    tools = _detect_tools(session)
+    activities = [build_activity(claim.exercise, each, exam if each.get("exam") else seed, tools) for each in tables]
+    origin = activities[0]
+    if not origin.setup.is_origin_of(session):
+        if is_known and not _has_other_version(claim):
+            return mark_ungraded(claim, translate("grade.wrong-initial-state", lang))
+        return _mark_other_version(claim, lang)
+    is_foreign = bool(claim.revision) and not is_known
+    if isinstance(origin, Question) and is_foreign:
         return _mark_other_version(claim, lang)
 
-    grade = _evaluate_revisions(claim, origin, activities, session, lang)
-    if not grade.done and (not is_known or (_has_other_version(claim) and _has_diverged(session, grade))):
+    # The later goals of a task with the same setup may be corrections, so the best result counts.
+    claim = replace(claim, max_points=get_max_points(tables[-1]))
+    later = [each for each in activities[1:] if isinstance(origin, Task) and each.setup == origin.setup]
+    grades = [_evaluate_session(claim, each, session, lang) for each in (origin, *later)]
+    grade = max(reversed(grades), key=lambda each: (each.points, each.done))
+    if not grade.done and (is_foreign or (_has_other_version(claim) and _has_diverged(session, grade))):
         return _mark_other_version(claim, lang)
-    return replace(grade, is_superseded=grade.revision != activities[-1].setup.revision)
+    if claim.revision == names[-1]:
+        return grade
+    key = "unknown" if not is_known else "compared" if grades[-1].revision == names[-1] else "earlier"
+    remark = translate(f"grade.revision.{key}", lang, revision=claim.revision, points=f"{grades[-1].points:g}")
+    return replace(grade, is_superseded=is_known, revision_remark=remark)
 
 
-def _evaluate_revisions(
-    claim: SessionGrade, origin: Activity, activities: Iterable[Activity], session: Session, lang: str
-) -> SessionGrade:
-    """Return the best grade among the revisions of a task with the same setup, whose goals may be corrections."""
-    best = _evaluate_session(claim, origin, session, lang)
-    for other in activities:
-        if not (best.done or best.is_quiz or other is origin) and other.setup == origin.setup:
-            best = max(best, _evaluate_session(claim, other, session, lang), key=lambda grade: grade.points)
-    return best
+def _detect_tools(session: Session) -> str:
+    """Return the tool in whose terms the hints are worded. A session file does not name the lesson's edition."""
+    actions = (step.input.action for step in session.history)
+    uses_pcs = any(isinstance(action, RunAction) and "pcs" in action.line.split() for action in actions)
+    return "pcs" if uses_pcs else "crm"
 
 
 def _has_diverged(session: Session, grade: SessionGrade) -> bool:
@@ -297,7 +320,9 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         done=bool(result.done),
         goals_met=result.goals_met,
         goals=len(result.goals),
-        points=100 if result.done else 0,
+        points=grade.max_points if result.done else 0,
+        title=shorten(exercise.title.render(lang)),
+        advice=() if result.done else _list_advice(exercise, session, result, lang),
         misconception=result.misconception,
         inputs=len(session.history),
         seconds=(session.world.time - session.initial_world.time) / 1000,
@@ -310,11 +335,20 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         grade = replace(grade, is_quiz=True, is_first_answer=bool(first_answer))
         if not answer:
             return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
-        return replace(grade, answer=shorten(answer), answer_label=shorten(exercise.format_choice(answer, lang)))
+        if not first_answer and RESULT_KEY in session.header:
+            return mark_ungraded(grade, translate("grade.no-first-answer", lang))
+        return replace(
+            grade,
+            question=exercise.text.render(lang),
+            answer=shorten(answer),
+            answer_label=shorten(exercise.format_choice(answer, lang)),
+            correct_answer="" if result.done else exercise.format_choice(exercise.solve(), lang),
+        )
     if not result.done and session.history:
         start = session.fork()
         start.reset()
-        grade = replace(grade, points=compute_partial_points(exercise.evaluate(start), result))
+        hundredths = grade.max_points * _compute_percentage(exercise.evaluate(start), result)
+        grade = replace(grade, points=hundredths / 100 if hundredths % 100 else hundredths // 100)
     return replace(
         grade,
         unmet_goals=tuple((number, text) for number, (text, met) in enumerate(result.goals, 1) if not met),
@@ -322,8 +356,18 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
     )
 
 
-def compute_partial_points(initial: ExerciseResult, final: ExerciseResult) -> int:
-    """Return the points for an unsolved task, as described in `SessionGrade`."""
+def _list_advice(exercise: Activity, session: Session, result: ExerciseResult, lang: str) -> tuple[str, ...]:
+    """Return what Check says, followed by the hints that stop short of the solution."""
+    texts = [result.hint]
+    if isinstance(exercise, Task) and (incident := exercise.incident):
+        texts += [incident.format_hint(stage, lang) for stage in incident.hint_stages[:-1] if not exercise.is_exam]
+    elif isinstance(exercise, Task):
+        texts += [goal.explain(session, lang) for goal in exercise.goals if not goal.examine(session, lang).met]
+    return tuple(shorten(text, MAX_ADVICE_CHARACTERS) for text in dict.fromkeys(texts) if text)
+
+
+def _compute_percentage(initial: ExerciseResult, final: ExerciseResult) -> int:
+    """Return the share of the points for an unsolved task, as described in `SessionGrade`."""
     outcomes = [is_met for (_, was_met), (_, is_met) in zip(initial.goals, final.goals, strict=False) if not was_met]
     return (100 * sum(outcomes) - 50 * all(outcomes)) // len(outcomes) if outcomes else 0
 

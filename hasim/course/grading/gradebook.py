@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import csv
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from io import StringIO
 from unicodedata import category, normalize
@@ -29,12 +29,12 @@ class LearnerGrades:
     predictions: tuple[SubmittedAnswer, ...] = ()
 
 
-def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], lang: str = "en") -> str:
-    """Format the gradebook as CSV. A cell has the score from `select_grade`, or is empty without a submission."""
-    names = list(tasks)
+def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
+    """Format the gradebook as CSV, with a column for each key of `max_points`. A cell is empty without a submission."""
+    names = list(max_points)
     out = StringIO()
     writer = csv.writer(out, lineterminator="\n")
-    trailing_columns = ("total", "misconceptions", "same", "remarks")
+    trailing_columns = ("total", "maximum", "misconceptions", "same", "remarks")
     writer.writerow(
         [translate("grade.learner", lang), *names, *(translate(f"grade.{column}", lang) for column in trailing_columns)]
     )
@@ -43,23 +43,34 @@ def format_gradebook(learners: Sequence[LearnerGrades], tasks: Iterable[str], la
         similar[pair.learner, pair.task].append(pair.other)
         similar[pair.other, pair.task].append(pair.learner)
     for learner, counted in zip(learners, rows, strict=True):
-        points = [counted[name].points if name in counted else "" for name in names]
+        points = [f"{counted[name].points:g}" if name in counted else "" for name in names]
         misconceptions = [f"{name}: {grade.misconception}" for name, grade in counted.items() if grade.misconception]
         duplicates = [
             f"{name}: {format_list(others, lang)}" for name in names if (others := similar.get((learner.name, name)))
         ]
-        conflicts = [
-            translate("grade.conflict", lang, exercise=name, points=", ".join(map(str, sorted(scores))))
-            for name in names
-            if len(scores := {grade.points for grade in _list_quiz_answers(learner, name)}) > 1
-        ]
-        assisted = [translate("grade.assisted", lang, exercise=name) for name in counted if counted[name].uses_solution]
-        texts = ["; ".join(items) for items in (misconceptions, duplicates, [*learner.remarks, *conflicts, *assisted])]
-        total = (
-            sum(grade.points for grade in counted.values()) if counted or not _has_other_version(learner.grades) else ""
-        )
-        writer.writerow([_sanitize_cell(learner.name), *points, total, *map(_sanitize_cell, texts)])
+        texts = ["; ".join(items) for items in (misconceptions, duplicates, list_remarks(learner, counted, lang))]
+        totals = format_total(learner, counted), sum(max_points.values())
+        writer.writerow([_sanitize_cell(learner.name), *points, *totals, *map(_sanitize_cell, texts)])
     return BOM + out.getvalue()
+
+
+def format_total(learner: LearnerGrades, counted: Mapping[str, SessionGrade]) -> str:
+    """Format the sum of the points. It is "" if there is only work from another version, which may deserve some."""
+    is_known = counted or not _has_other_version(learner.grades)
+    return f"{sum(grade.points for grade in counted.values()):.10g}" if is_known else ""
+
+
+def list_remarks(learner: LearnerGrades, counted: Mapping[str, SessionGrade], lang: str) -> list[str]:
+    """List the remarks on a learner's files and on the attempts that count. Every output shows all of them."""
+    remarks = list(learner.remarks)
+    for name, grade in counted.items():
+        if len(scores := sorted({each.points for each in _list_quiz_answers(learner, name)})) > 1:
+            remarks.append(translate("grade.conflict", lang, exercise=name, points=", ".join(map(str, scores))))
+        if grade.uses_solution:
+            remarks.append(translate("grade.assisted", lang, exercise=name))
+        if grade.revision_remark:
+            remarks.append(f"{name}: {grade.revision_remark}")
+    return remarks
 
 
 def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en") -> str:
@@ -87,12 +98,15 @@ def list_counted_grades(learner: LearnerGrades, tasks: Iterable[str]) -> dict[st
 def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
     """Return the best attempt at a task, or the worst at a quiz, so that submitting every answer gains nothing."""
     if answers := _list_quiz_answers(learner, task):
-        return min(answers, key=lambda grade: grade.points)
+        return min(answers, key=lambda grade: grade.done)
     attempts = [grade for grade in learner.grades if grade.exercise == task]
     # Opening the task again after an upgrade must not turn work that cannot be graded into a 0.
-    minimum = 1 if _has_other_version(attempts) else 0
-    grades = (grade for grade in attempts if not grade.remark and grade.points >= minimum)
-    return max(grades, key=lambda grade: (grade.points, bool(grade.actions), not grade.uses_solution), default=None)
+    allows_zero = not _has_other_version(attempts)
+    return max(
+        (grade for grade in attempts if not grade.remark and (grade.points or grade.done or allows_zero)),
+        key=lambda grade: (grade.points, grade.done, bool(grade.actions), not grade.uses_solution),
+        default=None,
+    )
 
 
 def _has_other_version(grades: Iterable[SessionGrade]) -> bool:

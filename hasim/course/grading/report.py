@@ -8,15 +8,17 @@ from os import PathLike, fspath
 from statistics import mode
 from typing import TYPE_CHECKING
 
+from hasim.course.activity import get_max_points
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import load_exercise_file
-from hasim.course.grading.gradebook import LearnerGrades, list_counted_grades
+from hasim.course.grading.feedback_pages import create_attempt_context
+from hasim.course.grading.gradebook import LearnerGrades, format_total, list_counted_grades, list_remarks
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SubmittedAnswer
-from hasim.course.registry import PRACTICE_EXAM, list_gradable_ids, list_tables
-from hasim.course.revisions import list_graded_ids
+from hasim.course.registry import PRACTICE_EXAM, find_revisions, list_gradable_ids
+from hasim.course.revisions import list_graded_ids, read_revisions
 from hasim.course.selections import build_exam
 from hasim.course.variants import select_variant
 from hasim.export.templating import render_template
@@ -36,6 +38,8 @@ class ClassReport:
     ----------
     tasks : list of str
         The ids of the graded tasks and questions, in course order.
+    max_points : dict of str to int
+        The points that each of them is worth.
     """
 
     def __init__(self, learners: Sequence[LearnerGrades], options: GradingOptions, tasks: Iterable[str] = ()) -> None:
@@ -43,7 +47,9 @@ class ClassReport:
         attempted = {grade.exercise for learner in learners for grade in learner.grades}
         built_in = [name for name in list_gradable_ids() if name in attempted]
         self.tasks = list(dict.fromkeys(list(tasks) or [*built_in, *(list_graded_ids(own) if own else ())]))
-        self._tables = list_tables() | (own["activities"] if own else {})
+        revisions = {task: read_revisions(own or {}, task) or find_revisions(task) for task in self.tasks}
+        self._tables = {task: [*tables.values()][-1] for task, tables in revisions.items()}
+        self.max_points = {task: get_max_points(table) for task, table in self._tables.items()}
         self._learners, self._lang = learners, options.lang
         self._rows = [list_counted_grades(learner, self.tasks) for learner in learners]
         self._grades = [grade for row in self._rows for grade in row.values()]
@@ -52,18 +58,33 @@ class ClassReport:
         return f"<ClassReport: {len(self._learners)} learners, {len(self.tasks)} tasks>"
 
     def points(self) -> pd.DataFrame:
-        """Return the points, from 0 to 100.
+        """Return the points, from 0 to `max_points`.
 
         Returns
         -------
         pandas.DataFrame
-            One row per learner and one Int64 column per task. A value is missing if there is no gradable attempt.
+            One row per learner and one Float64 column per task. A value is missing if there is no gradable attempt.
         """
         rows = [
             (learner.name, *(row[task].points if task in row else None for task in self.tasks))
             for learner, row in zip(self._learners, self._rows, strict=True)
         ]
-        return build_frame(rows, {"learner": str} | dict.fromkeys(self.tasks, "Int64")).set_index("learner")
+        return build_frame(rows, {"learner": str} | dict.fromkeys(self.tasks, "Float64")).set_index("learner")
+
+    def remarks(self) -> pd.DataFrame:
+        """Return the remarks of the gradebook, such as files that could not be graded and earlier revisions.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The columns are ``learner`` and ``remark``.
+        """
+        rows = [
+            (learner.name, remark)
+            for learner, row in zip(self._learners, self._rows, strict=True)
+            for remark in list_remarks(learner, row, self._lang)
+        ]
+        return build_frame(rows, {"learner": str, "remark": str})
 
     def unmet_goals(self) -> pd.DataFrame:
         """Return the goals that learners did not meet, most frequent first. Tasks that were only opened are ignored.
@@ -93,19 +114,20 @@ class ClassReport:
         Returns
         -------
         pandas.DataFrame
-            The columns are ``context`` (a prediction's cell id and commands, or the id of a question), ``question``,
-            ``answer``, ``learners`` (who gave it), and ``answered`` (who answered the question). Predictions are taken
-            from the notebooks without being verified.
+            The columns are ``context`` (a prediction's commands, or the id of a question), ``question``, ``answer``,
+            ``correct_answer``, ``learners`` (who gave the answer), and ``answered`` (who answered the question).
+            Predictions and their results are taken from the notebooks without being verified.
         """
         answers = [answer for learner in self._learners for answer in learner.predictions]
         answers += [
             SubmittedAnswer(
                 grade.exercise,
                 grade.exercise,
-                self._get_title(grade.exercise),
+                grade.title,
                 grade.answer,
                 grade.answer_label,
                 grade.done,
+                grade.correct_answer,
             )
             for grade in self._grades
             if grade.is_quiz
@@ -113,10 +135,13 @@ class ClassReport:
         answered, groups = Counter(answer.key for answer in answers), defaultdict(list)
         for answer in answers:
             if not answer.is_correct:
-                groups[answer.key, answer.value].append((answer.context, answer.question, answer.label))
+                groups[answer.key, answer.value].append(
+                    (answer.context, answer.question, answer.label, answer.correct_label)
+                )
         rows = [(*mode(texts), len(texts), answered[key]) for (key, _), texts in groups.items()]
-        dtypes = {"context": str, "question": str, "answer": str, "learners": int, "answered": int}
-        return build_frame(sorted(rows, key=lambda row: (-row[3], row[4])), dtypes)
+        dtypes = dict.fromkeys(("context", "question", "answer", "correct_answer"), str)
+        rows.sort(key=lambda row: (-row[4], row[5]))
+        return build_frame(rows, dtypes | {"learners": int, "answered": int})
 
     def hints(self) -> pd.DataFrame:
         """Return the attempts in which a learner used a hint or Show me. Neither costs points.
@@ -150,18 +175,26 @@ class ClassReport:
         str
             An HTML document.
         """
-        other_version = [
-            {grade.exercise for grade in learner.grades if grade.status is GradeStatus.OTHER_VERSION}
-            for learner in self._learners
+        learners = [
+            {
+                "name": learner.name,
+                "grades": row,
+                "total": format_total(learner, row),
+                "remarks": list_remarks(learner, row, self._lang),
+                "other_version": {each.exercise for each in learner.grades if each.status is GradeStatus.OTHER_VERSION},
+            }
+            for learner, row in zip(self._learners, self._rows, strict=True)
         ]
         tables = ("unmet_goals", "wrong_answers", "hints", "similar_work")
         return render_template(
             "class_report.html",
             lang=self._lang,
             say=lambda key, **fields: translate(f"class_report.{key}", self._lang, **fields),
+            **create_attempt_context(self._lang),
             get_hint=self._get_hint,
             titles={task: self._get_title(task) for task in self.tasks},
-            learners=list(zip(self._learners, self._rows, other_version, strict=True)),
+            max_points=self.max_points,
+            learners=learners,
             **{name: getattr(self, name)().to_dict("records") for name in tables},
         )
 

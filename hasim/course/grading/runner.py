@@ -148,7 +148,8 @@ def _reject(remark: str) -> SessionGrade:
 def _parse_grade(output: bytes) -> SessionGrade:
     grade = SessionGrade(**json.loads(output))
     unmet_goals = tuple((number, text) for number, text in grade.unmet_goals)
-    return replace(grade, status=GradeStatus(grade.status), unmet_goals=unmet_goals, actions=tuple(grade.actions))
+    actions, advice = tuple(grade.actions), tuple(grade.advice)
+    return replace(grade, status=GradeStatus(grade.status), unmet_goals=unmet_goals, actions=actions, advice=advice)
 
 
 def _create_timeout_grade(options: GradingOptions) -> SessionGrade:

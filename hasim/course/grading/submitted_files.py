@@ -66,6 +66,7 @@ class SubmittedAnswer:
     value: str
     label: str
     is_correct: bool
+    correct_label: str = ""
 
 
 @dataclass(slots=True)
@@ -248,10 +249,10 @@ class SubmissionReader:
                 case {"question": str(question), "answer": str(value), "correct": bool(is_correct)} if (
                     len(predictions) < MAX_FILES
                 ):
-                    context = f"[{key.split(':')[1]}] {_clean_text(data.get('cell'))}"
-                    texts = (key, context, question, value, data.get("label", value))
-                    key, context, question, value, label = map(_clean_text, texts)
-                    predictions.setdefault(key, SubmittedAnswer(key, context, question, value, label, is_correct))
+                    texts = (key, data.get("cell"), question, value, data.get("label", value), data.get("truth"))
+                    key, context, question, value, label, truth = map(_clean_text, texts)
+                    answer = SubmittedAnswer(key, context, question, value, label, is_correct, truth)
+                    predictions.setdefault(key, answer)
 
     def _report_folder(self, error: OSError) -> None:
         self._report("", "grade.unreadable", reason=f"{error.strerror} ({Path(str(error.filename)).name})")

@@ -287,11 +287,12 @@ class PredictionPrompt:
         self._lesson.finish()
         if answer:
             log.reveal(controller.session)
-        html, edge = self._render_verdict(prediction.grade(controller.session))
+        html, edge = self._render_verdict(result := prediction.grade(controller.session))
         if answer:
             question = format_question(self._question, self._lang)
             commands = "; ".join(line for line in self._cell.splitlines() if line and not line.startswith("%%"))
             texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}
+            texts["truth"] = self._choices.get(result.truth, result.truth)
             RECORD.keep_answer(self._key, {**texts, "answer": answer, "correct": edge == RIGHT})
         style = f'style="border-left:3px solid {edge};padding-left:8px"'
         self._verdict = self._hold_back(html + self._render_first_answer(), style) + SHOW_EXPLANATION

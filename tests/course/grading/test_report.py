@@ -6,7 +6,8 @@ from pathlib import Path
 import pytest
 
 from hasim.cli import main
-from hasim.course import grade_submissions, load_task
+from hasim.course import get_exercise, grade_submissions, load_task
+from hasim.course.grading.feedback_pages import name_pages
 from hasim.course.record import METADATA_KEY, NotebookRecord
 from hasim.replay.autosave_journal import ATTEMPT_KEY
 
@@ -43,6 +44,7 @@ def write_class(folder: Path) -> None:
             "answer": node,
             "correct": node == "node2",
             "cell": "pkill -9 httpd",
+            "truth": "node2",
         }
         submit(folder / f"learner{index:02}.ipynb", [text, *incidents.get(index, ())], {"predict:kill-3:1": answer})
 
@@ -53,7 +55,9 @@ def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> N
     report = grade_submissions(tmp_path)
     first = [TASK, "no extra location constraints remain", 9, 23, "move-without-clear"]
     assert report.unmet_goals().iloc[0].tolist() == first
-    assert report.wrong_answers()[["answer", "learners", "answered"]].values.tolist() == [["node1", 20, 30]]
+    assert report.wrong_answers().values.tolist() == [
+        ["pkill -9 httpd", "Where will httpd run?", "node1", "node2", 20, 30]
+    ]
     pairs = report.similar_work()[["learner", "other", "same_seed"]].values.tolist()
     assert pairs == [["learner02", "learner03", True], ["learner00", "learner01", False]]
     assert report.hints().values.tolist() == [[INCIDENT, "learner04", 3, False]]
@@ -78,3 +82,32 @@ def test_submission_cannot_inject_into_or_inflate_page(tmp_path: Path, lang: str
     assert "&lt;script" in page
     assert "<script" not in page
     assert len(page) < 30_000
+
+
+@pytest.mark.slow
+def test_each_learner_gets_feedback_in_own_language(tmp_path: Path) -> None:
+    attack, quiz = "echo '`<script>`<img src=x>'", get_exercise("failover/one-more")
+    answered = quiz.setup.create_session(name=quiz.name)
+    answered.header["first_answer"] = "node2"
+    submit(tmp_path / "ann&.ipynb", [play([CLEANUP, attack]), answered.dumps()], {})
+    submit(tmp_path / "ken.ipynb", [play([CLEANUP, MOVE]).replace('"lang": "en"', '"lang": "ja"')], {})
+    (tmp_path / "grades-feedback").mkdir()  # An earlier run has left it.
+    assert main(["grade", str(tmp_path), "-o", str(tmp_path / "grades.csv")]) == 0
+    ann, ken = (path.read_text("utf-8") for path in sorted((tmp_path / "grades-feedback").iterdir()))
+    report = (tmp_path / "grades.html").read_text("utf-8")
+    for page in (ann, report):
+        for text in ("ann&amp;", CLEANUP, "&lt;img", "<li>the website runs on node1", "resource-stickiness keeps it"):
+            assert text in page
+        assert "<dt>Correct answer</dt><dd>nowhere" in page
+        assert not any(tag in page for tag in ("<script", "<img"))
+    assert "Total points: 50 of 120" in ann
+    assert "<b>50</b>" in report
+    assert (MOVE in ann, MOVE in ken, MOVE in report) == (False, True, True)
+    hint = get_exercise(TASK).table["misconceptions"]["move-without-clear"]["hint"]
+    assert (hint["ja"][:20] in ken, hint["en"][:20] in ken, "未達成の目標" in ken) == (True, False, True)
+
+
+def test_feedback_files_stay_in_folder_and_apart() -> None:
+    names = ["../../x", "X", "x-2", "..", "山田 花子", "a" * 300]
+    stems = ["x", "X-2", "x-2-2", "_", "山田_花子", "a" * 50]
+    assert list(name_pages(names)) == [f"{stem}.html" for stem in stems]

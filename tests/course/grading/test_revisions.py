@@ -8,13 +8,15 @@ from typing import Any
 import pytest
 
 from hasim.cli import main
-from hasim.course import get_exercise, grade_session
+from hasim.course import get_exercise, grade_session, grade_submissions
 from hasim.course.activity import build_activity
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
-from hasim.course.lessons import read_compiled
+from hasim.course.lessons import COMPILED_FORMAT, read_compiled
+from hasim.course.quiz import Question
 from hasim.course.registry import find_revisions
 from hasim.course.revisions import archive_release, compute_revision, read_revisions, update_archive
+from hasim.course.schema import compile_activity
 from hasim.data import load_toml
 from scripts.save_attempts import find_missing, read_attempts, solve_activity
 from tests.support.exercise_cases import define_activity, revise_activity
@@ -71,7 +73,7 @@ def test_saved_attempts_still_have_their_setups() -> None:
 @pytest.mark.exhaustive(sample=3)
 def test_saved_attempt_keeps_its_points(key: str) -> None:
     grade = grade_session("", SAVED[key])
-    assert (grade.remark, grade.unmet_goals, grade.points) == ("", (), 100)
+    assert (grade.remark, grade.unmet_goals, grade.points) == ("", (), grade.max_points)
 
 
 def test_archive_keeps_every_revision_but_no_rewording() -> None:
@@ -101,9 +103,64 @@ def test_passed_attempt_survives_change(change: dict[str, Any]) -> None:
     name = define_activity("mine/move", **MOVE)
     text = solve_activity(get_exercise(name))
     revise_activity(name, **change)
-    for submitted in (text, edit_header(text, version=None, revision=None)):
-        grade = grade_session("", submitted)
-        assert (grade.points, grade.is_superseded) == (100, True)
+    grade = grade_session("", text)
+    assert (grade.points, grade.is_superseded) == (100, True)
+    assert grade.revision_remark.startswith("made with an earlier revision")
+    assert grade_session("", edit_header(text, revision=None)).points == 0
+
+
+def play_for_part_of_points(name: str) -> str:
+    """Return an attempt that meets some goals, or a wrong first answer that was corrected afterward."""
+    activity = get_exercise(name)
+    session = activity.setup.create_session(name=name)
+    if isinstance(activity, Question):
+        session.header.update(first_answer="node2", answer=activity.solve(), verdict={"done": True})
+        return session.dumps()
+    for entry in activity.list_solution()[:-2]:
+        session.apply(entry)
+    session.header.update(attempt={"hints": 1}, verdict={"done": False})
+    return session.dumps()
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "mine/move",
+        "failover/one-more",
+        *(pytest.param(name, marks=pytest.mark.exhaustive) for name in ("exam/build", "incidents/no-failover")),
+    ],
+)
+def test_no_edit_of_header_raises_grade(name: str) -> None:
+    define_activity("mine/move", **MOVE | {"solution": [MOVE["solution"], "true"]})  # The attempt solves this draft.
+    revise_activity("mine/move", goals=[MOVE["goals"], {"node": {"name": "node2", "state": "standby"}}])
+    text = play_for_part_of_points(name)
+    header, honest = json.loads(text.partition("\n")[0]), grade_session("", text)
+    assert (honest.status, honest.done) == (GradeStatus.GRADED, False)
+    forged = {"done": True, "points": 100, "max_points": 1000, "goals": [], "prepared": SOLVED, "seed": 2, "exam": 2}
+    for key, value in (header | forged).items():
+        shortened = value[:-1] if isinstance(value, str | list) else None
+        for edit in (None, "", "9.0", 0, True, [], {"done": True}, shortened, value):
+            assert grade_session("", edit_header(text, **{key: edit})).points <= honest.points, (key, edit)
+
+
+def test_earlier_revision_is_remarked_on_in_every_output(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    earlier = compile_activity("mine/move", MOVE)
+    current = {"mine/move": earlier | {"points": 5, "goals": [MOVE["goals"], {"not": {"runs": "httpd"}}]}}
+    archive = update_archive({"activities": {"mine/move": earlier}}, current)
+    lesson = tmp_path / "mine.lesson.json"
+    compiled = {"format": COMPILED_FORMAT, "lesson": {}, "activities": current, "demos": {}, "revisions": archive}
+    lesson.write_text(json.dumps(compiled), encoding="utf-8")
+    (folder := tmp_path / "class").mkdir()
+    (folder / "ann.jsonl").write_text(solve_activity(build_activity("mine/move", earlier)), encoding="utf-8")
+    assert main(["grade", str(folder), "--exercises", str(lesson), "-o", str(tmp_path / "grades.csv")]) == 0
+    assert main(["class", str(folder), "--exercises", str(lesson)]) == 0
+    outputs = [
+        (tmp_path / name).read_text("utf-8") for name in ("grades.csv", "grades.html", "grades-feedback/ann.html")
+    ]
+    assert outputs[0].splitlines()[1].startswith("ann,5,5,5,")
+    outputs += [capsys.readouterr().out, *grade_submissions(folder, exercises=lesson).remarks()["remark"]]
+    remark = f"mine/move: made with an earlier revision ({compute_revision(earlier)}); points by the current one: 2.5"
+    assert [remark in text for text in outputs] == [True] * 5
 
 
 def test_corrected_goal_applies_to_earlier_attempt() -> None:
@@ -135,7 +192,7 @@ def test_other_version_is_named_and_earns_nothing(claim: dict[str, Any], remark:
 def test_other_version_is_not_reported_as_zero() -> None:
     other = SessionGrade("kim", "mine/move", remark="other", status=GradeStatus.OTHER_VERSION)
     learner = LearnerGrades("kim", (other, SessionGrade("kim", "mine/move")))
-    assert format_gradebook([learner], ["mine/move"]).splitlines()[1].startswith("kim,,,")
+    assert format_gradebook([learner], {"mine/move": 100}).splitlines()[1].startswith("kim,,,")
 
 
 @pytest.mark.slow

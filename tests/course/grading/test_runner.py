@@ -106,10 +106,10 @@ def test_submitting_every_quiz_answer_scores_zero(tmp_path: Path) -> None:
         start.header["answer"] = answer
         (tmp_path / "taro" / f"{answer}.jsonl").write_text(start.dumps(), encoding="utf-8")
     learner = grade_files(tmp_path)["taro"]
-    assert sorted(grade.points for grade in learner.grades) == [0, 100]
-    assert format_gradebook([learner], [quiz.name]).splitlines()[1].startswith("taro,0,0,")
+    assert sorted(grade.points for grade in learner.grades) == [0, 20]
+    assert format_gradebook([learner], {quiz.name: 20}).splitlines()[1].startswith("taro,0,0,")
 
 
 def test_long_learner_name_does_not_inflate_gradebook() -> None:
     learners = grade_class([LearnerSubmission("x" * 60_000)], GradingOptions(1), (), lambda done, of: None)
-    assert len(format_gradebook(learners, [NAME])) < 1000
+    assert len(format_gradebook(learners, {NAME: 100})) < 1000

@@ -336,8 +336,6 @@ def test_work_survives_revised_setup(folder: Path, monkeypatch: pytest.MonkeyPat
     monkeypatch.setattr(autosave, "get_cell_id", lambda: "exercise")
     name = "failover/bring-back"
     panel = cell(name)
-    for key in ("version", "revision"):
-        panel.session.set_metadata(key, None)
     panel.show_hint()
     for entry in list_solution(name):
         panel.session.apply(entry)
@@ -360,7 +358,7 @@ def test_first_answer_stays_with_its_revision(folder: Path) -> None:
     revise_activity(name, inputs="true")
     again = cell(name)
     assert again.check()
-    assert grade_session("", again.session.dumps()).points == 100
+    assert grade_session("", again.session.dumps()).points == 20
 
 
 def test_playing_a_quiz_does_not_log_a_jump_in_the_history() -> None:

@@ -90,7 +90,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     rows = csv.DictReader((tmp_path / "grades.csv").read_text(encoding="utf-8-sig").splitlines())
     assert [(row["learner"], row[TASK], row[QUIZ], row["remarks"]) for row in rows] == [
         ("Ann", "100", "0", ""),
-        ("Bo", "", "100", ""),
+        ("Bo", "", "20", ""),
         ("Cy", "", "", "no saved exercises in 01-failover.ipynb"),
         ("Di", "", "", "01-failover.ipynb: cannot be read: the file is damaged or incomplete"),
     ]

@@ -1,0 +1,83 @@
+"""The page of feedback that each learner gets back."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import count
+from statistics import mode
+from unicodedata import normalize
+
+from hasim.course.grading.gradebook import LearnerGrades, format_total, list_counted_grades, list_remarks
+from hasim.course.grading.runner import GradingOptions, grade_class
+from hasim.course.grading.submitted_files import LearnerSubmission
+from hasim.export.markdown import render_code_spans, render_markdown
+from hasim.export.templating import SafeHtml, render_template
+from hasim.i18n import LANGUAGES, translate
+
+MAX_NAME_CHARACTERS = 50
+"""The limit on the stem of a file name. A name may have 255 bytes, and a character up to four."""
+
+
+def create_attempt_context(lang: str) -> dict[str, Callable[..., str]]:
+    """Return the functions that the template ``attempt.html`` calls."""
+    return {
+        "label": lambda key, **fields: translate(f"feedback_page.{key}", lang, **fields),
+        "code_spans": lambda text: SafeHtml(render_code_spans(text)),
+        "markdown": lambda text: SafeHtml(render_markdown(text)),
+    }
+
+
+def detect_language(submission: LearnerSubmission, default: str) -> str:
+    """Return the language of most of a learner's sessions."""
+    languages = []
+    for session in submission.sessions:
+        with suppress(ValueError, TypeError, KeyError, RecursionError):
+            languages.append(json.loads(session.text.lstrip().partition("\n")[0])["lang"])
+    return str(mode([lang for lang in languages if lang in tuple(LANGUAGES)] or [default]))
+
+
+def translate_grades(
+    submissions: Sequence[LearnerSubmission],
+    learners: Sequence[LearnerGrades],
+    options: GradingOptions,
+    tasks: Collection[str],
+    progress: Callable[[int, int], None],
+) -> list[tuple[LearnerGrades, str]]:
+    """Return each learner's grades in their own language, and that language. The hints require another replay."""
+    languages = [detect_language(submission, options.lang) for submission in submissions]
+    translated = dict(enumerate(learners))
+    for lang in set(languages) - {options.lang}:
+        group = {index: submissions[index] for index, own in enumerate(languages) if own == lang}
+        grades = grade_class(list(group.values()), replace(options, lang=lang), tasks, progress)
+        translated.update(zip(group, grades, strict=True))
+    return list(zip(translated.values(), languages, strict=True))
+
+
+def render_feedback(learner: LearnerGrades, max_points: Mapping[str, int], lang: str) -> str:
+    """Return a learner's feedback as an HTML document. It says nothing about other learners."""
+    counted = list_counted_grades(learner, max_points)
+    return render_template(
+        "feedback.html",
+        lang=lang,
+        name=learner.name,
+        grades=counted,
+        max_points=max_points,
+        total=format_total(learner, counted),
+        remarks=list_remarks(learner, counted, lang),
+        **create_attempt_context(lang),
+    )
+
+
+def name_pages(learners: Iterable[str]) -> Iterator[str]:
+    """Yield a distinct file name for each untrusted name, even on a file system that ignores case."""
+    used: set[str] = set()
+    for learner in learners:
+        stem = re.sub(r"[^\w.@-]+", "_", normalize("NFC", learner))[:MAX_NAME_CHARACTERS].strip("._-") or "_"
+        candidates = (f"{stem}-{number}.html" if number > 1 else f"{stem}.html" for number in count(1))
+        name = next(each for each in candidates if each.casefold() not in used)
+        used.add(name.casefold())
+        yield name
