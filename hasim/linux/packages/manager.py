@@ -211,6 +211,20 @@ def add_package(machine: Machine, package: Package, now: float = 0.0) -> Machine
     return replace(machine, files=files, packages=packages, tmpfiles=(*machine.tmpfiles, *package.tmpfiles))
 
 
+def restore_package(machine: Machine, package: Package, now: float = 0.0) -> Machine:
+    """Return a copy with the files of an installed package renewed, except for its configuration.
+
+    RPM also restores the configuration files that were deleted, but dpkg does not.
+    """
+    files = machine.files
+    for path in package.files:
+        if not path.startswith(("/etc/", "/var/")) and files.is_file(path):
+            files = files.remove(path)
+    keeps_deleted = machine.os.family == "debian"
+    texts = {path: text for path, text in package.files.items() if not (keeps_deleted and path.startswith("/etc/"))}
+    return add_package(replace(machine, files=files), replace(package, files=texts, enabled=(), tmpfiles=()), now)
+
+
 def _folder(files: FileSystem, path: str, now: float) -> FileSystem:
     folder = path.rpartition("/")[0]
     return files if files.is_dir(folder) else files.mkdir(folder, now=now, parents=True)

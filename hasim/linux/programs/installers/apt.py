@@ -42,8 +42,9 @@ def _format_names(title: str, packages: Sequence[Package]) -> str:
     return f"{title}\n  {' '.join(sorted(package.name for package in packages))}\n" if packages else ""
 
 
-def _format_counts(installed: int = 0, removed: int = 0) -> str:
-    return f"0 upgraded, {installed} newly installed, {removed} to remove and 0 not upgraded.\n"
+def _format_counts(installed: int = 0, removed: int = 0, reinstalled: int = 0) -> str:
+    again = f"{reinstalled} reinstalled, " if reinstalled else ""
+    return f"0 upgraded, {installed} newly installed, {again}{removed} to remove and 0 not upgraded.\n"
 
 
 def _confirm(context: MachineContext, parsed: ParsedOptions) -> None:
@@ -58,16 +59,18 @@ def _install(context: MachineContext, parsed: ParsedOptions, names: list[str]) -
     selection = transaction.select_packages(context, offered, names)
     if selection.missing:
         return context.fail("\n".join(f"E: Unable to locate package {name}" for name in selection.missing), _FAILURE)
-    for package in selection.present:
+    renewed = selection.present if "reinstall" in parsed or parsed.operands[0] == "reinstall" else ()
+    for package in () if renewed else selection.present:
         context.out(f"{package.name} is already the newest version ({package.version}).\n")
     plan = manager.resolve(context.machine, offered, selection.wanted)
     context.out(_format_names("The following additional packages will be installed:", plan.needed))
     context.out(_format_names("The following NEW packages will be installed:", plan.all))
-    context.out(_format_counts(installed=len(plan.all)))
+    context.out(_format_counts(installed=len(plan.all), reinstalled=len(renewed)))
     if plan.needed:  # apt asks only if it installs more than was requested.
         _confirm(context, parsed)
     transaction.install_packages(context, plan.all)
-    context.out("".join(f"Setting up {package.name} ({package.version}) ...\n" for package in plan.all))
+    transaction.reinstall_packages(context, renewed)
+    context.out("".join(f"Setting up {each.name} ({each.version}) ...\n" for each in (*plan.all, *renewed)))
     return 0
 
 

@@ -223,6 +223,13 @@ def install_packages(context: MachineContext, packages: Sequence[Package]) -> No
         context.err(describe_placeholder(context.machine, unit))
 
 
+def reinstall_packages(context: MachineContext, packages: Sequence[Package]) -> None:
+    """Restore the files of installed packages."""
+    for package in packages:
+        context.wait(_SECONDS_PER_PACKAGE)
+        context.sim.machines[context.node] = manager.restore_package(context.machine, package, context.now)
+
+
 def remove_packages(context: MachineContext, packages: Sequence[Package], *, purge: bool = False) -> None:
     """Stop the services of packages and remove them."""
     for package in packages:

@@ -148,6 +148,17 @@ def _install(call: _YumCall) -> int:
     return status
 
 
+def _reinstall(call: _YumCall) -> int:
+    present = transaction.select_packages(call.context, call.list_offered(), call.names).present
+    if not present:
+        return call.context.fail("Error: No packages marked for reinstall." if call.is_dnf else "Error: Nothing to do")
+    _print_plan(call, {"Reinstalling:": present}, f"Reinstall  {_count_packages(present)}")
+    if not call.confirm():
+        return 1
+    transaction.reinstall_packages(call.context, present)
+    return _print_result(call, {"Reinstalled:" if call.is_dnf else "Installed:": present})
+
+
 def _upgrade(call: _YumCall) -> int:
     newer = transaction.select_upgrades(call.context, call.list_offered(), call.names)
     return _run_installation(call, newer, "No packages marked for update\n")
@@ -309,7 +320,7 @@ def _check_update(call: _YumCall) -> int:
 
 
 _VERBS: dict[str, Callable[[_YumCall], int]] = {
-    **dict.fromkeys(("install", "in", "localinstall", "reinstall"), _install),
+    **dict.fromkeys(("install", "in", "localinstall"), _install),
     **dict.fromkeys(("remove", "rm", "erase", "autoremove"), _remove),
     **dict.fromkeys(("update", "upgrade", "up", "distro-sync"), _upgrade),
     **dict.fromkeys(("provides", "whatprovides"), _print_providers),
@@ -318,6 +329,7 @@ _VERBS: dict[str, Callable[[_YumCall], int]] = {
     "grouplist": _list_groups,
     "info": _info,
     "list": _list,
+    "reinstall": _reinstall,
     "repolist": _list_repositories,
     "search": _search,
 }
