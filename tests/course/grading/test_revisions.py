@@ -211,19 +211,19 @@ def test_class_is_graded_after_lesson_changes(tmp_path: Path, monkeypatch: pytes
             Path("class", learner).mkdir(parents=True, exist_ok=True)
             Path("class", learner, f"{number}.jsonl").write_text(submitted, encoding="utf-8")
 
-    def check_gradebook() -> None:
+    def check_gradebook(revised_tasks: int) -> None:
         assert main(["grade", "class", "--exercises", "week3.md", "-o", "grades.csv"]) == 0
         ann, eve, kim = rows = list(csv.DictReader(Path("grades.csv").read_text(encoding="utf-8-sig").splitlines()))
         assert [[row[task.name] for task in tasks] for row in rows] == [["100", "100"], ["", ""], ["", ""]]
-        assert (ann["remarks"], kim["total"]) == ("", "")
+        assert (ann["remarks"].count("earlier revision"), kim["total"]) == (revised_tasks, "")
         assert "initial state" in eve["remarks"]
         assert "made with another version (hasim 9.0" in kim["remarks"]
 
     shared = load_toml("incident_bases")["values"]
     monkeypatch.setitem(shared, "group", [*shared["group"], "bakery"])
     source.write_text(LESSON.replace("first", "second").replace('"{server}"', '"{server}", "{vip}"'), encoding="utf-8")
-    check_gradebook()
+    check_gradebook(0)
     assert main(["build", "week3.md"]) == 0
     for task in tasks:
         assert build_activity(task.name, read_compiled(compiled)["activities"][task.name], 41).setup != task.setup
-    check_gradebook()
+    check_gradebook(2)
