@@ -11,7 +11,7 @@ from os import PathLike
 from typing import TYPE_CHECKING, Any, Self, overload
 
 from hasim.cluster import World
-from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, find_kill_targets, index_resources
+from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, index_resources
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.event_text import describe_record
 from hasim.cluster.status.viewpoint import Viewpoint
@@ -25,7 +25,14 @@ from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.linux.time_formats import get_timezone
 from hasim.replay import serialization
-from hasim.replay.admin_node import choose_viewpoint, read_resources, require_admin_node
+from hasim.replay.admin_node import choose_viewpoint
+from hasim.replay.board_actions import (
+    build_admin_command,
+    choose_move_verb,
+    get_movable,
+    get_resource,
+    list_kill_targets,
+)
 from hasim.replay.dataframes import build_frame
 from hasim.replay.fault_arguments import build_fault
 from hasim.replay.inputs import FaultAction, RunAction, SettleAction
@@ -33,7 +40,7 @@ from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
 from hasim.replay.share_link import decode_link, encode_link
 from hasim.replay.steps import Step
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
+from hasim.tools.equivalents.verbs import CRM
 from hasim.tools.runtime.shell_runner import CommandResult
 from hasim.views.graph_export import flatten_attributes
 
@@ -282,21 +289,7 @@ class Session(Replay):
         >>> session.view().failcounts
         {'httpd': {'node1': 1}}
         """
-        selected = self._get_resource(resource)
-        targets = list(find_kill_targets(self.world, selected))
-        if node is not None:
-            self._check_node(node)
-            carrier = self.world.network.get_carrier
-            targets = [
-                target
-                for target in targets
-                if target.node == node or (selected.bundle and carrier(target.node) == node)
-            ]
-        if not targets:
-            key = "not_running" if node is None else "not_running_on"
-            if {leaf.is_fence_device for leaf in selected.leaves()} == {True}:
-                key = "fence_device"
-            raise VerbError(translate(f"session.{key}", self.lang, resource=resource, node=node))
+        targets = list_kill_targets(self.world, resource, node, self.lang)
         with self._record(settle) as draft:
             for target in targets:
                 if can_kill(draft.world, target):  # Killing an earlier target may have stopped this one.
@@ -376,10 +369,9 @@ class Session(Replay):
         >>> session.running()["httpd"]
         ['node2']
         """
-        movable = self._get_movable(resource)
+        movable = get_movable(self.world, resource, self.lang)
         self._check_node(node)
-        scope = "promotable" if movable.promotable else "resource"
-        self._administer(f"{scope}.force" if force else f"{scope}.move", settle, tools, target=movable.id, node=node)
+        self._administer(choose_move_verb(movable, force), settle, tools, target=movable.id, node=node)
         if settle and not self._is_placed(movable.id, node):
             lines = [translate("session.not_moved", self.lang, resource=resource, node=node), str(self.why(movable.id))]
             warnings.warn("\n".join(lines), stacklevel=2)
@@ -417,7 +409,7 @@ class Session(Replay):
         >>> session.cib().by_id("cli-prefer-web") is None
         True
         """
-        self._administer("resource.clear", settle, tools, target=self._get_movable(resource).id)
+        self._administer("resource.clear", settle, tools, target=get_movable(self.world, resource, self.lang).id)
 
     def standby(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Put a node into standby mode, in which it keeps its vote but runs no resources.
@@ -551,13 +543,7 @@ class Session(Replay):
         return self.apply(build_fault(self.world, kind, where, self.lang))
 
     def _get_resource(self, name: str) -> Resource:
-        resources = read_resources(self.world)
-        check_name("resource", name, resources, self.lang)
-        return resources[name]
-
-    def _get_movable(self, name: str) -> Resource:
-        resource = self._get_resource(name)
-        return resource.bundle or resource.in_clone or resource
+        return get_resource(self.world, name, self.lang)
 
     @contextmanager
     def _record(self, settle: bool) -> Iterator[Self]:
@@ -567,14 +553,9 @@ class Session(Replay):
                 draft.apply(SettleAction())
 
     def _administer(self, verb: str, settle: bool, tools: str, **arguments: str) -> None:
-        """Run a cluster command, falling back to the low-level tools if the requested shell is not installed."""
-        check_name("tools", tools, (CRM, PCS, LOW), self.lang)
-        node = require_admin_node(self.world, self.lang)
-        installed = any(self.world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
+        node, command = build_admin_command(self.world, verb, tools, self.lang, **arguments)
         with self._record(settle) as draft:
-            draft._run_checked(
-                node, get_verb(verb).format(tools if installed else LOW, arguments, str(self.world.dialect))
-            )
+            draft._run_checked(node, command)
 
     def _run_checked(self, node: str, command: str) -> None:
         result = self.apply(RunAction(node, command)).result

@@ -16,7 +16,7 @@ from hasim.course.notebooks import find_sources_folder
 from hasim.course.registry import isolate_registry
 from hasim.host_files import write_text
 
-EXAMPLES = ("hasim build week3.md", "hasim build --check lessons")
+EXAMPLES = ("hasim build week3.md", "hasim build week3.md --student handout", "hasim build --check lessons")
 
 
 def add_arguments(parser: CommandParser) -> None:
@@ -32,6 +32,9 @@ def add_arguments(parser: CommandParser) -> None:
     mode.add_argument("--check", action="store_true", help="write nothing; fail if a generated file is out of date")
     mode.add_argument("--stamp", action="store_true", help="mark all translations as up to date")
     parser.add_argument("--force", action="store_true", help="also verify and record the unchanged parts")
+    parser.add_argument(
+        "--student", metavar="FOLDER", type=Path, help="also write a copy without the graded tasks' solutions to FOLDER"
+    )
 
 
 @isolate_registry()
@@ -46,6 +49,7 @@ def run(args: Namespace) -> ExitStatus:
                 builds.append(LibraryBuild(path, force=args.force))
             else:
                 builds.append(LessonBuild(path, stamp=args.stamp, force=args.force))
+    lessons = _list_student_lessons(builds, args.student) if args.student else []
     course, files = list_course(builds), dict[Path, str]()
     for build in builds:
         with _report_source_errors(build.path):
@@ -54,18 +58,29 @@ def run(args: Namespace) -> ExitStatus:
         with _report_source_errors(build.path):
             # A compiled file marks the checkpoints as current, so it is written after them.
             files = build.simulate(record_cells, _report) | files
+    for lesson in lessons:
+        files |= lesson.render_student_copy(files, args.student)
     changed = {path: text for path, text in files.items() if not path.exists() or path.read_bytes() != text.encode()}
     for path, text in changed.items():
         if args.check:
             print_error(f"{path} is out of date")
             continue
         with report_write_errors(str(path)):
-            path.parent.mkdir(exist_ok=True)
+            path.parent.mkdir(parents=True, exist_ok=True)
             write_text(str(path), text)
         print(f"Wrote {path}")
     if not changed:
         print("Everything is up to date.")
     return ExitStatus.CHECK_FAILED if args.check and changed else ExitStatus.OK
+
+
+def _list_student_lessons(builds: Sequence[Build], folder: Path) -> list[LessonBuild]:
+    lessons = [build for build in builds if isinstance(build, LessonBuild) and build.lesson.folder]
+    if len(lessons) < len(builds):
+        raise CommandError("--student is only for your own lessons", ExitStatus.USAGE)
+    if any((folder / build.path.name).exists() for build in lessons):
+        raise CommandError(f"{folder} has the lesson's source; choose another folder for --student", ExitStatus.USAGE)
+    return lessons
 
 
 def _list_sources(paths: Sequence[Path]) -> Iterator[Path]:

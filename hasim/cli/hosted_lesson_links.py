@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from pathlib import PurePosixPath
 from typing import Final, NamedTuple
 from urllib.parse import quote, urlencode
 
@@ -20,7 +21,7 @@ class LaunchLinkError(ValueError):
 
 
 class LaunchLinks(NamedTuple):
-    """One URL per service; `hub` is empty if no hub was given."""
+    """One URL per service; it is empty if the service is not available."""
 
     binder: str
     hub: str
@@ -35,16 +36,46 @@ def build_launch_links(
     `hub` is a JupyterHub with nbgitpuller, and `site` is the JupyterLite site (default: ``live`` on GitHub Pages).
     Raises `LaunchLinkError` for an invalid name or URL.
     """
-    for part in (owner, name):
-        if not _NAME.fullmatch(part):
-            raise LaunchLinkError(f"invalid owner or repository name: {part!r}")
-    if not branch or re.search(r"[\s~^:?*\[\\]|\.\.|^/|/$", branch):
-        raise LaunchLinkError(f"invalid branch name: {branch!r}")
     lesson = f"lab/tree/notebooks/{notebook}"
-    binder = f"{BINDER}/v2/gh/{owner}/{name}/{quote(branch, safe='')}?{urlencode({'urlpath': lesson}, safe='/')}"
+    binder = _build_binder_url(owner, name, branch, lesson)
     live = _validate_url(site) if site else f"{build_pages_url(owner, name)}live"
     lite = f"{live}/lab/index.html?{urlencode({'path': notebook}, safe='/')}"
     return LaunchLinks(binder, _build_nbgitpuller_url(owner, name, branch, lesson, hub) if hub else "", lite)
+
+
+def build_content_links(
+    owner: str, name: str, branch: str, repository: str, notebook: str, *, content_branch: str = "", hub: str = ""
+) -> LaunchLinks:
+    """Return the URLs at which nbgitpuller clones `repository` and opens the path `notebook` in it.
+
+    Binder runs the image of `owner`/`name`. JupyterLite cannot clone, so it has no link. Raises `LaunchLinkError`.
+    """
+    if not re.fullmatch(r"https?://[^\s/?#@]+(/[\w.~-]+)+/?", repository):
+        raise LaunchLinkError(f"invalid repository URL: {repository!r} (expected a URL such as {GITHUB}/you/lessons)")
+    path = PurePosixPath(notebook)
+    if path.suffix != ".ipynb" or path.is_absolute() or ".." in path.parts:
+        raise LaunchLinkError(f"--lesson must be a path in the repository, such as week3.ipynb, not {notebook!r}")
+    repository = repository.rstrip("/")
+    # nbgitpuller's default is the name alone, which can be that of a folder in the image, such as "notebooks".
+    folder = "-".join(repository.removesuffix(".git").split("/")[-2:])
+    query = {"repo": repository, "targetPath": folder, "urlpath": quote(f"lab/tree/{folder}/{path}")}
+    pull = f"git-pull?{urlencode(query | ({'branch': _validate_branch(content_branch)} if content_branch else {}))}"
+    hub_url = f"{_validate_url(hub)}/hub/user-redirect/{pull}" if hub else ""
+    return LaunchLinks(_build_binder_url(owner, name, branch, pull), hub_url, "")
+
+
+def _build_binder_url(owner: str, name: str, branch: str, path: str) -> str:
+    for part in (owner, name):
+        if not _NAME.fullmatch(part):
+            raise LaunchLinkError(f"invalid owner or repository name: {part!r}")
+    reference = quote(_validate_branch(branch), safe="")
+    return f"{BINDER}/v2/gh/{owner}/{name}/{reference}?{urlencode({'urlpath': path}, safe='/')}"
+
+
+def _validate_branch(branch: str) -> str:
+    if not branch or re.search(r"[\s~^:?*\[\\]|\.\.|^/|/$", branch):
+        raise LaunchLinkError(f"invalid branch name: {branch!r}")
+    return branch
 
 
 def build_pages_url(owner: str, name: str) -> str:

@@ -8,8 +8,10 @@ from typing import Any
 
 from hasim.course.errors import ExerciseError, TableError
 from hasim.course.exercise import ExerciseSetup
+from hasim.course.setup_errors import create_session
 from hasim.course.solutions import parse_script
 from hasim.course.variants import resolve_tools
+from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session, SessionError
 
 Row = dict[str, Any]
@@ -19,7 +21,8 @@ def build_demo(table: Mapping[str, Any], lang: str, tools: str) -> tuple[Session
     """Return a demo's initial cluster and its script, in which a row with a ``note`` starts a scene."""
     table = resolve_tools(table, tools)
     session = ExerciseSetup.from_table(table["setup"]).create_session(lang)
-    return session, [row for part in (table, *table["scenes"]) for row in _list_rows(part, session.nodes)]
+    rows = [row for part in (table, *table["scenes"]) for row in _list_rows(part, session.nodes)]
+    return session, resolve_inputs(session.world, rows, tools)
 
 
 def _list_rows(scene: Mapping[str, Any], nodes: Sequence[str]) -> list[Row]:
@@ -35,7 +38,7 @@ def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
     """Play a demo with each tool, and raise TableError if an input is invalid or has an unexpected result."""
     versions = [resolve_tools(table, name) for name in tools]
     for version in (each for index, each in enumerate(versions) if each not in versions[:index]):
-        session = ExerciseSetup.from_table(version["setup"]).create_session()
+        session = create_session(ExerciseSetup.from_table(version["setup"]), ("setup",))
         for index, scene in enumerate([version, *version["scenes"]], -1):
             try:
                 for row in _list_rows(scene, session.nodes):

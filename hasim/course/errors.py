@@ -12,15 +12,15 @@ class ExerciseError(ValueError):
 
 
 class TableError(ExerciseError):
-    """A mistake at a known place in a table.
+    """A mistake at a known place in a table. `quote` resembles the faulty line, if the value there has several.
 
     >>> print(TableError(("goals", 0, "runs"), "expected a table"))
     goals[0].runs: expected a table
     """
 
-    def __init__(self, path: KeyPath, reason: str) -> None:
-        super().__init__(path, reason)
-        self.path, self.reason = path, reason
+    def __init__(self, path: KeyPath, reason: str, quote: str = "") -> None:
+        super().__init__(path, reason, quote)
+        self.path, self.reason, self.quote = path, reason, quote
 
     def __str__(self) -> str:
         place = "".join(f"[{key}]" if isinstance(key, int) else f".{key}" for key in self.path).removeprefix(".")

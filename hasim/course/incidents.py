@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from datetime import datetime, timedelta
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
@@ -52,7 +52,10 @@ class Incident:
         self.history_index, self.trigger_index = len(preparation), len(history)
         inputs = (*history, *self.parse_inputs(variant["trigger"]), {"wait": int(values.get("elapsed_seconds", 60))})
         self.setup = ExerciseSetup("two-servers", inputs, settings)
-        self._hints = {"fix": "", **variant.get("hints", {})}  # The last hint also shows the solution.
+        # The fix also shows the solution, so it is never the first hint.
+        self._hints = {"look": partial(translate, "incident.default_hint"), **variant.get("hints", {})}
+        if "solution" in variant:
+            self._hints.setdefault("fix", "")
         self.hint_stages = [stage for stage in HINT_STAGES if stage in self._hints]
 
     def parse_inputs(self, items: Solution, tools: str = "crm") -> Inputs:

@@ -22,6 +22,8 @@ from hasim.tools.equivalents.verbs import CRM
 COMPILED_FOLDER: Final = Path(__file__).with_name("compiled")
 COMPILED_SUFFIX: Final = ".lesson.json"
 COMPILED_FORMAT: Final = 1
+STUDENT_COPY_KEY: Final = "is_student_copy"
+"""The key that marks a compiled file from which the solutions have been removed."""
 CELL_FUNCTIONS: Final = ("exercise", "export_project", "import_cluster", "incident", "on_call", "your_turn")
 """The functions of `hasim.lab` that the cells of a lesson can call without importing them."""
 

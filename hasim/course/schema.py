@@ -139,7 +139,16 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
         for kinds, keys in faults.items()
     ]
     kinds = _describe_choice("fault", (kind for group in faults for kind in group))
+    kinds = _branch({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), kinds)
     actions = {
+        "freeze_sbd": describe_table({"freeze_sbd": _NODE}),
+        "power": describe_table({"power": _NODE, "on": BOOLEAN}, "on"),
+        "online": describe_table({"online": _NODE}),
+        "standby": describe_table({"standby": _NODE}),
+        "unmove": describe_table({"unmove": _RESOURCE}),
+        "move": describe_table({"move": _RESOURCE, "node": _NODE, "force": BOOLEAN}, "node"),
+        "cleanup": describe_table({"cleanup": _RESOURCE, "node": _NODE}),
+        "kill": describe_table({"kill": _RESOURCE, "node": _NODE}),
         "settle": describe_table({"settle": {"const": True}}),
         "wait": describe_table({"wait": _NUMBER}),
         "fault": describe_table({"fault": kinds, **targets}) | {"allOf": needs},

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from hasim.course.variants import select_variant
+from hasim.replay.board_actions import find_board_action
 from hasim.replay.terminal.shell_input import split_commands
 
 Solution = str | Mapping[str, Any] | Sequence[str | Mapping[str, Any]]
@@ -32,7 +33,7 @@ def parse_solution(
     """
     for item in list_items(solution, tools=tools):
         data = {"run": item} if isinstance(item, str) else item
-        parts = [data]
+        parts = [data | {"tools": tools} if find_board_action(data) else data]
         if "run" in data:
             parts = [data | {"run": line} for line in split_commands(select_variant(data["run"], tools=tools))]
         yield from _address_inputs(parts, nodes, node)
@@ -45,7 +46,9 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
     [{'at': 'a', 'run': 'date'}, {'at': 'a', 'run': 'uptime'}, {'settle': True}]
     """
     for item in list_items(script):
-        if isinstance(item, str) or item is script:
+        if isinstance(item, dict) and item is script and find_board_action(item):  # It is not bound to a tool.
+            yield from (*_address_inputs([item], nodes, node), {"settle": True})
+        elif isinstance(item, str) or item is script:
             for entry in parse_solution(item, nodes, node):
                 yield from (entry, {"settle": True})
         else:

@@ -185,6 +185,11 @@ class Task:
         return bool(self.table.get("exam"))
 
     @property
+    def has_solution(self) -> bool:
+        """Whether the task has a sample solution, which a student copy omits."""
+        return "solution" in self.variant
+
+    @property
     def checks_commands(self) -> bool:
         """Whether a goal asks for a command to be run, so that a read-only command can be an attempt."""
         return any(_has_key(goal.condition, "ran") for goal in self.goals)
@@ -199,7 +204,7 @@ class Task:
 
     def list_solution(self, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
         """Return the solution for `tools`, with the waits between its inputs. `nodes` defaults to the setup's."""
-        return self.parse_inputs(self.variant["solution"], tools, nodes)
+        return self.parse_inputs(self.variant["solution"], tools, nodes) if self.has_solution else ()
 
     def parse_inputs(self, answer: Solution, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
         """Convert `answer`, which is written like a solution, as `list_solution` does for `tools` and `nodes`.
@@ -252,6 +257,8 @@ class Task:
         """Yield the message key of each shared goal, with a finding."""
         from hasim.course.harm import Baseline  # Not needed for the first cluster view.
 
+        if not self.has_solution:  # There is nothing to compare the attempt with.
+            return
         if self.is_step:
             yield from self._examine_step_harm(session, lang)
             return
@@ -266,8 +273,6 @@ class Task:
         from hasim.course.side_effects import examine_side_effects
         from hasim.course.step_harm import StepBaseline, examine_crashes
 
-        if "solution" not in self.variant:  # There is nothing to compare the attempt with.
-            return
         solution = self.list_inputs(session, session.tools if session.tools in TOOLS else self.text.tools)
         commands = [data for data in solution if not is_wait(data)]
         applied = [data for step in session.history if not is_wait(data := step.input.to_json())]

@@ -18,6 +18,7 @@ from hasim.course.log_answers import matches_answer
 from hasim.course.question import is_correct
 from hasim.course.quiz import Question
 from hasim.course.schema import validate_names
+from hasim.course.setup_errors import apply_inputs, create_session, find_broken_line, list_causes
 from hasim.course.solutions import Solution
 from hasim.course.task import Task
 from hasim.course.variants import TOOLS, Table
@@ -53,7 +54,7 @@ def verify_activity(
             values = activity.variant["values"]
             keys = ("home", "peer", "group", "vip", "server") if "trigger" in table else values
             names = ", ".join(f"{{{key}}} is {values[key]!r}" for key in keys)
-            raise TableError(error.path, f"{error.reason}\nIn variant {seed}, {names}.") from None
+            raise TableError(error.path, f"{error.reason}\nIn variant {seed}, {names}.", error.quote) from None
 
 
 def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool) -> None:
@@ -70,28 +71,41 @@ def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | N
 
 
 @contextmanager
-def _locate_errors(path: KeyPath, activity: Activity | None = None, start: Session | None = None) -> Iterator[None]:
-    """Report invalid input at `path` or, if the cause is a misspelled node of `activity`, at that name."""
+def _locate_errors(path: KeyPath) -> Iterator[None]:
+    """Report invalid input at `path`."""
     try:
         yield
     except TableError:
         raise
     except (ValueError, CibError) as error:
-        if activity is not None:
-            with _locate_errors(("setup",)):
-                start = start or replace(activity.setup, inputs=()).create_session()
-            validate_names(activity.variant, {"node": start.machines})
         raise TableError(path, str(error)) from None
+
+
+@contextmanager
+def _prefer_unknown_node(activity: Activity, start: Session | None = None) -> Iterator[None]:
+    """Replace an error with that of a misspelled node in `activity`, if there is one."""
+    try:
+        yield
+    except TableError:
+        start = start or create_session(replace(activity.setup, inputs=()), ("setup",))
+        validate_names(activity.variant, {"node": start.machines})
+        raise
 
 
 def _create_session(activity: Activity) -> Session:
     incident = activity.incident if isinstance(activity, Task) else None
-    with _locate_errors(("setup",), activity):
-        session = incident.start if incident else activity.setup.create_session()
+
+    def locate(index: int) -> KeyPath:
+        if incident:
+            return ("history" if index < incident.trigger_index else "trigger",)
+        return "setup", "inputs"
+
+    with _prefer_unknown_node(activity):
+        session = create_session(activity.setup, ("setup",), locate)
+    for index, step in enumerate(session.setup_steps):
+        _require_success(locate(index), [step])
     if incident:
-        _require_success(("history",), session.setup_steps[: incident.trigger_index])
-    _require_success(("trigger" if incident else "setup",), session.setup_steps)
-    if incident:
+        incident.start = session
         with _locate_errors(("answer",)):
             _verify_answer(incident)
     return session
@@ -106,17 +120,18 @@ def _verify_answer(incident: Incident) -> None:
         raise TableError(("answer",), f"crm_mon also shows the time of this line: {answer.line}")
 
 
-def _list_failures(steps: Iterable[Step]) -> list[str]:
-    return [
-        f"{step.input.action.line!r} fails: {(step.result.stderr or step.result.stdout).strip() or 'no output'}"
+def _find_failures(steps: Iterable[Step]) -> dict[str, str]:
+    """Describe each command that has failed, by its line."""
+    return {
+        action.line: f"{action.line!r} fails: {(step.result.stderr or step.result.stdout).strip() or 'no output'}"
         for step in steps
-        if step.result.exit and isinstance(step.input.action, RunAction)
-    ]
+        if step.result.exit and isinstance(action := step.input.action, RunAction)
+    }
 
 
 def _require_success(path: KeyPath, steps: Iterable[Step]) -> None:
-    if failures := _list_failures(steps):
-        raise TableError(path, failures[0])
+    for line, failure in _find_failures(steps).items():
+        raise TableError(path, failure, line)
 
 
 def _collect_names(worlds: Sequence[World]) -> dict[str, set[str]]:
@@ -130,8 +145,8 @@ def _collect_names(worlds: Sequence[World]) -> dict[str, set[str]]:
 
 
 def _verify_question(quiz: Question, before: Session) -> None:
-    with _locate_errors(("inputs",), quiz, before):
-        after = quiz.apply_inputs(before)
+    with _prefer_unknown_node(quiz, before):
+        after = apply_inputs(before, quiz.inputs, lambda _: ("inputs",))
     _require_success(("inputs",), after.history)
     question, names = quiz.question, _collect_names([before.world, after.world])
     subject = "resource" if question.kind == "downtime" else "primitive"
@@ -140,7 +155,8 @@ def _verify_question(quiz: Question, before: Session) -> None:
             raise TableError(("ask",), describe_unknown(kind, name, sorted(names[kind])))
     truth, choices = question.solve(after, before), quiz.list_choices(before)
     if not any(is_correct(choice, truth) for choice in choices):
-        raise TableError(("choices",), f"the correct answer {truth!r} is not among the choices: {', '.join(choices)}")
+        reason = f"the correct answer {truth!r} is not among the choices: {', '.join(choices)}"
+        raise TableError(("choices",), "\n".join([reason, *list_causes(after)]))
     for mistake in quiz.misconceptions:
         path = ("misconceptions", mistake.name, "answer")
         if mistake.answer not in choices:
@@ -150,8 +166,8 @@ def _verify_question(quiz: Question, before: Session) -> None:
 
 
 def _apply_answer(task: Task, start: Session, path: KeyPath, answer: Solution, tools: str) -> Session:
-    with _locate_errors(path, task, start):
-        return simulate(start, *task.parse_inputs(answer, tools, start.nodes), settle=False)
+    with _prefer_unknown_node(task, start), _locate_errors(path):
+        return apply_inputs(start, task.parse_inputs(answer, tools, start.nodes), lambda _: path)
 
 
 def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
@@ -165,7 +181,7 @@ def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
     try:
         validate_names(task.variant, _collect_names([start.world, *(step.world for step in steps)]))
     except TableError as error:  # A failed command may be the reason why a resource is missing.
-        raise TableError(error.path, "\n".join([error.reason, *_list_failures(steps)])) from None
+        raise TableError(error.path, "\n".join([error.reason, *_find_failures(steps).values()])) from None
     if task.incident:
         _require_success(("solution",), steps)
         _verify_incident(task.incident, task.variant, tools)
@@ -187,9 +203,12 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
         for (text, met), note in zip(result.goals, notes, strict=False)
         if not met
     ]
-    raise TableError(
-        path, "\n".join(["this solution does not meet these goals:", *unmet, *_list_failures(session.history)])
-    )
+    failures, causes = _find_failures(session.history), list_causes(session)
+    lines = ["this solution does not meet these goals:", *unmet, *failures.values(), *causes]
+    if not failures and (line := find_broken_line(task.setup, session)) is not None:
+        lines[0] = "a resource never starts in this cluster, so the solution does not meet these goals:"
+        raise TableError(("setup", "configure"), "\n".join(lines), line)
+    raise TableError(path, "\n".join(lines), next(iter(failures), ""))
 
 
 def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -> None:

@@ -17,6 +17,7 @@ from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.errors import check_name
 from hasim.i18n.display import display_text
 from hasim.replay.autosave_journal import has_same_start
+from hasim.replay.board_actions import resolve_input
 from hasim.replay.inputs import (
     CLOCK_KEY,
     JOINED_KEY,
@@ -33,6 +34,7 @@ from hasim.replay.inputs import (
 from hasim.replay.masking import mask_header
 from hasim.replay.scenarios import build_initial_world
 from hasim.replay.steps import Step, count_joined, find_last_group, merge_ticks, run_setup_steps, run_step
+from hasim.tools.equivalents.verbs import CRM
 from hasim.tools.runtime.shell_runner import CommandResult
 
 if TYPE_CHECKING:
@@ -489,7 +491,8 @@ class Replay:
         ----------
         action : mapping or action
             A line of a session file, such as ``{"wait": 30}``, or the ``input.action`` of a `Step`. Unknown keys are
-            stored and otherwise ignored.
+            stored and otherwise ignored. An action of the Board, such as ``{"kill": "httpd"}``, is recorded as the
+            command that performs it.
 
         Returns
         -------
@@ -509,7 +512,7 @@ class Replay:
         """
         data: Any = SessionInput(action).to_json() if isinstance(action, Action) else action
         data = dict(data) if isinstance(data, Mapping) else data  # `parse_input` rejects any other type.
-        session_input = parse_input(data, self.machines)
+        session_input = parse_input(resolve_input(data, self.world, self.tools or CRM), self.machines)
         if self._group_start is not None:
             session_input = session_input.with_joined(len(self._steps) > self._group_start)
         return self._append(self._run_input(session_input))

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
 from hasim.cluster import Simulation, World
+from hasim.replay.board_actions import INPUT_KEYS, find_board_action, resolve_input
 from hasim.replay.inputs import RunAction, SessionInput, SettleAction, parse_input
 from hasim.replay.serialization import ReplayT
 from hasim.replay.steps import Step, run_step
@@ -31,8 +32,9 @@ class Sandbox:
 
     def apply(self, *inputs: Mapping[str, Any]) -> bool:
         """Apply inputs in the format of a session file. Stop and return False as soon as a command fails."""
-        for data in inputs:
-            step = self._append(parse_input(dict(data), self.world.machines), self._observer)
+        for entry in inputs:
+            data = resolve_input(dict(entry), self.world)
+            step = self._append(parse_input(data, self.world.machines), self._observer)
             if "run" in data and step.result.exit:
                 return False
         return True
@@ -50,6 +52,16 @@ class Sandbox:
         self.world = step.world
         self.steps.append(step)
         return step
+
+
+def resolve_inputs(world: World, inputs: Sequence[Mapping[str, Any]], tools: str) -> list[dict[str, Any]]:
+    """Replace each Board action with the input that performs it, if the inputs are applied to `world` in order."""
+    resolved, sandbox = [], Sandbox(world)
+    for index, entry in enumerate(inputs, 1):
+        resolved.append(resolve_input(dict(entry), sandbox.world, tools))
+        if resolved[-1].keys() & INPUT_KEYS and any(map(find_board_action, inputs[index:])):
+            sandbox.apply(resolved[-1])
+    return resolved
 
 
 def hide_history(session: ReplayT, count: int) -> ReplayT:

@@ -12,6 +12,7 @@ from hasim.cluster.status.cluster_status import ClusterStatus, find_running, rea
 from hasim.core.errors import SessionError
 from hasim.i18n.display import truncate
 from hasim.linux.shell.tty import Tty
+from hasim.replay.board_actions import resolve_input
 from hasim.replay.inputs import FaultAction, RunAction, SessionInput, SettleAction, WaitAction, WriteAction, parse_input
 from hasim.tools.runtime.shell_runner import CommandResult, run_line, write_file
 from hasim.util.execution_budget import BudgetExceeded, limit_input, spend
@@ -221,7 +222,7 @@ def run_setup_steps(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]
         raise SessionError(f"{SETUP_KEY} must be a list of inputs")
     steps: list[Step] = []
     for session_input in inputs:
-        steps.append(run_step(world, parse_input(session_input, world.machines)))
+        steps.append(run_step(world, parse_input(resolve_input(session_input, world), world.machines)))
         world = steps[-1].world
         spend()
     return (*steps[:-1], replace(steps[-1], world=_clear_shell_histories(world))) if steps else ()

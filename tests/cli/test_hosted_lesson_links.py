@@ -40,6 +40,21 @@ def test_hub_link_pulls_repository_and_opens_lesson() -> None:
     assert [f"lab/tree/hasim/notebooks/{LESSON}"] == query["urlpath"]
 
 
+def test_own_lesson_is_pulled_into_the_binder_image(capsys: pytest.CaptureFixture[str]) -> None:
+    repository = "https://git.example.org/you/notebooks.git"
+    options = ["--content-repo", repository, "--lesson", "a b/week3.ipynb", "--content-branch", "2027/spring"]
+    assert 0 == main(["link", "--owner", "o", "--name", "n", "--hub", "https://hub.example.org", *options])
+    binder, hub = (urlsplit(line.split()[-1]) for line in capsys.readouterr().out.splitlines())
+    assert "/v2/gh/o/n/main" == binder.path
+    assert {"urlpath": [f"git-pull?{hub.query}"]} == parse_qs(binder.query)
+    assert parse_qs(hub.query) == {
+        "repo": [repository],
+        "targetPath": ["you-notebooks"],
+        "urlpath": ["lab/tree/you-notebooks/a%20b/week3.ipynb"],
+        "branch": ["2027/spring"],
+    }
+
+
 def test_lite_link_uses_github_pages_or_custom_site() -> None:
     assert {"path": [LESSON]} == parse_qs(urlsplit(build_launch_links("Some-One", "hasim", "main", LESSON).lite).query)
     assert urlsplit(build_launch_links("Some-One", "hasim", "main", LESSON).lite).netloc.startswith("some-one.")
@@ -92,7 +107,18 @@ def test_link_command_prints_one_line_per_service(capsys: pytest.CaptureFixture[
     assert 2 == len(capsys.readouterr().out.splitlines())
 
 
-@pytest.mark.parametrize("wrong", [["--lesson", "99"], ["--owner", "a b"], ["--hub", "x"], ["--colour", "red"]])
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        ["--lesson", "99"],
+        ["--owner", "a b"],
+        ["--hub", "x"],
+        ["--colour", "red"],
+        ["--lesson", "mine.ipynb"],
+        ["--content-repo", "you/lessons"],
+        ["--content-repo", "https://example.org/a", "--lesson", "mine.md"],
+    ],
+)
 def test_link_command_reports_invalid_argument(wrong: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     assert 64 == main(["link", "--owner", "o", "--name", "n", *wrong])
     output = capsys.readouterr()

@@ -137,14 +137,14 @@ def test_copy_has_its_own_ids_and_is_never_replaced(options: list[str]) -> None:
         ("```{run}\nls\n```", 1, "NODE"),
         ("```{run} node1\nls\n\n" + STEP, 1, "no closing"),
         ("```{run} node1\n:predikt: dc\nls\n```", 2, "did you mean 'predict'"),
-        ("Hi\n```{run} node1\n:predict: where htpd\nls\n```", 2, "httpd"),
-        ("Hi\n```{code-cell}\n1 / 0\n```", 2, "ZeroDivisionError"),
-        ("```{code-cell}\nfrom hasim.lab import switch_cluster\nswitch_cluster('three')\n```", 1, "cluster 'three'"),
+        ("Hi\n```{run} node1\n:predict: where htpd\nls\n```", 3, "httpd"),
+        ("Hi\n```{code-cell}\n1 / 0\n```", 3, "ZeroDivisionError"),
+        ("```{code-cell}\nfrom hasim.lab import switch_cluster\nswitch_cluster('three')\n```", 3, "cluster 'three'"),
         ("```{code-cell}\nsession = session.fork()\n```", 1, "switch_cluster"),
         ("```{code-cell}\nsession.wait(1)\n```\n```{code-cell}\nsession.undo()\n```", 4, "undoes"),
         ("```{lesson}\n\nlanguage = 1\n```", 3, "languages"),
-        ("Hi\n```{lesson}\nsetup.configure = 'primitve'\n```", 2, "primitve"),
-        ("Hi\n```{lesson}\nsetup.timezone = 'x'\n```", 2, "time zone"),
+        ("Hi\n```{lesson}\nsetup.configure = 'primitve'\n```", 3, "primitve"),
+        ("Hi\n```{lesson}\nsetup.timezone = 'x'\n```", 3, "time zone"),
         ("Hi\n:::{task} a\n:::", 2, "backticks"),
         ("(a)=\nx\n(a)=\ny", 4, "already in use"),
         ("Hi\n+++ ja\nやあ", 2, 'languages = ["en", "ja"]'),
@@ -170,7 +170,7 @@ def test_mistake_names_its_line_and_writes_nothing(text: str, line: int, reason:
 def test_build_runs_only_what_has_changed(capsys: Capture) -> None:
     text = "Hi\n```{run} node1\nlss\n```\n```{lesson}\nsetup.inputs = 'false'\n```\n" + DEMO
     assert build(text) == 0
-    assert re.findall(r":(\d): warning: '(\w+)' fails", capsys.readouterr().err) == [("5", "false"), ("2", "lss")]
+    assert re.findall(r":(\d): warning: '(\w+)' fails", capsys.readouterr().err) == [("6", "false"), ("3", "lss")]
     assert demo(SOURCE.stem).controller.lecture.scenes[0].note == "node1 loses power."
     before = read_cells()
     assert build("Title\n+++\n" + text, "--check") == 1

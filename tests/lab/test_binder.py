@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -14,10 +15,11 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from hasim.cli.hosted_lesson_links import build_launch_links
+from hasim.cli.hosted_lesson_links import build_content_links, build_launch_links
 from scripts import browser
 
 ROOT = Path(__file__).resolve().parents[2]
+CONTENT_REPOSITORY = "https://git.invalid/you/lessons"
 
 
 def read_pins() -> dict[str, str]:
@@ -82,9 +84,25 @@ def build_image_environment(prefix: Path, repository: Path) -> dict[str, str]:
     return environment
 
 
+def publish_lesson(folder: Path, environment: dict[str, str]) -> dict[str, str]:
+    """Commit a student copy, and return the variables that make Git find it at `CONTENT_REPOSITORY`."""
+    folder.mkdir()
+    for command in (
+        "hasim new week3.md",
+        "hasim build week3.md --student 'hand out'",
+        "git init",
+        "git add 'hand out'",
+        "git -c user.name=you -c user.email=you@example.org commit -m Add",
+    ):
+        subprocess.run(shlex.split(command), cwd=folder, env=environment, check=True, capture_output=True)
+    key = f"url.{folder.as_uri()}.insteadOf"
+    return {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": key, "GIT_CONFIG_VALUE_0": CONTENT_REPOSITORY}
+
+
 @pytest.mark.browser
 @pytest.mark.exhaustive
-def test_binder_link_opens_lesson_in_image_environment(page: Any, tmp_path: Path) -> None:
+@pytest.mark.parametrize("is_pulled", [False, True])
+def test_binder_link_opens_lesson_in_image_environment(is_pulled: bool, page: Any, tmp_path: Path) -> None:
     pytest.importorskip("repo2docker")
     pytest.importorskip("uv")
     home = tmp_path / "home"
@@ -93,17 +111,24 @@ def test_binder_link_opens_lesson_in_image_environment(page: Any, tmp_path: Path
     for name in ("LICENSE", "README.md", "hatch_build.py", "pyproject.toml"):
         shutil.copy(ROOT / name, home)
     environment = build_image_environment(tmp_path / "env", home) | {"HOME": str(home)}
+    links = build_launch_links("o", "n", "main", "en/01-failover.ipynb")
+    if is_pulled:
+        environment |= publish_lesson(tmp_path / "lessons", environment)
+        links = build_content_links("o", "n", "main", CONTENT_REPOSITORY, "hand out/week3.ipynb")
     port = browser.find_free_port()
     command = ["jupyterlab", f"--port={port}", "--IdentityProvider.token=secret", "--allow-root", "--no-browser"]
-    (path,) = parse_qs(urlsplit(build_launch_links("o", "n", "main", "en/01-failover.ipynb").binder).query)["urlpath"]
+    (path,) = parse_qs(urlsplit(links.binder).query)["urlpath"]
     with (tmp_path / "server.log").open("w") as log:
         server = subprocess.Popen(["python", "-m", *command], cwd=home, env=environment, stdout=log, stderr=log)
     try:
         browser.wait_for_server(f"http://127.0.0.1:{port}/api/status", server, tmp_path / "server.log")
-        page.goto(f"http://127.0.0.1:{port}/{path}?token=secret")
+        page.goto(f"http://127.0.0.1:{port}/{path}{'&' if is_pulled else '?'}token=secret")
+        if is_pulled:  # Only an installed lesson starts by itself.
+            page.get_by_role("button", name="Start", exact=True).click(timeout=180_000)
         page.wait_for_selector("[data-hasim-stage] .hasim-diagram", timeout=180_000)
         assert "node1" in page.inner_text(".hasim-client")
-        page.wait_for_selector(browser.PLOT, timeout=180_000)
+        if not is_pulled:
+            page.wait_for_selector(browser.PLOT, timeout=180_000)
     finally:
         server.terminate()
         server.wait(30)

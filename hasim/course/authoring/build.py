@@ -13,9 +13,11 @@ from hasim.course.authoring.compiler import COURSE_DEFAULTS, NAME_PATTERN, NAME_
 from hasim.course.authoring.notebook import LANGUAGE_KEY, format_notebook
 from hasim.course.authoring.source import Block, SourceError
 from hasim.course.authoring.stamps import check_stamps, write_stamps
+from hasim.course.authoring.student_copy import remove_solutions
 from hasim.course.checkpoints import RecordedCell, format_cells, parse_cells
 from hasim.course.demos import verify_demo
 from hasim.course.errors import ExerciseError
+from hasim.course.exercise import ExerciseSetup
 from hasim.course.incidents import INCIDENT_PREFIX
 from hasim.course.lessons import (
     COMPILED_FOLDER,
@@ -30,6 +32,7 @@ from hasim.course.notebooks import find_lessons_folder, find_sources_folder
 from hasim.course.registry import register_activities
 from hasim.course.revisions import update_archive
 from hasim.course.schema import compile_activity
+from hasim.course.setup_errors import create_session, find_broken_line, list_causes
 from hasim.course.verification import verify_activity
 from hasim.host_files import read_text
 from hasim.replay.inputs import RunAction
@@ -63,7 +66,7 @@ class Build:
         is_builtin = self._target.parent == COMPILED_FOLDER
         archive = update_archive(self._previous, self._compiled["activities"], is_draft=is_builtin)
         compiled = self._compiled | {"revisions": archive}
-        return {self._target: json.dumps(compiled, ensure_ascii=False, indent=1) + "\n"}
+        return {self._target: _format_compiled(compiled)}
 
     def simulate(self, recorder: Recorder, report: Reporter) -> dict[Path, str]:
         """Verify the parts that have changed, and return the new checkpoint files."""
@@ -154,6 +157,7 @@ class LessonBuild(Build):
         """Run the lesson, verify each step on the cluster that the learner gets, and return the checkpoint file."""
         source, cells = self._source, self._list_code_cells(tools)
         recorded, session = [], None
+        self._verify_setups(tools, report)
         with closing(recorder(self.lesson, Edition(self.lesson.languages[0], tools), _list_sources(cells))) as results:
             for block in (cell.block for cell in cells):
                 with block.locate_errors():
@@ -163,11 +167,34 @@ class LessonBuild(Build):
                 recorded.append(result)
                 if block.kind in ("lesson", "run") and self.lesson.folder:  # Tests check the built-in lessons' output.
                     start = len(session.history) - len(result.inputs)
-                    for failure in _describe_failures(
-                        session.setup_steps if result.header else session.history[start:]
-                    ):
-                        report(f"{self.path}:{block.line}: warning: {failure}")
+                    steps = session.setup_steps if result.header else session.history[start:]
+                    for line, failure in _describe_failures(steps):
+                        number = block.find_line(("setup", "inputs") if result.header else (), line)
+                        report(f"{self.path}:{number}: warning: {failure}")
         return format_cells(recorded)
+
+    def _verify_setups(self, tools: str, report: Reporter) -> None:
+        """Locate the errors in the lesson's clusters, and warn if the first one cannot start its resources."""
+        block, setup = self._source.settings_block, self.lesson.setups[tools]
+        with block.locate_errors():
+            session = create_session(setup, ("setup",))
+            for name, table in self.lesson.clusters.items():
+                create_session(ExerciseSetup.from_table(table), ("clusters", name))
+        if self.lesson.folder and (line := find_broken_line(setup, session)) is not None:
+            report(f"{self.path}:{block.find_line(('setup', 'configure'), line)}: warning: a resource never starts")
+            for cause in list_causes(session):
+                report(cause)
+
+    def render_student_copy(self, files: Mapping[Path, str], folder: Path) -> dict[Path, str]:
+        """Return the files to hand out in `folder`. `files` has the results of `render` and `simulate`."""
+        lesson = self.lesson
+        paths = [*map(self._get_notebook_path, lesson.editions), *map(lesson.get_checkpoints_path, lesson.setups)]
+        copies = {folder / path.name: files.get(path) or read_text(str(path)) for path in paths}
+        return copies | {folder / self._target.name: _format_compiled(remove_solutions(self._compiled))}
+
+
+def _format_compiled(compiled: Mapping[str, Any]) -> str:
+    return json.dumps(compiled, ensure_ascii=False, indent=1) + "\n"
 
 
 def _read_reference_page(name: str) -> str:
@@ -175,12 +202,12 @@ def _read_reference_page(name: str) -> str:
     return (Path(__file__).parents[3] / "docs" / "reference" / f"{name}.md").read_text(encoding="utf-8")
 
 
-def _describe_failures(steps: Iterable[Step]) -> Iterator[str]:
-    """Describe the failed commands. They are not errors, because a lesson may intend them."""
+def _describe_failures(steps: Iterable[Step]) -> Iterator[tuple[str, str]]:
+    """Yield the failed commands with descriptions. They are not errors, because a lesson may intend them."""
     for step in steps:
         if isinstance(action := step.input.action, RunAction) and step.result.exit:
             reason = step.result.stderr.strip().partition("\n")[0] or f"exit status {step.result.exit}"
-            yield f"{action.line!r} fails on {action.node}: {reason}"
+            yield action.line, f"{action.line!r} fails on {action.node}: {reason}"
 
 
 def list_course(builds: Iterable[Build]) -> list[Lesson]:

@@ -28,7 +28,7 @@ from hasim.course.errors import describe_unknown
 from hasim.course.incidents import INCIDENT_PREFIX
 from hasim.course.lessons import CELL_FUNCTIONS, COMPILED_FORMAT, Edition, Lesson
 from hasim.course.registry import STEP_SUFFIX, expand_id, get_table, list_tables
-from hasim.course.schema import compile_activity, describe_demo, describe_lesson, validate_table
+from hasim.course.schema import STRING, compile_activity, describe_demo, describe_lesson, describe_table, validate_table
 from hasim.course.variants import TOOLS, resolve_tools
 from hasim.tools.equivalents.verbs import CRM
 
@@ -200,8 +200,15 @@ class LessonSource:
         if block.kind in ACTIVITY_KINDS:
             return self._format_call(block)
         if block.kind == "fault":
-            arguments = (f", {key}={json.dumps(value, default=str)}" for key, value in block.parse_table().items())
-            code = f'board.fault("{block.argument}"{"".join(arguments)})'
+            arguments = [f"{key}={json.dumps(value, default=str)}" for key, value in block.parse_table().items()]
+            if block.argument == "kill":
+                with block.locate_errors():
+                    validate_table(
+                        block.parse_table(), describe_table({"resource": STRING, "node": STRING}, "resource")
+                    )
+                code = f"board.kill({', '.join(arguments)})"
+            else:
+                code = f"board.fault({', '.join([json.dumps(block.argument), *arguments])})"
         elif block.kind == "code-cell":
             code = block.body
         else:

@@ -18,8 +18,8 @@ from markdown_it.token import Token
 from mdit_py_plugins.myst_blocks import myst_block_plugin
 
 from hasim.cib import CibError, Unsupported
-from hasim.course.authoring.toml_lines import find_line_index
-from hasim.course.errors import TableError, describe_unknown
+from hasim.course.authoring.toml_lines import find_line_index, find_text_index
+from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.variants import TOOLS
 from hasim.i18n import LANGUAGES
 
@@ -39,6 +39,7 @@ DIRECTIVES: Final = {
 """The usage of each directive's argument, its pattern, and the directive's options."""
 _DIRECTIVE = re.compile(r"\s*\{([^}]*)\}(.*)")
 _OPTION = re.compile(r":([\w-]+):(.*)")
+_QUOTED_NAME = re.compile(r"(?<!\w)'([^'\n]+)'")
 _SPAN = re.compile(r"(?:(`[^`\n]+`)|\[((?:[^\[\]]|\[[^\[\]]*\])*)\])\{\.(crm|pcs)\}")
 
 
@@ -92,8 +93,21 @@ class Block:
         try:
             yield
         except (ValueError, CibError, Unsupported) as error:
-            index = find_line_index(self.body, (*prefix, *(error.path if isinstance(error, TableError) else ())))
-            raise SourceError(self.line if index is None else self.body_line + index, error, self.file) from None
+            path, quote = (error.path, error.quote) if isinstance(error, TableError) else ((), "")
+            name = match[1] if (match := _QUOTED_NAME.search(str(error))) else ""
+            raise SourceError(self.find_line((*prefix, *path), quote, name), error, self.file) from None
+
+    def find_line(self, path: KeyPath = (), quote: str = "", name: str = "") -> int:
+        """Return the number of the line at a key path that resembles `quote` or has `name`, or else the first line."""
+        if quote.startswith("%%predict"):
+            return self.line + 1
+        if path:
+            index = find_line_index(self.body, path, quote, name)
+        elif self.kind == "code-cell":
+            index = find_text_index(self.body.split("\n"), quote, name)
+        else:  # The recorded code of the other cells is generated.
+            index = find_text_index(self.body.split("\n"), quote * (self.kind == "run"), name * (self.kind == "fault"))
+        return self.line if index is None else self.body_line + index
 
 
 @dataclass(slots=True)

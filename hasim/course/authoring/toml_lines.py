@@ -6,12 +6,15 @@ import re
 import tomllib
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from itertools import takewhile
+from contextlib import suppress
+from difflib import SequenceMatcher
+from itertools import product, takewhile
 from typing import Any, NamedTuple
 
 from hasim.course.errors import KeyPath
 
 _KEY = re.compile(r"""(?:"(?:\\.|[^"\\])*"|'[^']*'|[^="'])+""")
+_MAX_OPEN_BRACKETS = 4
 
 
 class Statement(NamedTuple):
@@ -59,8 +62,14 @@ def _list_keys(value: Any) -> KeyPath:
     return key, *_list_keys(item)
 
 
-def find_line_index(document: str, path: Sequence[str | int]) -> int | None:
-    """Return the index of the line that is closest to a key path, or None if even the first key is absent."""
+def find_line_index(document: str, path: Sequence[str | int], quote: str = "", name: str = "") -> int | None:
+    r"""Return the index of the line that is closest to a key path, or None if even the first key is absent.
+
+    Within a value of several lines, this is the line that most resembles `quote`, or else the first that has `name`.
+
+    >>> find_line_index("a = [\n1,\n2,\n]", ("a", 1)), find_line_index("a = '''\nls\npwd'''", ("a",), "pwd")
+    (2, 2)
+    """
 
     def count_shared_keys(statement: Statement) -> int:
         # A single table can stand for an array of one.
@@ -68,4 +77,41 @@ def find_line_index(document: str, path: Sequence[str | int]) -> int | None:
         return len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
 
     closest = max(split_statements(document), key=count_shared_keys, default=Statement(0, ""))
-    return closest.line_index if count_shared_keys(closest) else None
+    if not count_shared_keys(closest):
+        return None
+    lines = closest.text.split("\n")
+    start = _find_item(lines, path[len(closest.path) :]) if closest.key and lines[1:] else 0
+    return closest.line_index + start + (find_text_index(lines[start:], quote, name) or 0)
+
+
+def find_text_index(lines: Sequence[str], quote: str = "", name: str = "") -> int | None:
+    """Return the index of the line that most resembles `quote`, or else of the first that has the word `name`."""
+    if quote:
+        ratios = [SequenceMatcher(None, quote.strip(), line.strip(" \"',{}")).ratio() for line in lines]
+        return ratios.index(max(ratios))
+    pattern = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
+    return next((index for index, line in enumerate(lines) if name and pattern.search(line)), None)
+
+
+def _find_item(lines: Sequence[str], path: Sequence[str | int]) -> int:
+    """Return the index of the line of an assignment on which the item at `path` in its value begins."""
+    depths = []
+    for count in range(1, len(lines) + 1):
+        text = _KEY.sub("value ", "\n".join(lines[:count]), count=1)
+        value, depth = _parse_incomplete(text), 0
+        with suppress(LookupError, TypeError):
+            for key in path:
+                if isinstance(value, str):
+                    break
+                value, depth = value[key], depth + 1
+        depths.append(depth)
+    return depths.index(max(depths))
+
+
+def _parse_incomplete(text: str) -> Any:
+    """Return the value of an assignment whose strings and brackets may still be open, or None."""
+    for count in range(_MAX_OPEN_BRACKETS + 1):
+        for closing in product(("", '"""', "'''"), *["]}"] * count):
+            with suppress(tomllib.TOMLDecodeError):
+                return tomllib.loads(f"{text}\n{''.join(closing)}")["value"]
+    return None

@@ -5,7 +5,8 @@ from __future__ import annotations
 from os import PathLike
 from pathlib import Path
 
-from hasim.course.lessons import COMPILED_SUFFIX, read_compiled
+from hasim.course.errors import ExerciseError
+from hasim.course.lessons import COMPILED_SUFFIX, STUDENT_COPY_KEY, read_compiled
 from hasim.course.variants import Table
 
 
@@ -17,4 +18,7 @@ def find_compiled_file(path: str | PathLike[str]) -> Path:
 
 def load_exercise_file(path: str | PathLike[str]) -> Table:
     """Read the last build of a lesson. Raise OSError or ExerciseError."""
-    return read_compiled(find_compiled_file(path))
+    compiled = read_compiled(find_compiled_file(path))
+    if compiled.get(STUDENT_COPY_KEY):
+        raise ExerciseError("this is a student copy; grade with the lesson from which you built it")
+    return compiled

@@ -36,6 +36,7 @@ from hasim.lab.widgets.card import (
 )
 from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
 from hasim.replay.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
+from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session
 
 ActivityT = TypeVar("ActivityT", bound=Activity)
@@ -339,12 +340,15 @@ class ExercisePanel:
             return self.exercise.list_solution(self.board.controller.tools, self.session.nodes)
         return ()
 
+    def _resolve_solution(self) -> Inputs:
+        return tuple(resolve_inputs(self.session.initial_world, self._list_solution(), self.board.controller.tools))
+
     def show_solution(self) -> None:
         """Play the sample solution on a copy of the initial cluster. The gradebook reports that it was shown."""
         self.leave_trial()
         self._record_help(SOLUTION_KEY, True)
         self._log_attempt(solved=False)
-        start, inputs = self.session.fork(), self._list_solution()
+        start, inputs = self.session.fork(), self._resolve_solution()
         start.reset()
         del start.header["exercise"]  # The copy is neither saved nor graded.
         self._open_trial(start.fork(), inputs, translate("exercise.showing", self.lang))
@@ -473,6 +477,7 @@ class ExercisePanel:
         attempt = next(filter(None, attempts), "") if self.is_graded else ""
         is_assisted = self.is_graded and SOLUTION_KEY in self.session.header.get(ATTEMPT_KEY, {})
         keys = ["exercise.passed"] * bool(attempt) + ["exercise.assisted"] * is_assisted
+        keys += ["exercise.student_copy"] * (bool(result) and not exercise.has_solution)
         notes = "".join(map(render_note, [*(translate(key, lang) for key in keys), remark]))
         self.card.show(
             "done" if result else "open",

@@ -32,7 +32,7 @@ from hasim.lab.widgets.card import (
     render_note,
 )
 from hasim.replay.autosave_journal import ATTEMPT_KEY
-from hasim.replay.inputs import SOLUTION_KEY, parse_input
+from hasim.replay.inputs import SOLUTION_KEY
 
 MAX_EVIDENCE_LINES: Final = 5
 
@@ -161,7 +161,7 @@ class IncidentPanel(ExercisePanel):
             was_helped = self.was_helped
             self.hint_count += 1
             self._record_help("hints", self.hint_count)
-            if self.hint_count == len(self._incident.hint_stages):
+            if self._incident.hint_stages[self.hint_count - 1] == "fix":
                 self._record_help(SOLUTION_KEY, True)
             if self.was_helped and not was_helped:
                 self._log_attempt(solved=False)
@@ -179,7 +179,10 @@ class IncidentPanel(ExercisePanel):
 
     def replay_next_step(self) -> None:
         """Apply the next command or fault of the incident's history, and the waits around it."""
-        start, inputs = self._find_replay_position(), self.exercise.setup.inputs
+        start, inputs = (
+            self._find_replay_position(),
+            [step.input.to_json() for step in self._incident.start.setup_steps],
+        )
         if len(self.session.history) > (count := start - self._incident.history_index):
             # Discard the commands that the learner has typed since the last step.
             self.board.controller.seek(count, is_logged=False)
@@ -192,8 +195,8 @@ class IncidentPanel(ExercisePanel):
     def _find_replay_position(self) -> int:
         """Return the index of the first setup input that has not been replayed."""
         position = self._incident.history_index
-        for step, entry in zip(self.session.history, self.exercise.setup.inputs[position:], strict=False):
-            if step.input.action != parse_input(dict(entry), self.session.machines).action:
+        for step, original in zip(self.session.history, self._incident.start.setup_steps[position:], strict=False):
+            if step.input.action != original.input.action:
                 break
             position += 1
         return position
@@ -236,7 +239,7 @@ class IncidentPanel(ExercisePanel):
     def _format_hint(self, stage: str) -> str:
         text = f"**{translate(f'incident.hint.{stage}', self.lang)}**: {self._incident.format_hint(stage, self.lang)}"
         if stage == "fix":
-            text += f"\n\n```\n{format_inputs(self._list_solution(), self.lang)}\n```"
+            text += f"\n\n```\n{format_inputs(self._resolve_solution(), self.lang)}\n```"
         return text
 
     def _format_debrief(self) -> str:
@@ -256,7 +259,7 @@ class IncidentPanel(ExercisePanel):
             translate("incident.debrief", lang),
             self._format_hint("cause") if "cause" in self._incident.hint_stages else "",
             translate("incident.debrief.evidence", lang, evidence="\n".join(lines)) if lines else "",
-            self._format_hint("fix"),
+            self._format_hint("fix") if "fix" in self._incident.hint_stages else "",
             translate("incident.debrief.downtime", lang, seconds=seconds),
             translate("incident.debrief.lesson", lang, lesson=link) if link else "",
         ]

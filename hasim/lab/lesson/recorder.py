@@ -6,6 +6,7 @@ import atexit
 import os
 import re
 import sys
+import traceback
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import chdir, contextmanager
 from typing import Any
@@ -18,14 +19,15 @@ from IPython.utils.capture import capture_output
 from traitlets.config import Config
 
 from hasim.course.checkpoints import RecordedCell
-from hasim.course.errors import ExerciseError
+from hasim.course.errors import ExerciseError, TableError
 from hasim.course.lessons import Edition, Lesson
 from hasim.course.notebooks import OPEN_NOTEBOOK
 from hasim.course.registry import isolate_registry, register_activities
+from hasim.course.setup_errors import list_causes
 from hasim.lab import kernel
 from hasim.lab.lesson.course import open_lesson
 from hasim.lab.magics.predict import check_names, parse_question
-from hasim.session import Session, SessionError
+from hasim.session import Session, SessionError, VerbError
 
 
 class RecordingError(ExerciseError):
@@ -96,14 +98,27 @@ def _record_opening(cell_id: str, source: str, session: Session, title: str) -> 
 
 
 def _run_cell(shell: Any, source: str, session: Session) -> None:
-    try:
-        # The magic would only print the errors of the code below it.
-        if question := re.match(r"\s*%%predict(.*)\n", source):
-            source = source[question.end() :]
+    # The magic would only print the errors of the code below it.
+    if question := re.match(r"\s*%%predict(.*)\n", source):
+        source = source[question.end() :]
+        try:
             check_names(parse_question(question[1], session.lang), session, source)
+        except (ValueError, UsageError) as error:
+            raise TableError((), str(error).replace("%%predict", ":predict:"), question[0].strip()) from error
+    try:
         with capture_output():
             shell.run_cell(source, silent=True).raise_error()
-    except (ExerciseError, SessionError, UsageError) as error:
-        raise RecordingError(str(error).replace("%%predict", ":predict:")) from error
     except Exception as error:
-        raise RecordingError(f"this cell raises {type(error).__name__}: {error}") from error
+        is_explained = isinstance(error, ExerciseError | SessionError | UsageError)
+        reason = str(error) if is_explained else f"this cell raises {type(error).__name__}: {error}"
+        causes = list_causes(session) if isinstance(error, VerbError) else []
+        quote = "" if source.startswith("%%") else _find_failed_line(error)
+        raise TableError((), "\n".join([reason, *causes]), quote) from error
+
+
+def _find_failed_line(error: Exception) -> str:
+    """Return the line of the cell that raised an error."""
+    if isinstance(error, SyntaxError):
+        return error.text or ""
+    frames = traceback.extract_tb(error.__traceback__)
+    return next((frame.line or "" for frame in frames if frame.name == "<module>"), "")

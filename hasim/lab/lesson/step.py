@@ -40,6 +40,7 @@ from hasim.lab.widgets.card import (
 )
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.autosave_journal import has_same_start
+from hasim.replay.board_actions import resolve_input
 from hasim.replay.inputs import ECHO_KEY, SOLUTION_KEY, RunAction
 from hasim.replay.sandbox import hide_history, simulate
 from hasim.replay.steps import Step
@@ -105,7 +106,7 @@ def your_turn(name: str) -> None:
 
 def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
     """Apply an input of a solution as if the learner had, and return its transcript."""
-    lang = controller.lang
+    lang, data = controller.lang, resolve_input(data, controller.session.world)
     if "run" in data:
         action = UserAction(data | {ECHO_KEY: True})
     elif "write" in data:
@@ -256,7 +257,10 @@ class StepPanel:
         A project keeps the work on the current step too.
         """
         start = self._controller.session.fork() if self._lesson.is_project else self._start
-        if not self._step.evaluate_since(simulate(start, *self._solution), len(start.history)).done:
+        fits = False
+        with suppress(SessionError):  # A Board action can be impossible on the learner's cluster.
+            fits = bool(self._step.evaluate_since(simulate(start, *self._solution), len(start.history)))
+        if not fits:
             start = self._get_checkpoint() or self._start
         metadata = {SOLUTION_KEY: True} if self._lesson.is_project else {}
         self._is_solving = True  # The goals may be met before the last command.

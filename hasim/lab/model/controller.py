@@ -20,6 +20,7 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
+from hasim.replay.board_actions import FREEZE_SBD_COMMAND
 from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
 from hasim.session import CommandResult, Session, SessionError
 
@@ -102,7 +103,7 @@ class BoardController(ObservableBoardState):
 
     def freeze_sbd(self, node: str) -> None:
         """Stop sbd with SIGSTOP so that the watchdog expires. systemd would restart a killed sbd."""
-        self._apply(lambda: self.session.run(node, "pkill -STOP sbd"))
+        self._apply(lambda: self.session.run(node, FREEZE_SBD_COMMAND))
 
     def power(self, node: str, on: bool) -> None:
         """Call `Session.power` and show the result."""

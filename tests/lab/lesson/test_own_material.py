@@ -32,6 +32,8 @@ def test_incident_needs_no_hints_or_evidence() -> None:
         define_activity("mine/down", title="Down", text="Help!", trigger=trigger, solution=solution), lang="en"
     )
     panel.card.click("next_hint")
+    assert "crm resource start" not in panel.card.html
+    panel.show_hint()
     assert "crm resource start" in panel.card.html
     assert panel.was_helped
     TaskAttempt(panel.exercise, panel.session).solve()

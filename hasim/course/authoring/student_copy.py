@@ -1,0 +1,38 @@
+"""Remove the solutions from a compiled lesson."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from hasim.course.activity import classify_table
+from hasim.course.lessons import STUDENT_COPY_KEY
+from hasim.course.variants import Table
+
+_SOLUTION_KEYS: Final = ("solution", "alternatives", "wrong", "evidence", "symptom", "causes")
+
+
+def remove_solutions(compiled: Table) -> dict[str, Any]:
+    """Return a compiled lesson without the solutions of its graded tasks, its demos, and its earlier revisions.
+
+    A step keeps its solution, because the rest of the lesson continues from it if the learner skips the step.
+    """
+    activities = {
+        name: table if classify_table(table) == "step" else _remove_solution(table)
+        for name, table in compiled["activities"].items()
+    }
+    return {**compiled, "activities": activities, "demos": {}, "revisions": {}, STUDENT_COPY_KEY: True}
+
+
+def _remove_solution(table: Table) -> dict[str, Any]:
+    kept = _omit_keys(table, *_SOLUTION_KEYS)
+    if "hints" in kept:
+        kept["hints"] = _omit_keys(kept["hints"], "fix")
+    if "misconceptions" in kept:
+        kept["misconceptions"] = {name: _omit_keys(each, "example") for name, each in kept["misconceptions"].items()}
+    if "one_of" in kept:
+        kept["one_of"] = {name: _remove_solution(each) for name, each in kept["one_of"].items()}
+    return kept
+
+
+def _omit_keys(table: Table, *keys: str) -> dict[str, Any]:
+    return {key: value for key, value in table.items() if key not in keys}

@@ -1,0 +1,112 @@
+"""Find the part of a setup that causes an error, and the reasons why a cluster is not as its author expects."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
+from difflib import get_close_matches
+from typing import Any, Final
+
+from hasim.cib import CibError
+from hasim.cluster.status.records import OperationResultRecord
+from hasim.core.errors import VerbError
+from hasim.course.errors import KeyPath, TableError, describe_unknown
+from hasim.course.exercise import ExerciseSetup
+from hasim.session import Session
+
+MAX_CAUSES: Final = 3
+
+
+def list_causes(session: Session) -> list[str]:
+    """Return what `Session.diagnose` and `Session.why` know about the problems of a cluster."""
+    findings = session.diagnose(lang="en")
+    if not findings and session.view() is not None:
+        findings = [session.why(name, lang="en") for name, nodes in session.running().items() if not nodes]
+    return list(dict.fromkeys(f"Diagnosis: {finding.cause}" for finding in findings))[:MAX_CAUSES]
+
+
+def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
+    """Return the line of ``configure`` because of which a resource fails to start or nothing runs, or "" if unknown.
+
+    Return None if neither is the case. A resource that runs in one of the `later` sessions does not count.
+    """
+    if "configure" not in setup.settings:
+        return None
+    start = replace(setup, inputs=({"settle": True},)).create_session()
+    placements = [session.running() for session in (start, *later)]
+    stopped = [name for name in placements[0] if not any(each.get(name) for each in placements)]
+    lines = [line.strip() for line in setup.settings["configure"].split("\n")]
+    for record in start.initial_world.setup_transitions:
+        if isinstance(record, OperationResultRecord) and record.failed and record.resource in stopped:
+            return next((line for line in lines if line.startswith(f"primitive {record.resource} ")), "")
+    if not stopped or len(stopped) < len(placements[0]):
+        return None
+    settings = set(re.findall(r"[\w-]+=[\w-]+", " ".join(list_causes(start))))
+    return next((line for line in lines if settings.intersection(line.split())), "")
+
+
+def quote_input(entry: Mapping[str, Any]) -> str:
+    """Return an input approximately as its author wrote it."""
+    return entry.get("run") or ", ".join(f'{key} = "{value}"' for key, value in entry.items() if key != "tools")
+
+
+def apply_inputs(session: Session, inputs: Iterable[Mapping[str, Any]], locate: Callable[[int], KeyPath]) -> Session:
+    """Apply inputs to a fork. An impossible one raises TableError at the path that `locate` gives for its index."""
+    session = session.fork()
+    for index, entry in enumerate(inputs):
+        try:
+            session.apply(entry)
+        except (ValueError, CibError) as error:
+            causes = list_causes(session) if isinstance(error, VerbError) else []
+            raise TableError(locate(index), "\n".join([str(error), *causes]), quote_input(entry)) from error
+    return session
+
+
+def create_session(setup: ExerciseSetup, path: KeyPath, locate: Callable[[int], KeyPath] | None = None) -> Session:
+    """Create the session of the setup at `path`, or raise TableError at the setting or the input that prevents it."""
+    _check_operation_names(setup.settings.get("configure", ""), (*path, "configure"))
+    try:
+        return setup.create_session()
+    except (ValueError, CibError) as error:
+        reason = str(error)
+    if _try_settings(setup, setup.settings):
+        raise _locate_setting(setup, path, reason)
+    try:
+        apply_inputs(replace(setup, inputs=()).create_session(), setup.inputs, locate or (lambda _: (*path, "inputs")))
+    except TableError as error:
+        if isinstance(error.__cause__, VerbError) and (line := find_broken_line(setup)) is not None:
+            raise TableError((*path, "configure"), f"{error.quote} fails: {error.reason}", line) from None
+        raise
+    raise TableError(path, reason)
+
+
+def _check_operation_names(configuration: str, path: KeyPath) -> None:
+    """Reject a misspelled monitor, which Pacemaker accepts and then answers with endless restarts."""
+    for match in re.finditer(r"(?m)^[^#\n]*?\bop (?!monitor\b)([\w-]+).*", configuration):
+        if get_close_matches(match[1].lower(), ["monitor"]):
+            raise TableError(path, describe_unknown("operation", match[1], ["monitor"]), match[0])
+
+
+def _try_settings(setup: ExerciseSetup, settings: Mapping[str, Any]) -> str:
+    """Return the error that the settings cause, or ""."""
+    try:
+        replace(setup, inputs=(), settings=settings).create_session()
+    except (ValueError, CibError) as error:
+        return str(error)
+    return ""
+
+
+def _locate_setting(setup: ExerciseSetup, path: KeyPath, reason: str) -> TableError:
+    """Blame the setting without which the error disappears, and the first of its lines that brings the error back."""
+    settings = dict(setup.settings)
+    errors = {key: _try_settings(setup, {k: v for k, v in settings.items() if k != key}) for key in settings}
+    suspects = sorted((key for key in settings if errors[key] != reason), key=lambda key: bool(errors[key]))
+    if not suspects:
+        return TableError(path, reason)
+    key, first = suspects[0], reason.partition("; ")[0]
+    lines = settings[key].split("\n") if key == "configure" else []
+    for count, line in enumerate(lines, 1):
+        if line.strip() and first in _try_settings(setup, settings | {key: "\n".join(lines[:count]).rstrip("\\ ")}):
+            return TableError((*path, key), reason, line)
+    return TableError((*path, key), reason)

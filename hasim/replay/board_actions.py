@@ -1,0 +1,116 @@
+"""The actions of the Board, such as ``{"kill": "db"}``, as the commands and faults that a session records."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from hasim.cluster import World
+from hasim.cluster.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
+from hasim.core.errors import SessionError, VerbError, check_name
+from hasim.core.resource import Resource
+from hasim.i18n import translate
+from hasim.replay.admin_node import read_resources, require_admin_node
+from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
+
+BOARD_ACTIONS: Final = {
+    "kill": ("node",),
+    "cleanup": ("node",),
+    "move": ("node", "force"),
+    "unmove": (),
+    "standby": (),
+    "online": (),
+    "power": ("on",),
+    "freeze_sbd": (),
+}
+"""The key of each action, whose value is a resource or a node, and the keys of its other arguments."""
+INPUT_KEYS: Final = frozenset({"run", "write", "wait", "settle", "fault"})
+FREEZE_SBD_COMMAND: Final = "pkill -STOP sbd"
+
+
+def get_resource(world: World, name: str, lang: str) -> Resource:
+    """Return a resource by its id. Raises UnknownNameError."""
+    resources = read_resources(world)
+    check_name("resource", name, resources, lang)
+    return resources[name]
+
+
+def get_movable(world: World, name: str, lang: str) -> Resource:
+    """Return the bundle or the clone that contains a resource, or else the resource."""
+    resource = get_resource(world, name, lang)
+    return resource.bundle or resource.in_clone or resource
+
+
+def choose_move_verb(resource: Resource, force: bool) -> str:
+    """Return the name of the verb that moves a resource or, for a promotable clone, its promoted role."""
+    return f"{'promotable' if resource.promotable else 'resource'}.{'force' if force else 'move'}"
+
+
+def list_kill_targets(world: World, resource: str, node: str | None, lang: str) -> list[RunningPrimitive]:
+    """Return the running primitives of a resource, optionally on one node. Raises VerbError if there are none."""
+    selected = get_resource(world, resource, lang)
+    targets = list(find_kill_targets(world, selected))
+    if node is not None:
+        check_name("node", node, world.machines, lang)
+        carrier = world.network.get_carrier
+        targets = [each for each in targets if each.node == node or (selected.bundle and carrier(each.node) == node)]
+    if not targets:
+        key = "not_running" if node is None else "not_running_on"
+        if {leaf.is_fence_device for leaf in selected.leaves()} == {True}:
+            key = "fence_device"
+        raise VerbError(translate(f"session.{key}", lang, resource=resource, node=node))
+    return targets
+
+
+def build_admin_command(world: World, verb: str, tools: str, lang: str, **arguments: str) -> tuple[str, str]:
+    """Return the node and the command for a verb. It uses the low-level tools if the shell is not installed."""
+    check_name("tools", tools, (CRM, PCS, LOW), lang)
+    node = require_admin_node(world, lang)
+    is_installed = any(world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
+    return node, get_verb(verb).format(tools if is_installed else LOW, arguments, str(world.dialect))
+
+
+def find_board_action(data: object) -> str:
+    """Return the key of the Board action in an input, or "" if it is an ordinary input."""
+    if not isinstance(data, Mapping) or data.keys() & INPUT_KEYS:
+        return ""
+    return next((key for key in BOARD_ACTIONS if key in data), "")
+
+
+def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
+    """Convert a Board action to the one input that performs it on `world`. Return any other input unchanged.
+
+    The input's own ``tools`` key overrides `tools`. Raises SessionError if the action is not possible.
+    """
+    if not (action := find_board_action(data)):
+        return data
+    if not all(isinstance(data.get(key, ""), str) for key in (action, "node", "tools")):
+        raise SessionError(f'"{action}", "node", and "tools" must be strings')
+    metadata = {key: value for key, value in data.items() if key not in (action, "tools", *BOARD_ACTIONS[action])}
+    if action == "power":
+        if not isinstance(data.get("on"), bool):
+            raise SessionError('"power" needs "on", which is true or false')
+        return {"fault": "power-on" if data["on"] else "power-off", "node": data[action], **metadata}
+    node, line = _build_command(world, action, data, data.get("tools", tools))
+    return {"at": node, "run": line, **metadata}
+
+
+def _build_command(world: World, action: str, data: Mapping[str, Any], tools: str) -> tuple[str, str]:
+    name, node = data[action], data.get("node")
+    if action == "kill":
+        commands = [build_kill_command(world, target) for target in list_kill_targets(world, name, node, "en")]
+        if len(places := sorted({place for place, _ in commands})) > 1:
+            raise VerbError(f'{name} runs on {", ".join(places)}; choose one with "node"')
+        return places[0], "; ".join(line for _, line in commands)
+    if action in ("standby", "online", "freeze_sbd"):
+        check_name("node", name, world.machines, "en")
+        if action == "freeze_sbd":
+            return name, FREEZE_SBD_COMMAND
+        return build_admin_command(world, f"node.{action}", tools, "en", target=name)
+    movable = get_movable(world, name, "en")
+    if node is not None or action == "move":
+        check_name("node", node, world.machines, "en")
+    if action == "cleanup":
+        return build_admin_command(world, "resource.cleanup", tools, "en", target=name, node=node or "")
+    verb = choose_move_verb(movable, bool(data.get("force"))) if action == "move" else "resource.clear"
+    return build_admin_command(world, verb, tools, "en", target=movable.id, node=node or "")
