@@ -8,7 +8,7 @@ from typing import Any
 
 from hasim.course.errors import ExerciseError, TableError
 from hasim.course.exercise import ExerciseSetup
-from hasim.course.setup_errors import create_session
+from hasim.course.setup_errors import create_session, quote_input
 from hasim.course.solutions import parse_script
 from hasim.course.variants import resolve_tools
 from hasim.replay.sandbox import resolve_inputs
@@ -44,16 +44,28 @@ def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
                 for row in _list_rows(scene, session.nodes):
                     _verify_row(row, session)
             except (ExerciseError, SessionError) as error:
-                raise TableError(("inputs",) if scene is version else ("scenes", index), str(error)) from None
+                path = () if scene is version else ("scenes", index)
+                if isinstance(error, TableError):
+                    raise TableError((*path, *error.path), error.reason, error.quote) from None
+                raise TableError(path or ("inputs",), str(error)) from None
 
 
 def _verify_row(row: Row, session: Session) -> None:
     if row.keys() - {"note", "hide", "running"}:
-        result = session.apply(row).result
-        if bool(result.exit) != row.get("fails", False):
-            raise ExerciseError(f"{row.get('run')!r} exits with {result.exit}; if that is intended, set `fails`")
-        if not re.search(row.get("prints", ""), result.stdout + result.stderr):
-            raise ExerciseError(f"{row.get('run')!r} does not print {row['prints']!r}")
+        try:
+            _verify_input(row, session)
+        except (ExerciseError, SessionError) as error:
+            entry = {key: value for key, value in row.items() if key not in ("note", "hide", "running")}
+            raise TableError(("inputs",), str(error), quote_input(entry)) from None
     for resource, expected in row.get("running", {}).items():
         if (nodes := session.running().get(resource, [])) != expected:
             raise ExerciseError(f"{resource} runs on {nodes}, not on {expected}")
+
+
+def _verify_input(row: Row, session: Session) -> None:
+    result = session.apply(row).result
+    if bool(result.exit) != row.get("fails", False):
+        output = (result.stderr or result.stdout).strip().partition("\n")[0] or "no output"
+        raise ExerciseError(f"{row.get('run')!r} exits with {result.exit} ({output}); if that is intended, set `fails`")
+    if not re.search(row.get("prints", ""), result.stdout + result.stderr):
+        raise ExerciseError(f"{row.get('run')!r} does not print {row['prints']!r}")

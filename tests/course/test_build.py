@@ -158,6 +158,7 @@ def test_copy_has_its_own_ids_and_is_never_replaced(options: list[str]) -> None:
         (STEP.replace("crm node standby node2", "ls"), 4, "solution"),
         (STEP.replace('"standby"', '"online"'), 7, "goals"),
         ("Hi\n" + DEMO.replace('["node2"]', "[]"), 3, "httpd runs on"),
+        ("Hi\n```{demo}\n[[scenes]]\nnote = 'a'\ninputs = [\n'ls',\n'lss',\n]\n```", 7, "not found"),
     ],
     ids=lambda value: str(value)[-20:],
 )
