@@ -1,4 +1,4 @@
-"""Convert the ``{demo}`` table of a lesson to a cluster and a lecture script."""
+"""Convert the ``{demo}`` table of a lesson to a cluster and a lecture script, and verify it."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from hasim.course.conditions import ConditionChecker
 from hasim.course.errors import ExerciseError, TableError
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.setup_errors import create_session, quote_input
@@ -15,6 +16,19 @@ from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session, SessionError
 
 Row = dict[str, Any]
+
+SCENE_MINUTES = 1
+QUESTION_MINUTES = 1
+"""The additional time that a class needs to vote on a hidden result."""
+
+
+def estimate_minutes(table: Mapping[str, Any]) -> int:
+    """Estimate how long it takes to present a demo.
+
+    >>> estimate_minutes({"scenes": [{"note": "A cluster."}, {"note": "What now?", "hide": True}]})
+    3
+    """
+    return sum(SCENE_MINUTES + (QUESTION_MINUTES if scene.get("hide") else 0) for scene in table["scenes"])
 
 
 def build_demo(table: Mapping[str, Any], lang: str, tools: str) -> tuple[Session, list[Row]]:
@@ -43,11 +57,19 @@ def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
             try:
                 for row in _list_rows(scene, session.nodes):
                     _verify_row(row, session)
+                if "expect" in scene:
+                    _verify_condition(scene["expect"], session)
             except (ExerciseError, SessionError) as error:
                 path = () if scene is version else ("scenes", index)
                 if isinstance(error, TableError):
                     raise TableError((*path, *error.path), error.reason, error.quote) from None
                 raise TableError(path or ("inputs",), str(error)) from None
+
+
+def _verify_condition(condition: Mapping[str, Any], session: Session) -> None:
+    finding = ConditionChecker(session, "en").evaluate(condition)
+    if not finding.met:
+        raise ExerciseError(f"`expect` is not met: {finding.text}")
 
 
 def _verify_row(row: Row, session: Session) -> None:

@@ -339,10 +339,11 @@ def describe_lesson() -> Schema:
 
 
 def describe_demo() -> Schema:
-    """Return the schema of a demo. ``running``, ``prints``, and ``fails`` state the results that its notes rely on."""
+    """Return the schema of a demo. ``running``, ``expect``, ``prints``, and ``fails`` state what its text claims."""
     running = _describe_mapping(_STRINGS)
     script = _allow_list(_describe_input(STRING, running=running, prints=_PATTERN, fails=BOOLEAN))
-    scene = describe_table({"note": TEXT, "hide": BOOLEAN, "inputs": script, "running": running}, "note")
+    results = {"running": running, "expect": _CONDITION}
+    scene = describe_table({"note": TEXT, "answer": TEXT, "hide": BOOLEAN, "inputs": script, **results}, "note")
     keys = {"setup": SETUP, "inputs": script, "scenes": _describe_list(scene) | {"minItems": 1}}
     return describe_table(keys, "scenes")
 

@@ -7,7 +7,7 @@ if TYPE_CHECKING:
     from hasim.course.notebooks import language
     from hasim.lab.board import Board
     from hasim.lab.lesson.course import show_progress, start_lesson, switch_cluster
-    from hasim.lab.lesson.demo import demo
+    from hasim.lab.lesson.demo import demo, demo_notes
     from hasim.lab.lesson.exercise import exercise
     from hasim.lab.lesson.import_cluster import import_cluster
     from hasim.lab.lesson.incident import incident
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 __all__ = [
     "Board",
     "demo",
+    "demo_notes",
     "exercise",
     "export_project",
     "import_cluster",
@@ -43,6 +44,7 @@ _MODULES = {
     "Board": "hasim.lab.board",
     "import_cluster": "hasim.lab.lesson.import_cluster",
     "demo": "hasim.lab.lesson.demo",
+    "demo_notes": "hasim.lab.lesson.demo",
     "exercise": "hasim.lab.lesson.exercise",
     "export_project": "hasim.lab.lesson.project",
     "incident": "hasim.lab.lesson.incident",

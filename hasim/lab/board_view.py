@@ -200,8 +200,10 @@ class BoardView:
                 self.animator.show_question(translate("lecture.placeholder", lang))
             elif not controller.investigating:
                 with self.cluster_widget.hold_sync():
-                    show = self.animator.show_present if controller.clock_running else self.animator.show
-                    show(controller.session, self.title)
+                    if controller.clock_running:
+                        self.animator.show_present(controller.session, self.title)
+                    else:
+                        self.animator.show(controller.session, self.title, controller.lecture.scene_starts)
                     self._update_scores()
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))

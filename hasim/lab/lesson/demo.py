@@ -1,28 +1,37 @@
-"""`demo`: the scripted lecture of a lesson, or an instructor's own."""
+"""`demo` and `demo_notes`: the scripted lecture of a lesson, or an instructor's own, and its presenter notes."""
 
 from __future__ import annotations
 
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence
+from html import escape
 from os import PathLike
 from typing import Any
 
 import ipywidgets as widgets
-from IPython.display import display
+from IPython.display import HTML, display
 
-from hasim.course.demos import build_demo
-from hasim.course.lessons import LESSONS, list_own_lessons
+from hasim.course.demos import build_demo, estimate_minutes
+from hasim.course.lessons import LESSONS, Lesson, list_own_lessons
 from hasim.course.navigation import format_title
 from hasim.course.notebooks import detect_command_language, language
+from hasim.course.variants import select_variant
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.model.lecture import ScriptRows, parse_scenes
 from hasim.lab.widgets.base import create_button
+from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.inputs import parse_session_file
 from hasim.session import Session
+
+_PAGE_HEAD = (
+    '<!DOCTYPE html><meta charset="utf-8"><meta name="viewport" content="width=device-width">'
+    "<style>body { font: 16px/1.5 sans-serif; max-width: 50em; margin: 1em auto; padding: 0 1em }"
+    " section { break-inside: avoid } li { margin: .4em 0 }</style>"
+)
 
 
 def list_demos() -> list[str]:
@@ -79,17 +88,67 @@ def demo(
     return board
 
 
+def demo_notes(name: str | None = None, *, lang: str | None = None) -> HTML:
+    """Return the presenter notes of a demo: its estimated duration, its scenes, and the answer to each question.
+
+    Call this function in a window that the class cannot see.
+
+    Parameters
+    ----------
+    name : str, optional
+        A lesson name, as for `demo`. By default, return the notes of all built-in demos.
+    lang : str, optional
+        The language of the notes. Defaults to the notebook's language.
+
+    Returns
+    -------
+    IPython.display.HTML
+        The notes, which a notebook displays if they are the last expression of a cell.
+
+    Raises
+    ------
+    KeyError
+        If the lesson name is unknown. The message lists the valid names.
+
+    Examples
+    --------
+    >>> "This is a split brain." in demo_notes("08-fencing", lang="en").data
+    True
+    """
+    lang = lang or language()
+    lessons = {each: _find_lesson(each, lang) for each in ([name] if name else list_demos())}
+    return HTML(_render_notes(lessons, lang))  # type: ignore[no-untyped-call]
+
+
+def _format_label(name: str, lesson: Lesson, lang: str) -> str:
+    """Return the title and the duration of one of a lesson's demos."""
+    title = format_title(lesson, lang)
+    if name != next(iter(lesson.demos)):
+        title = translate("lecture.second_part", lang, title=title) if lesson.folder is None else name
+    return translate("lecture.duration", lang, title=title, minutes=estimate_minutes(lesson.demos[name]))
+
+
+def _render_notes(lessons: Mapping[str, Lesson], lang: str) -> str:
+    """Render the presenter notes of demos. `lessons` maps the name of each demo to its lesson."""
+    sections, tools = [], detect_command_language()
+    for name, lesson in lessons.items():
+        items = ""
+        for scene in lesson.demos[name]["scenes"]:
+            note, answer = (escape(select_variant(scene.get(key, ""), lang, tools)) for key in ("note", "answer"))
+            items += f"<li>{note}<br><strong>{answer}</strong></li>" if answer else f"<li>{note}</li>"
+        title = escape(_format_label(name, lesson, lang))
+        sections.append(f'<section lang="{escape(lang)}"><h2>{title}</h2><ol>{items}</ol></section>')
+    return "\n".join(sections)
+
+
 def _create_chooser(board: Board) -> widgets.HBox:
-    """Create a list of the built-in demos, and a button that starts the selected one on the Board."""
-    lang, options = board.lang, []
-    for lesson in LESSONS:
-        title = format_title(lesson, lang)
-        second_title = translate("lecture.second_part", lang, title=title)
-        options += [(title if name == lesson.name else second_title, name) for name in lesson.demos]
+    """Create a list of the built-in demos, a button that starts the selected one, and a link to their notes."""
+    lang, lessons = board.lang, {name: lesson for lesson in LESSONS for name in lesson.demos}
+    options = [(_format_label(name, lesson, lang), name) for name, lesson in lessons.items()]
     choice = widgets.Dropdown(
         options=options,
         description=translate("lecture.choose", lang),
-        layout={"width": "auto"},
+        layout={"width": "auto", "max_width": "99%"},
         style={"description_width": "initial"},
     )
 
@@ -102,7 +161,10 @@ def _create_chooser(board: Board) -> widgets.HBox:
         board.controller.lecture.next_scene()
 
     button = create_button(translate("lecture.present", lang), present, icon="play")
-    return widgets.HBox([choice, button], layout={"flex_flow": "row wrap"})
+    label = translate("lecture.notes", lang)
+    page = f"{_PAGE_HEAD}<title>{label}</title><h1>{label}</h1>{_render_notes(lessons, lang)}"
+    link = render_download_link(page, f"demo-notes-{lang}.html", "text/html", label, "demo-notes")
+    return widgets.HBox([choice, button, widgets.HTML(link)], layout={"flex_flow": "row wrap", "align_items": "center"})
 
 
 def _load_demo(
@@ -118,7 +180,8 @@ def _load_demo(
     elif session is not None:
         raise ValueError("session applies only to a list of steps; a lesson or a file has its own initial cluster")
     elif not os.path.splitext(source)[1]:
-        start, script = _build_lesson_demo(os.fspath(source), lang)
+        name = os.fspath(source)
+        start, script = build_demo(_find_lesson(name, lang).demos[name], lang, detect_command_language())
     else:
         header, rows = parse_session_file(read_text(os.fspath(source)))
         start = Session.loads(json.dumps({**header, "lang": lang}) + "\n")
@@ -130,11 +193,12 @@ def _load_demo(
     return start, script
 
 
-def _build_lesson_demo(name: str, lang: str) -> tuple[Session, list[Any]]:
+def _find_lesson(name: str, lang: str) -> Lesson:
+    """Return the lesson that has the demo `name`."""
     lessons = {key: lesson for lesson in (*LESSONS, *list_own_lessons(get_notebook_folder())) for key in lesson.demos}
     if name not in lessons:
         raise KeyError(translate("lecture.no_demo", lang, name=name, names=", ".join(lessons)))
-    return build_demo(lessons[name].demos[name], lang, detect_command_language())
+    return lessons[name]
 
 
 def _add_settle_steps(steps: Sequence[Mapping[str, Any]], session: Session) -> list[Any]:

@@ -23,6 +23,7 @@ from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.state import ObservableBoardState
+from hasim.lab.model.user_actions import StepOutcome
 from hasim.replay.inputs import FaultAction, SettleAction, WaitAction, parse_input, parse_session_file
 from hasim.replay.steps import Step
 
@@ -110,6 +111,8 @@ class Lecture:
         """Whether notes are shown in all their languages at once."""
         self._checkpoints: list[History] = [()]
         """The session's history before the first scene and after each scene shown so far."""
+        self._outcomes: dict[int, StepOutcome] = {}
+        """The commands and the output of each scene shown so far, by position."""
 
     def load(self, script: ScriptRows | str | Path) -> None:
         """Load a script from rows or from the path of a session file. Raises OSError or SessionError."""
@@ -139,6 +142,11 @@ class Lecture:
     def is_off_script(self) -> bool:
         """Whether inputs outside the script were applied after the last scene."""
         return bool(self.scenes) and len(self._state.session.history) > len(self._checkpoints[self.position])
+
+    @property
+    def scene_starts(self) -> list[int]:
+        """The index in the session's history at which each scene shown so far starts; empty while off the script."""
+        return [] if self.is_off_script else [len(history) for history in self._checkpoints[: self.position]]
 
     @property
     def note(self) -> Mapping[str, str]:
@@ -190,10 +198,11 @@ class Lecture:
                 state.outcome.lines.append(describe_input(step, before, state.lang))
             state.outcome.printed += translate_notices(step.result.stdout + step.result.stderr, state.lang)
         self._checkpoints[position + 1 :] = [state.session.history]
+        self._outcomes[position + 1] = state.outcome
 
     def resume(self) -> None:
         """Undo the inputs that are not in the script."""
-        self._rewind(self._checkpoints[self.position])
+        self._rewind(self.position)
 
     def previous_scene(self) -> None:
         """Undo the off-script inputs since the last scene or, if there are none, undo that scene."""
@@ -201,14 +210,17 @@ class Lecture:
         if position and not self.is_off_script:
             del self._checkpoints[position:]
             position -= 1
-        self._rewind(self._checkpoints[position])
+        self._rewind(position)
 
-    def _rewind(self, checkpoint: History) -> None:
+    def _rewind(self, position: int) -> None:
+        """Show a scene again as it ended."""
+
         def rewind() -> None:
             self._state.hidden = False
-            self._state.session.seek(len(checkpoint))
+            self._state.session.seek(len(self._checkpoints[position]))
+            self._state.outcome = self._outcomes.get(position, StepOutcome())
 
-        self._state.run_step(translate("lecture.back.command", self._state.lang), rewind)
+        self._state.run_step("", rewind)
 
 
 def _starts_with(history: History, prefix: History) -> bool:

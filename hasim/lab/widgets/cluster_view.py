@@ -139,17 +139,36 @@ class ClusterAnimator:
             }
             self._shown_world = None
 
-    def show(self, session: Session, name: str) -> None:
-        """Animate all steps since the last finished animation."""
+    def show(self, session: Session, name: str, scene_starts: Sequence[int] = ()) -> None:
+        """Animate all steps since the last finished animation.
+
+        If there are none, as after an undo, show the result of the last eventful scene of a lecture, if any.
+        `scene_starts` has the index of each scene's first step.
+        """
         before, new = self._find_new_steps(session)
         if not new and self._shown_world is session.world:
             return
         self._episode = None
+        if not new and self._show_last_scene(session, name, scene_starts):
+            return
         animation = build_animation(before, new, self.lang) if new else build_still(session.world)
         # A command that only inspects the cluster, such as crm_mon, must not discard the events of the last step.
         keep_events = bool(new) and not animation.summary and not any(frame.events for frame in animation.frames)
         self._publish(session, name, before, new, animation, at_rest=not new or keep_events, keep_events=keep_events)
         self._mark_shown(session, may_continue=bool(new))
+
+    def _show_last_scene(self, session: Session, name: str, starts: Sequence[int]) -> bool:
+        """Show the present with the caption and the events of the last scene that has any. Return whether one does."""
+        history = session.history
+        for start in (start for start in reversed(starts) if start < len(history)):
+            before = history[start - 1].world if start else session.initial_world
+            animation = build_animation(before, history[start:], self.lang)
+            if animation.summary or any(frame.events for frame in animation.frames):
+                self._publish(session, name, before, history[start:], animation, at_rest=True)
+                self._unfinished = None
+                self._mark_shown(session, may_continue=False)
+                return True
+        return False
 
     def show_present(self, session: Session, name: str) -> None:
         """Show the current state while the clock runs, captioned with the last notable input and its effects."""

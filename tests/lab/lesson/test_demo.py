@@ -1,21 +1,32 @@
 """Tests that the prepared lectures play to the end and match their notes."""
 
 import re
+import tomllib
+from base64 import b64decode
+from html import escape
 from typing import Any
 
 import pytest
 
+from hasim.course import lessons
+from hasim.course.conditions import is_met
+from hasim.course.demos import verify_demo
+from hasim.course.errors import TableError
 from hasim.course.notebooks import find_lesson
+from hasim.course.schema import describe_demo, validate_table
 from hasim.i18n import LANGUAGES
-from hasim.lab import demo
+from hasim.lab import Board, demo, demo_notes
 from hasim.lab.lesson.demo import list_demos
 from hasim.lab.model.lecture import LectureScene
 from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.service import list_service_spans
+from tests.lab.board_inspection import get_widget_states
+from tests.support import ROOT
 from tests.support.lesson_runner import LESSONS
 
 ALL = list_demos()
+TABLES = {name: table for lesson in lessons.LESSONS for name, table in lesson.demos.items()}
 PROJECTOR_LOG_LINES = 8
 OUTPUT_WORDS = re.compile(r"\b(output|warning|log|crm_mon|shows?|reports?|says?)\b")
 
@@ -46,7 +57,66 @@ def test_demos_are_short_and_have_translated_notes(name: str) -> None:
         if scene.hide:  # Otherwise the diagram already shows the answer.
             assert any(row.keys() & {"run", "fault", "wait"} for row in scene.inputs), scene.note
     assert any(scene.hide for scene in scenes)
-    assert all("?" in scene.get_note("en") for scene in scenes if scene.hide)
+
+
+@pytest.mark.parametrize("name", ALL)
+def test_every_question_hides_its_result_and_has_checked_answer(name: str) -> None:
+    for scene in TABLES[name]["scenes"]:
+        note, is_question = scene["note"], "?" in scene["note"]["en"]
+        assert is_question == note["ja"].endswith("か。") == scene.get("hide", False) == ("answer" in scene), note
+        if is_question:
+            assert scene.keys() & {"running", "expect"} or re.search("'(prints|fails)'", str(scene["inputs"])), note
+            english, japanese = (set(re.findall(r"node\d", scene["answer"][lang])) for lang in ("en", "ja"))
+            assert english == japanese, note
+
+
+def get_screen(board: Board) -> tuple[str, str, str]:
+    """Return the note, the caption, and the log of a Board."""
+    view = board.view
+    return view._note.value, view.cluster_widget.view_data["summary"], view._log.value
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=4)
+@pytest.mark.parametrize("name", ALL)
+def test_answers_are_not_projected_and_back_restores_each_scene(name: str) -> None:
+    board, screens = demo(name, lang="en"), []
+    lecture = board.controller.lecture
+    for scene in TABLES[name]["scenes"]:
+        lecture.advance()
+        if board.hidden:
+            answer = scene["answer"]["en"]
+            assert not any(answer in state for state in get_widget_states(board))
+            lecture.advance()
+            if seconds := re.match(r"About (\d+) seconds", answer):
+                assert re.search(rf"\({seconds[1]}\.\d s of downtime", get_screen(board)[1])
+        screens.append(get_screen(board))
+    for screen in reversed(screens):
+        assert get_screen(board) == screen
+        lecture.previous_scene()
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_notes_have_duration_and_answers(lang: str) -> None:
+    notes = demo_notes("08-fencing", lang=lang).data
+    assert {"en": "(8 min)", "ja": "約 8 分"}[lang] in notes
+    assert notes.count("<li>") == 5
+    assert re.findall("<strong>(.*?)</strong>", notes) == [
+        escape(scene["answer"][lang]) for scene in TABLES["08-fencing"]["scenes"] if "answer" in scene
+    ]
+
+
+def test_reference_lists_every_key_and_has_working_example() -> None:
+    text = (ROOT / "docs/reference/activities.md").read_text("utf-8").partition("\n## Demos\n")[2].partition("\n## ")[0]
+    keys = describe_demo()["properties"]
+    documented = set(re.findall(r"(?m)^\| \**`(\w+)`", text))
+    assert documented == {*keys, *keys["scenes"]["items"]["properties"], "prints", "fails"}
+    table = {"setup": "tutorial"} | tomllib.loads(text.partition("```{demo}")[2].partition("```")[0])
+    validate_table(table, describe_demo())
+    verify_demo(table, ["crm"])
+    table["scenes"][0]["expect"] = {"fenced": "node1"}
+    with pytest.raises(TableError, match=r"scenes\[0\]: `expect` is not met: .*node1"):
+        verify_demo(table, ["crm"])
 
 
 @pytest.mark.slow
@@ -54,7 +124,7 @@ def test_demos_are_short_and_have_translated_notes(name: str) -> None:
 def test_lecture_matches_expected_placement_and_output(name: str) -> None:
     session, scenes = script(name)
     checked = 0
-    for scene in scenes:
+    for scene, table in zip(scenes, TABLES[name]["scenes"], strict=True):
         output = ""
         for row in scene.inputs:
             result = session.apply(row).result
@@ -72,6 +142,7 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
                     "en"
                 )
                 checked += 1
+        assert "expect" not in table or is_met(session, **table["expect"]), scene.note
         commands = sum("run" in row for row in scene.inputs)
         visible = "".join(output.splitlines(keepends=True)[min(-1, commands - PROJECTOR_LOG_LINES) :])
         assert all(re.search(row.get("prints", ""), visible) for row in scene.inputs), output
@@ -92,7 +163,9 @@ def test_demo_notebook_starts_first_demo_and_offers_all(monkeypatch: pytest.Monk
     shown: list[Any] = []
     monkeypatch.setattr("hasim.lab.lesson.demo.display", shown.append)
     board = demo(lang="en")
-    choice, button = shown[0].children
+    choice, button, link = shown[0].children
+    assert choice.label.endswith("(14 min)")
+    assert demo_notes(lang="en").data in b64decode(link.value.partition("base64,")[2].partition('"')[0]).decode()
     assert (choice.value, board.controller.lecture.position) == ("01-failover", 1)
     assert list(dict(choice.options).values()) == ALL
     board.controller.lecture.next_scene()

@@ -51,6 +51,22 @@ def test_next_and_previous_scene_apply_and_revert_inputs(board: Board) -> None:
     assert board.session.world == after
 
 
+@pytest.mark.parametrize("has_detour", [False, True])
+def test_back_restores_caption_and_log(board: Board, has_detour: bool) -> None:
+    lecture, view = board.controller.lecture, board.view
+    for _ in range(3):
+        lecture.advance()
+    caption, log = view.cluster_widget.view_data["summary"], view._log.value
+    assert "httpd failed" in caption
+    if has_detour:
+        board.standby("node1")
+    else:
+        lecture.advance()
+    lecture.previous_scene()
+    assert (view.cluster_widget.view_data["summary"], view._log.value) == (caption, log)
+    assert view.cluster_widget.view_data["skip_animation"]
+
+
 def test_undo_reverts_whole_scene_and_updates_position(board: Board) -> None:
     for _ in range(3):
         board.controller.lecture.next_scene()
