@@ -72,7 +72,7 @@ class ScoreBreakdown:
             f"{'  ' * depth}{format_score(cause.score):>9}  {describe_score_cause(cause, lang)}"
             for depth, cause in self.flatten()
         ]
-        return [heading, *(terms or ["  " + translate("breakdown.empty", lang)])]
+        return [heading, *terms]
 
     def flatten(self) -> list[tuple[int, ScoreCause]]:
         """List all terms depth-first.

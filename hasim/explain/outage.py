@@ -31,7 +31,9 @@ def find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitiv
     response = http_client.probe_website(sim)
     if response is None and not (running.get(server.configured_id) and running.get(address.configured_id)):
         response = http_client.request_page(sim, http_client.find_floating_address(sim))
-    return None if response is None or response.seen == http_client.OK else (address, server, response)
+    if response is None or response.seen == http_client.OK or not response.address:
+        return None
+    return address, server, response
 
 
 def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, lang: str) -> Explanation | None:

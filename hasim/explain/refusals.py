@@ -201,10 +201,11 @@ def _mask_output(command: PastCommand) -> str:
 
 
 def _summarize_error(stderr: str, lang: str) -> str:
-    """Return the first two lines that look like errors, or else the first line."""
+    """Return the first two lines that look like errors, preferably not warnings, or else the first line."""
     text = re.sub(r"\x1b\[[\d;]*m", "", translate_notices(stderr, lang))  # crmsh colors its errors.
     lines = [" ".join(line.split()) for line in text.splitlines() if line.strip()]
     errors = [line for line in lines if _ERROR.search(line) and "Errors have occurred" not in line]
+    errors = [line for line in errors if not line.lower().startswith("warning")] or errors
     is_usage = lines[0].startswith("Usage")
     shown = lines[:1] if is_usage or not errors else list(dict.fromkeys(errors))[:2]
     return truncate("; ".join(line.rstrip(".。") for line in shown), MAX_ERROR_LENGTH).replace("…", " […]")

@@ -134,7 +134,7 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
         key = "repair.testregex" if error.kind == "status.200" else "repair.status"
     elif error and error.kind == "subnet":
         key = "repair.subnet"
-    elif failed.rc == NOT_INSTALLED:
+    elif failed.rc == NOT_INSTALLED and leaf.type != "Filesystem":  # It reports a missing device in this way.
         key = "install.manually"
     else:
         key = "repair.manually" if error or (failed.reason and failed.status != TIMED_OUT) else "repair.unknown"

@@ -160,3 +160,49 @@ def test_cipher_and_hash_are_named_together_if_both_differ() -> None:
     session.run("node1", "pcs cluster start --all")
     session.wait(60)
     assert "crypto_cipher/crypto_hash differs" in session.diagnose()[0].cause
+
+
+def test_website_without_an_address_has_no_url() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm resource param vip delete ip")
+    session.settle()
+    assert session.diagnose()[0].cause.startswith("vip is not running")
+
+
+def test_refusal_quotes_the_error_instead_of_a_warning() -> None:
+    session = build(NO_FENCING, "pcs property set expected-quorum-votes=1 --force")
+    assert "It reported: Error: Unable to update cib" in session.diagnose()[0].cause
+
+
+@pytest.mark.parametrize("has_password", [False, True])
+def test_missing_password_precedes_the_failed_authentication(has_password: bool) -> None:
+    session = Session("bare", os="el9")
+    lines = ["dnf install -y --enablerepo=highavailability pacemaker pcs", "systemctl enable --now pcsd"]
+    lines += ["systemctl stop firewalld", *["echo secret | passwd --stdin hacluster"] * has_password]
+    for node in session.nodes:
+        for line in lines:
+            session.run(node, line)
+    session.run("node1", "pcs host auth node1 node2 -u hacluster -p wrong")
+    assert ("hacluster has no password on node1 and node2" in session.diagnose()[0].cause) != has_password
+
+
+@pytest.mark.parametrize(("device", "exists"), [("vg/lv", True), ("mapper/vg-lv", True), ("vg/other", False)])
+def test_inactive_logical_volume_is_named(device: str, exists: bool) -> None:
+    lines = ["pvcreate /dev/sdc", "vgcreate vg /dev/sdc", "lvcreate -n lv -L 1G vg", "vgchange -an vg"]
+    create = f"pcs resource create fs Filesystem device=/dev/{device} directory=/srv fstype=xfs"
+    session = build(NO_FENCING, *lines, create)
+    session.wait(90)
+    first = session.diagnose()[0]
+    assert first.cause.startswith(f"The logical volume /dev/{device} is not active") == exists
+    assert "install what is missing" not in str(first)
+
+
+def test_rule_that_opts_no_node_in_is_shown() -> None:
+    rule = "location both app rule 100: #uname eq node1 and #uname eq node2\n"
+    session = build(f"{NO_FENCING.strip()} symmetric-cluster=false\nprimitive app ocf:pacemaker:Dummy\n{rule}")
+    assert "location both app" in str(session.diagnose()[0])
+
+
+def test_score_without_terms_claims_nothing_more() -> None:
+    session = build(f"{NO_FENCING}primitive app ocf:pacemaker:Dummy\n")
+    assert str(session.why("app", "node1")) == "app on node1: 0"

@@ -248,7 +248,10 @@ class BlockerSearch:
                 yield blame_unknown_attribute(*unknown, node, allow.edit, self.facts)
                 return
             fixes = (allow, changes.set_property("symmetric-cluster", "true"))
-            yield Cause("opt-in", {"resource": top}, allow.edit, (node.name,), fixes, elements=("symmetric-cluster",))
+            locations = (each for each in self.cib.constraints.all("rsc_location") if each.get("rsc") == top)
+            rules = ((each.id, rule.get("score") or "") for each in locations for rule in each.all("rule"))
+            elements = ("symmetric-cluster", *(id for id, score in rules if not score.startswith("-")))
+            yield Cause("opt-in", {"resource": top}, allow.edit, (node.name,), fixes, elements=elements)
 
     def _trace_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the causes behind the -INFINITY terms of a score or, if there are none, behind all negative terms."""

@@ -20,6 +20,7 @@ from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
+from hasim.linux.accounts import check_password
 from hasim.linux.kernel_modules import has_watchdog
 from hasim.linux.machine import COROSYNC_PORT
 from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
@@ -267,7 +268,10 @@ def diagnose_pcsd(world: World) -> Iterator[Cause]:
     if not causes and not is_set_up:
         hosts = (cause for node in nodes for cause in diagnose_hosts(world, node, world.nodes))
         causes = [cause for cause in hosts if cause.key == "join.wrong-host"]
-        causes += [_blame("auth", node) for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
+        strangers = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
+        locked = (node for node in strangers if not check_password(world.machines[node], "hacluster", None))
+        causes += [_blame("password", node) for node in locked]
+        causes += [_blame("auth", node) for node in strangers]
     yield from causes
 
 

@@ -13,14 +13,20 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.explanation import Explanation
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.storage import drbd
-from hasim.linux.storage.device_paths import can_reach, get_volume_key, read_volume
+from hasim.linux.storage.device_paths import (
+    can_reach,
+    get_mapper_path,
+    get_volume_key,
+    list_reachable_groups,
+    read_volume,
+)
 from hasim.linux.storage.mount_table import is_block_device, is_local, list_mounts
 from hasim.linux.storage.mounting import is_mountable_as
 
 
 def add_storage_fault(explanation: Explanation, world: World, cib: Cib) -> Explanation:
     """Start the explanation of a failed start or a missing promotion with the fault of that resource's storage."""
-    keys = ("start-failed", "no-promotion-score", "promotion-score")
+    keys = ("start-failed", "not-installed", "no-promotion-score", "promotion-score")
     named = {cause.fields["resource"] for cause in explanation.causes if cause.key in keys}
     if not named or not explanation.is_problem:
         return explanation
@@ -32,7 +38,8 @@ def add_storage_fault(explanation: Explanation, world: World, cib: Cib) -> Expla
 def find_storage_faults(world: World, cib: Cib, lang: str) -> Iterator[tuple[str, str]]:
     """Yield the id of each DRBD or file system resource whose storage has a fault now, with a sentence about it."""
     sim, nodes = Simulation(world), [node for node in world.nodes if world.machines[node].on]
-    leaves = unpack_cached(cib, int(world.now), world.timezone).leaves()
+    leaves = list(unpack_cached(cib, int(world.now), world.timezone).leaves())
+    activates_volumes = any(leaf.type in ("LVM", "LVM-activate") for leaf in leaves)
     for name, leaf in {leaf.configured_id: leaf for leaf in leaves if not leaf.removed}.items():
         parameters = get_parameters(leaf)
         if leaf.type == "drbd":
@@ -40,6 +47,16 @@ def find_storage_faults(world: World, cib: Cib, lang: str) -> Iterator[tuple[str
         elif leaf.type == "Filesystem":
             device, fstype = parameters.get("device", ""), parameters.get("fstype", "")
             yield from ((name, text) for text in _check_device(sim, nodes, device, fstype, lang))
+            if not activates_volumes and _is_inactive_volume(sim, nodes, device):
+                yield name, translate("storage.inactive", lang, device=device)
+
+
+def _is_inactive_volume(sim: Simulation, nodes: list[str], device: str) -> bool:
+    """Return whether a path names a logical volume that exists but is active on none of the nodes."""
+    groups = (group for node in nodes for group in list_reachable_groups(sim, node))
+    volumes = ((group.name, volume) for group in groups for volume in group.volumes)
+    exists = any(device in (f"/dev/{group}/{name}", get_mapper_path(group, name)) for group, name in volumes)
+    return exists and not any(is_block_device(sim.machines[node], device) for node in nodes)
 
 
 def _check_drbd(sim: Simulation, nodes: list[str], name: str, lang: str) -> Iterator[str]:
