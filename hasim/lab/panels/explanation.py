@@ -141,7 +141,7 @@ def rank_breakdowns(scores: ResourceScores) -> list[ScoreBreakdown]:
 def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins: StatementIndex, lang: str) -> str:
     """Render the score terms for one node, each with the statement that produces it."""
     chosen = breakdown.node == scores.node
-    head, *rest = breakdown.format_lines(lang)
+    head = breakdown.format_lines(lang)[0]
     mark = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.selected", lang))}</span>' if chosen else ""
     margin = None if chosen or scores.node is None else scores.compute_margin(breakdown)
     if margin is not None and breakdown.node not in scores.unavailable_nodes:
@@ -154,7 +154,7 @@ def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins:
     for depth, cause in breakdown.flatten():
         rows.append(_render_score(depth, cause, owners[depth], origins, lang))
         owners[depth + 1] = cause.resource or owners[depth]
-    body = "".join(rows) or "".join(f'<div style="{LINE}">{escape(line.strip())}</div>' for line in rest)
+    body = "".join(rows)
     edge = BREAKDOWN_STYLE.format(edge=CHOSEN if chosen else OTHER)
     return f'<div class="hasim-score-breakdown" style="{edge}"><b>{escape(head)}</b>{mark}{body}</div>'
 
