@@ -13,7 +13,7 @@ from hasim.cli.console import CommandError, ExitStatus, report_write_errors
 from hasim.course.authoring.compiler import NAME_PATTERN, NAME_RULE, LessonSource
 from hasim.course.authoring.starter import copy_source
 from hasim.course.errors import describe_unknown
-from hasim.course.lessons import LESSONS, Edition
+from hasim.course.lessons import GUIDED_NOTEBOOKS, LESSONS, Edition
 from hasim.course.notebooks import find_lesson, find_sources_folder
 from hasim.course.variants import TOOLS
 from hasim.host_files import read_text, write_text
@@ -50,7 +50,7 @@ def run(args: Namespace) -> ExitStatus:
 def _read_original(query: str | None) -> LessonSource:
     if query is None:
         return LessonSource("template", (files("hasim.course.authoring") / "template.md").read_text("utf-8"), None)
-    name, names = find_lesson(query, "en") or "", [lesson.name for lesson in LESSONS]
+    name, names = find_lesson(query, "en") or "", [lesson.name for lesson in GUIDED_NOTEBOOKS]
     if name not in names:
         raise CommandError(describe_unknown("lesson", query, names), ExitStatus.USAGE)
     return LessonSource(name, read_text(str(find_sources_folder() / f"{name}.md")), None)

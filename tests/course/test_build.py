@@ -11,7 +11,7 @@ from hasim.cli import main
 from hasim.course.authoring.compiler import LessonSource
 from hasim.course.authoring.source import parse_source
 from hasim.course.authoring.stamps import write_stamps
-from hasim.course.lessons import LESSONS, Edition, load_builtin, read_lesson
+from hasim.course.lessons import GUIDED_NOTEBOOKS, Edition, load_builtin, read_lesson
 from hasim.course.notebooks import find_lessons_folder, find_sources_folder
 from hasim.lab import demo
 from tests.support.lesson_kernel import open_kernel
@@ -111,7 +111,7 @@ def test_template_builds_and_resumes_from_any_cell(lang: str, tools: str, capsys
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=0)
-@pytest.mark.parametrize("name", [lesson.name for lesson in LESSONS])
+@pytest.mark.parametrize("name", [lesson.name for lesson in GUIDED_NOTEBOOKS])
 def test_copy_of_a_lesson_builds(name: str) -> None:
     assert main(["new", str(SOURCE), "--from", name, "--lang", "ja", "--tools", "pcs"]) == 0
     assert main(["build", str(SOURCE)]) == 0
