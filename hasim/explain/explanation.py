@@ -59,6 +59,8 @@ class Explanation:
         The nodes on which the cluster reports the primitive as running.
     actual_state : str
         A sentence about facts that the cluster has not detected, or "".
+    lasting_cause : Cause or None
+        If `actual_state` only says that a failure needs a cleanup, the first cause that a cleanup would not remove.
     mistake : str
         A sentence about the configuration mistake that decides the state, or "". It starts the `cause`.
     hidden_cause : str
@@ -92,6 +94,7 @@ class Explanation:
     primitive: str = ""
     nodes: tuple[str, ...] = ()
     actual_state: str = ""
+    lasting_cause: Cause | None = None
     mistake: str = ""
     hidden_cause: str = ""
     agent_error: str = ""

@@ -45,16 +45,17 @@ def summarize_explanation(explanation: Explanation) -> str:
         return split_lead(explanation.cause, lang)[0]
     state = translate(key, lang, subject=explanation.subject, **explanation.fields)
     # What the cluster cannot see, or was told by mistake, matters more than the scheduler's reason.
-    decisive = explanation.hidden_cause or explanation.agent_error or explanation.mistake or explanation.actual_state
+    decisive = explanation.hidden_cause or explanation.agent_error or explanation.mistake
+    decisive = decisive or ("" if explanation.lasting_cause else explanation.actual_state)
     reason = split_sentences(decisive)[0] if decisive else _summarize_cause(explanation)
     return join_sentences([state, reason], lang)
 
 
 def _summarize_cause(explanation: Explanation) -> str:
-    """Return the first cause as one sentence, with the dependency through which it applies, or ""."""
+    """Return the main cause as one sentence, with the dependency through which it applies, or ""."""
     if not explanation.causes:
         return ""
-    lang, cause = explanation.lang, explanation.causes[0]
+    lang, cause = explanation.lang, explanation.lasting_cause or explanation.causes[0]
     key = f"summary.cause.{cause.key}"
     clause = translate(key, lang, **cause.fields) if has_message(key) else cause.describe(lang)
     remark = "".join(describe_links([cause], lang)[:1])
@@ -63,7 +64,9 @@ def _summarize_cause(explanation: Explanation) -> str:
     if remark or measure_width(clause) > MAX_CAUSE_WIDTH:
         clause = PARENTHESES.sub("", clause)
     clause = split_sentences(clause)[0].removesuffix(translate("sentence.end", lang))
-    # Names keep their case. A term is a phrase, such as "the constraint ...".
-    if not re.match(r"\{(?!term\})", get_template(key if has_message(key) else f"explain.{cause.key}", lang)):
+    # Names keep their case. A term is a phrase, such as "the constraint ...". Japanese has no sentence case.
+    if lang != "ja" and not re.match(
+        r"\{(?!term\})", get_template(key if has_message(key) else f"explain.{cause.key}", lang)
+    ):
         clause = clause[:1].upper() + clause[1:]
     return translate("summary.reason.with_remark" if remark else "summary.reason", lang, clause=clause, remark=remark)

@@ -123,7 +123,10 @@ class Verifier:
         for resource, pairs in groupby(working, lambda pair: pair[0]):
             nodes = format_names([node for _, node in pairs], lang)
             sentences.append(translate("actual_state.only-cleanup", lang, resource=resource, nodes=nodes))
-        return replace(explanation, agent_error=error, actual_state=join_sentences(sentences, lang))
+        others = (cause for cause in causes if not any(change.key in _CLEANUPS for change in cause.remedies))
+        lasting = next(others, None) if working and explanation.is_problem and not explanation.actual_state else None
+        state = join_sentences(sentences, lang)
+        return replace(explanation, agent_error=error, actual_state=state, lasting_cause=lasting)
 
     def _add_masked_fault(self, explanation: Explanation) -> Explanation:
         """Start with the error of a resource whose failure was cleared while the cluster may not start it."""
