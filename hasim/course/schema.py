@@ -6,6 +6,7 @@ The schemas of conditions are derived from the signatures of their functions. On
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from difflib import get_close_matches
 from functools import cache
 from inspect import Parameter, signature
 from typing import Any, Final
@@ -13,6 +14,7 @@ from typing import Any, Final
 from jsonschema import Draft202012Validator, ValidationError, validators
 
 from hasim.analysis import failover_trial
+from hasim.cluster.support.settings import SettingScope
 from hasim.course.activity import classify_table
 from hasim.course.checks import CHECKS
 from hasim.course.conditions import ConditionChecker
@@ -28,7 +30,10 @@ from hasim.i18n import LANGUAGES
 from hasim.replay import inputs
 
 Schema = dict[str, Any]
-"""A JSON Schema. The additional keyword ``name`` marks a string as the name of a resource or a node."""
+"""A JSON Schema with two more keywords.
+
+``name`` marks a string as the name of a resource or a node, and ``options`` marks the keys of a table as Pacemaker's.
+"""
 
 
 def describe_table(keys: Mapping[str, Schema], *required: str) -> Schema:
@@ -42,6 +47,10 @@ def _describe_list(item: Schema) -> Schema:
 
 def _describe_mapping(value: Schema) -> Schema:
     return {"type": "object", "additionalProperties": value}
+
+
+def _describe_options(scope: SettingScope) -> Schema:
+    return _describe_mapping(_EXPECTED) | {"options": scope.value}
 
 
 def _describe_choice(title: str, choices: Iterable[object]) -> Schema:
@@ -238,8 +247,13 @@ def _build_definitions() -> dict[str, Schema]:
         },
         "check_runs": _describe_method(ConditionChecker.check_runs, on=places),
         "check_resource": _describe_method(
-            ConditionChecker.check_resource, operations=_describe_mapping(_describe_mapping(_EXPECTED))
+            ConditionChecker.check_resource,
+            meta=_describe_options(SettingScope.RESOURCE),
+            operations=_describe_mapping(_describe_options(SettingScope.OPERATION)),
         ),
+        "check_property": _describe_options(SettingScope.CLUSTER),
+        "check_resource_defaults": _describe_options(SettingScope.RESOURCE),
+        "check_operation_defaults": _describe_options(SettingScope.OPERATION),
         "check_not": _CONDITION,
         "check_after": _describe_conditions({"inputs": INPUTS, "settle": BOOLEAN}, "inputs"),
         "check_cli_constraint": _describe_choice("kind", ("any", "ban", "prefer")),
@@ -364,21 +378,28 @@ def validate_table(table: Any, schema: Schema, names: Mapping[str, Collection[st
         if names and kind in names and value not in names[kind]:
             yield ValidationError(describe_unknown(kind, value, sorted(names[kind])))
 
-    validator = validators.extend(Draft202012Validator, {"name": check_name})(
+    def check_options(_validator: object, kind: str, value: Any, _schema: object) -> Iterator[ValidationError]:
+        # Pacemaker accepts any name, so only one that resembles a known name counts as a mistake.
+        for key in value if names and kind in names and isinstance(value, dict) else ():
+            if names and key not in names[kind] and get_close_matches(key.lower(), names[kind]):
+                yield ValidationError(describe_unknown(kind, key, sorted(names[kind])), path=[key])
+
+    validator = validators.extend(Draft202012Validator, {"name": check_name, "options": check_options})(
         schema | {"$defs": _build_definitions()}, format_checker=Draft202012Validator.FORMAT_CHECKER
     )
     # A misspelled key is also a missing key, but only the former error can suggest the correction.
     if errors := sorted(validator.iter_errors(table), key=lambda error: error.validator != "additionalProperties"):
-        raise _explain_error(errors[0])
+        raise _explain_error(errors[0], schema.get("properties", ()))
 
 
-def _explain_error(error: Any) -> TableError:
+def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
     path, schema, value, reason = tuple(error.absolute_path), error.schema, error.instance, error.message
     match error.validator:
         case "additionalProperties":
             key = next(key for key in value if key not in schema["properties"])
             path, reason = (*path, key), describe_unknown(schema.get("title", "key"), key, schema["properties"])
-            if path[1:] and key in ("solution", "hints", "setup", "title", "trigger"):
+            # 'setup' and 'trigger' select the form, and 'node' is more often a wrong guess at an argument.
+            if path[1:] and key in {*top_keys, "setup", "trigger"} - {"node"}:
                 reason = f"{key!r} does not belong here; put it above the first line in square brackets"
         case "required":
             reason = f"missing key {next(key for key in error.validator_value if key not in value)!r}"
@@ -396,7 +417,7 @@ def _explain_error(error: Any) -> TableError:
 
 
 def validate_names(variant: Table, names: Mapping[str, Collection[str]]) -> None:
-    """Raise TableError if an activity refers to a "node", "resource", or "primitive" that is not in `names`."""
+    """Raise TableError if an activity has a name, such as that of a "node" or a "resource", that is not in `names`."""
     validate_table(variant, _describe_forms(len(list_items(variant.get("goals"))))[classify_table(variant)], names)
 
 

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from hasim.cib import CibError
 from hasim.cluster.status.cluster_status import find_running
+from hasim.cluster.support.settings import SETTINGS
 from hasim.cluster.world import World
 from hasim.course.activity import Activity, build_activity
 from hasim.course.conditions import ConditionChecker
@@ -144,6 +145,10 @@ def _collect_names(worlds: Sequence[World]) -> dict[str, set[str]]:
     }
 
 
+def _list_options() -> dict[str, set[str]]:
+    return {scope.value: {name.partition("=")[0] for name in names} for scope, names in SETTINGS.items()}
+
+
 def _verify_question(quiz: Question, before: Session) -> None:
     with _prefer_unknown_node(quiz, before):
         after = apply_inputs(before, quiz.inputs, lambda _: ("inputs",))
@@ -196,6 +201,7 @@ def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
 def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
     if result := task.evaluate(session):
         return
+    validate_names(task.variant, _list_options())  # No solution meets a goal with a misspelled option.
     observed = [replace(goal, is_opaque=False).examine(session, "en").text for goal in task.goals]
     notes = [*observed, result.hint]
     unmet = [

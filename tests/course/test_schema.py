@@ -53,6 +53,8 @@ def compile_table(form: str, changes: str = "") -> dict[str, Any]:
         ("step", 'goals.event = "monitor-faild"', "'monitor-failed'"),
         ("step", 'goals.check = "encripted"', "'encrypted'"),
         ("step", 'goals.failover.resources = "web"', "^goals.failover.resources: expected a list"),
+        ("exercise", 'goals = [{ runs = "web", points = 5 }]', r"^goals\[0\].points: .*above the first"),
+        ("exercise", 'goals = [{ runs = "web", hints = "" }]', r"^goals\[0\].hints: .*'hint'"),
         ("exercise", 'setup.node = ["a"]', "^setup.node: .*'nodes'"),
         ("exercise", 'misconceptions.a = { hint = "", met = [2] }', "unknown goal number 2"),
         ("incident", 'trigger = { fault = "poweroff", node = "{home}" }', "^trigger.fault: .*'power-off'"),
@@ -93,6 +95,20 @@ def test_invalid_table_is_explained(form: str, changes: str, message: str) -> No
 def test_activity_that_does_not_work_is_explained(form: str, changes: str, message: str) -> None:
     with pytest.raises(TableError, match=message):
         verify_activity("mine/a", compile_table(form, changes), start=Session("tutorial"))
+
+
+@pytest.mark.parametrize(
+    ("goal", "message"),
+    [
+        ('resource = { id = "vip", meta.is_managed = false }', "^goals.resource.meta.is_managed: .*'is-managed'"),
+        ("property.maintenance = true", "^goals.property.maintenance: .*'maintenance-mode'"),
+        ('resource = { id = "vip", meta.is-managed = false }', "^solution: "),
+        ('resource = { id = "vip", meta.xyz = 1 }', "^solution: "),
+    ],
+)
+def test_unmet_goal_is_blamed_only_for_a_misspelled_option(goal: str, message: str) -> None:
+    with pytest.raises(TableError, match=message):
+        verify_activity("mine/a", compile_table("step", f"goals.{goal}"), start=Session("tutorial"))
 
 
 def test_single_input_needs_no_brackets() -> None:

@@ -101,8 +101,7 @@ def publish_lesson(folder: Path, environment: dict[str, str]) -> dict[str, str]:
 
 @pytest.mark.browser
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("is_pulled", [False, True])
-def test_binder_link_opens_lesson_in_image_environment(is_pulled: bool, page: Any, tmp_path: Path) -> None:
+def test_binder_links_open_installed_and_pulled_lesson_on_one_server(page: Any, tmp_path: Path) -> None:
     pytest.importorskip("repo2docker")
     pytest.importorskip("uv")
     home = tmp_path / "home"
@@ -111,24 +110,31 @@ def test_binder_link_opens_lesson_in_image_environment(is_pulled: bool, page: An
     for name in ("LICENSE", "README.md", "hatch_build.py", "pyproject.toml"):
         shutil.copy(ROOT / name, home)
     environment = build_image_environment(tmp_path / "env", home) | {"HOME": str(home)}
-    links = build_launch_links("o", "n", "main", "en/01-failover.ipynb")
-    if is_pulled:
-        environment |= publish_lesson(tmp_path / "lessons", environment)
-        links = build_content_links("o", "n", "main", CONTENT_REPOSITORY, "hand out/week3.ipynb")
+    environment |= publish_lesson(tmp_path / "lessons", environment)
     port = browser.find_free_port()
     command = ["jupyterlab", f"--port={port}", "--IdentityProvider.token=secret", "--allow-root", "--no-browser"]
-    (path,) = parse_qs(urlsplit(links.binder).query)["urlpath"]
+    installed, pulled = (
+        parse_qs(urlsplit(links.binder).query)["urlpath"][0]
+        for links in (
+            build_launch_links("o", "n", "main", "en/01-failover.ipynb"),
+            build_content_links("o", "n", "main", CONTENT_REPOSITORY, "hand out/week3.ipynb"),
+        )
+    )
     with (tmp_path / "server.log").open("w") as log:
         server = subprocess.Popen(["python", "-m", *command], cwd=home, env=environment, stdout=log, stderr=log)
     try:
         browser.wait_for_server(f"http://127.0.0.1:{port}/api/status", server, tmp_path / "server.log")
-        page.goto(f"http://127.0.0.1:{port}/{path}{'&' if is_pulled else '?'}token=secret")
-        if is_pulled:  # Only an installed lesson starts by itself.
-            page.get_by_role("button", name="Start", exact=True).click(timeout=180_000)
+        page.goto(f"http://127.0.0.1:{port}/{installed}?token=secret")
         page.wait_for_selector("[data-hasim-stage] .hasim-diagram", timeout=180_000)
         assert "node1" in page.inner_text(".hasim-client")
-        if not is_pulled:
-            page.wait_for_selector(browser.PLOT, timeout=180_000)
+        page.wait_for_selector(browser.PLOT, timeout=180_000)
+
+        page.on("dialog", lambda dialog: dialog.accept())
+        page.goto(f"http://127.0.0.1:{port}/{pulled}&token=secret")
+        # The first lesson is restored in a hidden tab, with its own diagram.
+        notebook = page.locator(".jp-NotebookPanel:visible", has_text="Standby mode")
+        notebook.get_by_role("button", name="Start", exact=True).click(timeout=180_000)
+        assert "node1" in page.locator("[data-hasim-stage] .hasim-client:visible").inner_text(timeout=180_000)
     finally:
         server.terminate()
         server.wait(30)

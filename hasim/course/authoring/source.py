@@ -18,7 +18,7 @@ from markdown_it.token import Token
 from mdit_py_plugins.myst_blocks import myst_block_plugin
 
 from hasim.cib import CibError, Unsupported
-from hasim.course.authoring.toml_lines import find_line_index, find_text_index
+from hasim.course.authoring.toml_lines import explain_syntax_error, find_line_index, find_text_index
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.variants import TOOLS
 from hasim.i18n import LANGUAGES
@@ -39,6 +39,7 @@ DIRECTIVES: Final = {
 """The usage of each directive's argument, its pattern, and the directive's options."""
 _DIRECTIVE = re.compile(r"\s*\{([^}]*)\}(.*)")
 _OPTION = re.compile(r":([\w-]+):(.*)")
+_PROMPT = re.compile(r"(?:\[\w+@[^\]]+\]|[\w@:~/().-]+|\w+:\S+ )[#$](?= )|\$(?= )")
 _QUOTED_NAME = re.compile(r"(?<!\w)'([^'\n]+)'")
 _SPAN = re.compile(r"(?:(`[^`\n]+`)|\[((?:[^\[\]]|\[[^\[\]]*\])*)\])\{\.(crm|pcs)\}")
 
@@ -82,10 +83,8 @@ class Block:
         try:
             return tomllib.loads(self.body + "\n")
         except tomllib.TOMLDecodeError as error:
-            reason, _, position = str(error).rpartition(" (at ")
-            number = re.search(r"\d+", position)
-            line = self.body_line + int(number[0]) - 1 if number else self.line
-            raise SourceError(line, f"invalid TOML: {reason}", self.file) from None
+            index, reason = explain_syntax_error(self.body, error)
+            raise SourceError(self.body_line + index, f"invalid TOML: {reason}", self.file) from None
 
     @contextmanager
     def locate_errors(self, *prefix: str | int) -> Iterator[None]:
@@ -248,14 +247,27 @@ def _parse_directive(kind: str, argument: str, content: str, line: int) -> Itera
             raise SourceError(body_line, f"the option {option[1]!r} is given twice")
         options[option[1]] = option[2].strip()
         lines, body_line = lines[1:], body_line + 1
+    for number, text in enumerate(lines, body_line):
+        if (option := _OPTION.fullmatch(text.strip())) and option[1] in valid_options:
+            raise SourceError(number, f"put :{option[1]}: directly below the line that opens the block, unindented")
     content = "\n".join(lines)
     for part in re.split(r"(?m)^(\+\+\+ [\w ]+\n)", content) if kind in CODE_KINDS else [content]:
         if re.fullmatch(r"\+\+\+ [\w ]+\n", part):
             yield _parse_tags(part.lstrip("+"), body_line)
         else:
             blank_lines = len(part) - len(part.lstrip("\n"))
+            if kind == "run":
+                _reject_prompt(part.strip(), body_line + blank_lines)
             yield Block(kind, part.strip("\n"), argument, options, line=line, body_line=body_line + blank_lines)
         body_line += part.count("\n")
+
+
+def _reject_prompt(commands: str, line: int) -> None:
+    """Reject commands that were pasted with their prompt. Later lines may be the text of a here-document."""
+    if prompt := _PROMPT.match(commands):
+        raise SourceError(line, f"remove the prompt {prompt[0]!r}; a {{run}} block has only the commands")
+    if all(text.startswith("#") for text in commands.split("\n") if text) and commands:
+        raise SourceError(line, "this block has only comments; if '#' is a prompt, remove it")
 
 
 def format_source(cells: Sequence[SourceCell]) -> str:

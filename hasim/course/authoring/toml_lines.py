@@ -1,9 +1,10 @@
-"""The positions of the keys in a valid TOML document, which `tomllib` does not report."""
+"""The positions of the keys in a TOML document and the causes of its errors, which `tomllib` does not report."""
 
 from __future__ import annotations
 
 import re
 import tomllib
+import unicodedata
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -15,6 +16,20 @@ from hasim.course.errors import KeyPath
 
 _KEY = re.compile(r"""(?:"(?:\\.|[^"\\])*"|'[^']*'|[^="'])+""")
 _MAX_OPEN_BRACKETS = 4
+_ASSIGNMENT = re.compile(r"\s*(?:[\w.-]+\s*=|\[\[?[\w.-]+\]\]?\s*$)")
+_ADVICE = {
+    "Invalid value": "put text in straight double quotes, and write true and false in lowercase",
+    "Expected '=' after a key": "write each line as key = value",
+    "Illegal character '\\n'": 'close the quotes on this line, or use """ for a text of several lines',
+    "Unescaped '\\'": "use single quotes around a text with backslashes",
+    "Expected newline": "use single quotes around a text with double quotes, and square brackets around a list",
+    "Cannot overwrite a value": "this key already has a value",
+    "Cannot declare": "start each item of a list with double brackets, as in [[goals]]",
+    "Unclosed array": "separate the items with commas, and end the list with ]",
+    "Unclosed inline table": "separate the keys with commas, and end the table with } on the same line",
+    "Invalid initial character for a key part": "a table in braces must be on one line, without a final comma",
+}
+"""The rule behind each message of `tomllib`, by the start of the message."""
 
 
 class Statement(NamedTuple):
@@ -53,6 +68,23 @@ def split_statements(document: str) -> Iterator[Statement]:
         else:
             yield Statement(start, text)
         start = end
+
+
+def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple[int, str]:
+    """Return the index of the line that makes a document invalid, and the reason."""
+    reason, _, position = str(error).rpartition(" (at ")
+    lines = document.split("\n")
+    start = sum(statement.text.count("\n") + 1 for statement in split_statements(document))
+    index, column = [int(number) - 1 for number in re.findall(r"\d+", position)] or (len(lines), 0)
+    # The parser notices a missing end only in a later statement.
+    if start < index and (index >= len(lines) or (_ASSIGNMENT.match(lines[index]) and "Unescaped" not in reason)):
+        return start, "the quotes or brackets that open on this line are not closed"
+    character = lines[index][column : column + 1]
+    if not character.isascii() and not character.isalpha():
+        name = unicodedata.name(character, "unnamed").lower()
+        return index, f"replace {character!r} ({name}) with its ASCII form"
+    advice = [text for prefix, text in _ADVICE.items() if reason.startswith(prefix)]
+    return index, "; ".join([reason, *advice])
 
 
 def _list_keys(value: Any) -> KeyPath:
