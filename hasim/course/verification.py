@@ -50,6 +50,9 @@ def verify_activity(
             _verify_variant(activity, tools, start, thorough and seed == seeds[0])
         except TableError as error:
             if "values" not in table:
+                if braces := re.search(r"(?<![$%])\{\w+\}", error.quote):
+                    note = f"{braces[0]} is not replaced: only incidents and tasks with 'values' have placeholders."
+                    raise TableError(error.path, f"{error.reason}\n{note}", error.quote) from None
                 raise
             # A common cause is a literal name where the variant needs a placeholder.
             values = activity.variant["values"]

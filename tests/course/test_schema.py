@@ -78,6 +78,7 @@ def test_invalid_table_is_explained(form: str, changes: str, message: str) -> No
         ("step", 'goals.node = { name = "nod1", state = "offline" }', "^goals.node.name: .*'node1'"),
         ("step", 'solution = { at = "nod2", run = "ls" }', "^solution.at: .*'node2'"),
         ("step", 'solution = { crm = "crm node standby", pcs = "pcs nod" }', "(?s)^solution.pcs: .*'pcs nod' fails"),
+        ("exercise", 'solution = "crm node standby {home}"', r"(?s)^solution: .*\{home\} is not replaced"),
         ("exercise", 'removes = ["htpd"]', r"^removes\[0\]: .*'httpd'"),
         ("exercise", 'setup.inputs = "crm resource stop wbe"', "^setup.inputs: .*fails"),
         ("exercise", 'setup.configure = "primitve a Dummy"', "^setup.configure: "),
