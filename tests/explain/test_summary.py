@@ -24,8 +24,8 @@ from hasim.lab.panels.explanation import render_answer
         (
             "crm resource ban web node2; crm -w resource meta httpd set migration-threshold 1; pkill -9 httpd",
             (
-                "httpd is not running. The constraint cli-ban-web-on-node2, left by a move or ban command, bans web from"
-                " node2 (there is 1 more cause)."
+                "httpd is not running. The constraint cli-ban-web-on-node2, left by a move or ban command, bans web"
+                " from node2 (there is 1 more cause)."
             ),
         ),
         (
