@@ -214,7 +214,7 @@ def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.Capture
     text = capsys.readouterr().out
     heading, hanako, taro = text.removeprefix("\ufeff").splitlines()
     assert heading.startswith("learner,failover/bring-back,total,")
-    assert hanako.startswith("hanako,0,0,failover/bring-back: counted-forever")
+    assert hanako.startswith("hanako,0,0,100,failover/bring-back: counted-forever")
     assert taro.startswith("taro,,0,")
     assert "taro.jsonl: cannot be loaded: " in taro
     assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv")]) == 0

@@ -40,8 +40,8 @@ STATED_RESULTS = {
         "host-dies": "web1 was stopped or restarted",
     },
     "30-workshop": {
-        "kill-3": "httpd runs on node2",
-        "cut": "vip runs on node1 and node2",
+        "failure-3": "httpd runs on node2",
+        "cut-link": "vip runs on node1 and node2",
         "cut-again": "node2 was fenced",
     },
 }
