@@ -19,6 +19,7 @@ import nbformat
 from nbclient import NotebookClient
 
 from docs import front
+from hasim.course.authoring.notebook import PREVIEW_NOTE
 
 NOTEBOOKS = Path(__file__).resolve().parent.parent / "notebooks"
 LANGUAGES = {"en": "Lessons", "ja": "レッスン"}
@@ -100,7 +101,7 @@ class Lesson:
             live = _format_raw_html(front.render_button(self.lang, self.name, "../../"))
         for index, cell in enumerate(notebook.cells):
             if cell.cell_type == "markdown":
-                head, line, rest = cell.source.partition("\n")
+                head, line, rest = PREVIEW_NOTE.sub("", cell.source).partition("\n")
                 yield FOLD.sub("", cell.source) if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
                 yield _format_code(cell.source)

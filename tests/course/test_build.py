@@ -83,7 +83,9 @@ def test_step_for_both_languages_and_tools_changes_one_handwritten_file() -> Non
     assert build(BILINGUAL) == 0
     assert build(BILINGUAL + STEP) == 0
     assert [path for path in Path().iterdir() if path.suffix not in (".ipynb", ".json", ".jsonl")] == [SOURCE]
-    assert read_cells("week-3-pcs")["about-title"] == "Run `pcs status`."
+    note, text = read_cells("week-3-pcs")["about-title"].split("\n\n")
+    assert "<code>hasim lab week-3-pcs.ipynb</code>" in note
+    assert text == "Run `pcs status`."
     lesson = read_lesson(Path(), SOURCE.stem)
     assert len(lesson.editions) == 4
     for edition in lesson.editions:

@@ -11,6 +11,7 @@ import nbformat
 import pytest
 
 from hasim.course import load_exercises
+from hasim.course.authoring.notebook import PREVIEW_NOTE
 from hasim.course.lessons import LESSONS, Lesson, get_lesson
 from hasim.course.navigation import format_progress, format_title
 from hasim.course.record import RECORD_SUFFIX, STEP_PREFIX, NotebookRecord
@@ -42,6 +43,17 @@ def test_index_lists_all_notebooks_and_links_are_valid(edition: str) -> None:
     links = {name: set(LINK.findall("\n".join(read_cells(edition, name, "markdown")))) for name in names}
     assert links["00-index"] == names - {"00-index"}
     assert set().union(*links.values()) == names
+
+
+@pytest.mark.parametrize(
+    ("edition", "options"), [("en", ""), ("ja", " --lang ja"), ("ja-pcs", " --lang ja --tools pcs")]
+)
+def test_notebook_with_code_says_below_its_title_how_to_run_it(edition: str, options: str) -> None:
+    for path in (NOTEBOOKS / edition).glob("*.ipynb"):
+        cells = json.loads(path.read_bytes())["cells"]
+        line = cells[0]["source"][2]
+        is_noted = bool(PREVIEW_NOTE.match(line)) and f"<code>hasim lab {path.stem}{options}</code>" in line
+        assert is_noted == any(cell["cell_type"] == "code" for cell in cells), path
 
 
 @pytest.mark.parametrize("lang", OBJECTIVES)

@@ -13,10 +13,14 @@ from hasim.course.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
 from hasim.course.lessons import Edition, Lesson
 from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
 from hasim.course.variants import select_variant
+from hasim.export.markdown import render_code_spans
 from hasim.i18n import translate
+from hasim.tools.equivalents.verbs import CRM
 
 LANGUAGE_KEY: Final = "hasim_language"
 """The metadata key for the language of an instructor's notebook, which has no folder that names it."""
+PREVIEW_NOTE: Final = re.compile(r'<blockquote class="hasim-preview-note">.*\n*')
+"""The line that tells the reader of a preview how to run the notebook. hasim's style sheet hides it."""
 _PAGE: Final = re.compile(r"\{page ([\w-]+)\}")
 _KANA: Final = re.compile("[\u3040-\u30ff]")
 METADATA: Final = {
@@ -38,6 +42,7 @@ def format_notebook(
         _add_navigation(cells, source.lesson, course, edition.lang)
         for cell in cells:
             cell.source = _PAGE.sub(lambda match: _select_sections(read_page(match[1]), edition.lang), cell.source)
+    _add_preview_note(cells, source.lesson, edition)
     role = {"kind": "lesson" if source.lesson.setups else "page", "language": edition.lang}
     metadata = {**METADATA, METADATA_KEY: role, **({LANGUAGE_KEY: edition.lang} if source.folder else {})}
     return str(nbformat.v4.nbjson.JSONWriter().writes(nbformat.v4.new_notebook(cells=cells, metadata=metadata))) + "\n"
@@ -74,6 +79,24 @@ def _fold(text: str, lang: str, css_class: str) -> str:
     """Wrap Markdown in an element that every notebook viewer shows collapsed, and that an answer unfolds."""
     summary = translate("predict.folded", lang)
     return f'<details class="{css_class}"><summary>{summary}</summary>\n\n{text}\n\n</details>'
+
+
+def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) -> None:
+    """Say how to run the notebook in its first text, below the title. A cell of its own would take up space."""
+    texts = [cell for cell in cells if cell.cell_type == "markdown"]
+    if not 0 < len(texts) < len(cells):
+        return
+    if lesson.folder:
+        command = f"hasim lab {lesson.get_notebook_name(edition)}.ipynb"
+    else:
+        command = f"hasim lab {lesson.name}"
+        command += f" --lang {edition.lang}" if edition.lang != "en" else ""
+        command += f" --tools {edition.tools}" if edition.tools != CRM else ""
+    note = render_code_spans(translate("course.preview", edition.lang, command=command))
+    text = texts[0].source
+    title, _, body = text.partition("\n") if text.startswith("#") else ("", "", text)
+    parts = [title, f'<blockquote class="hasim-preview-note">{note}</blockquote>', body.lstrip("\n")]
+    texts[0].source = "\n\n".join(part for part in parts if part)
 
 
 def _select_sections(text: str, lang: str) -> str:

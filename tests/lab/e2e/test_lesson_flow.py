@@ -30,6 +30,8 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     page.set_viewport_size({"width": 1366, "height": 680})
     lab_page.open_lesson("01-failover.ipynb", "en")
     sources, explanation = page.evaluate(SOURCES), page.get_by_text("This is called a failover")
+    page.wait_for_selector(".hasim-preview-note", state="attached")
+    assert page.locator(".hasim-preview-note").is_hidden()
     page.get_by_role("button", name="Start", exact=True).click()
     lab_page.wait_for_board()
     lab_page.save_screenshot("flow-start")

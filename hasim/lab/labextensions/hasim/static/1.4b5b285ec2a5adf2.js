@@ -228,6 +228,9 @@
   & .hasim-terminal-screen { max-height: var(--hasim-screen-height); }
 }
 
+/* The line on how to run a notebook is for previews, which do not load this file. */
+.hasim-preview-note { display: none; }
+
 /* The folded text after a prediction. nbclassic removes the marker of a summary. */
 .rendered_html summary { display: list-item; }
 :is(.hasim-explanation, .hasim-follow-up) > summary { color: var(--hasim-accent); text-decoration: underline; cursor: pointer; }
