@@ -1,4 +1,4 @@
-"""Generate the launch button, lesson list, example finding, and accuracy figures of the front pages.
+"""Generate the launch button, lesson list, and example finding of the front pages.
 
 A comment such as `<!-- course -->` in `index.md` or `index-ja.md` marks where the site build inserts each part.
 """
@@ -8,13 +8,11 @@ from __future__ import annotations
 import html
 import re
 from collections.abc import Callable
-from pathlib import Path
 
 from hasim import Session
 from hasim.course.lessons import LESSONS
 from hasim.i18n import translate
 
-HERE = Path(__file__).resolve().parent
 FRONT_PAGES = {"en": "index.md", "ja": "index-ja.md"}
 FIRST_LESSON = "01-failover"
 PLAY = {"en": "Start the lesson", "ja": "レッスンを始める"}
@@ -22,7 +20,6 @@ HINT = {
     "en": "The lesson runs in your browser. You do not need to install anything or sign in.",
     "ja": "レッスンはブラウザ上で動作します。インストールやログインは必要ありません。",
 }
-ACCURACY = {"en": "**{right} of {cases}**", "ja": "{cases} 件中 **{right}**"}
 DESCRIPTION = {
     "en": "Learn Pacemaker and Corosync in your browser. Run real commands on a simulated high-availability cluster "
     f"in {len(LESSONS)} interactive lessons.",
@@ -49,13 +46,6 @@ def render_lesson_list(lang: str, live: bool) -> str:
     return f'<ol class="hasim-course">{"".join(items)}</ol>'
 
 
-def count_matching_cases() -> tuple[int, int]:
-    """Return the number of regression cases that match completely, and the total number of cases."""
-    page = (HERE / "reference/coverage.md").read_text(encoding="utf-8")
-    rows = [(int(right), int(of)) for right, of in re.findall(r"(?m)^\| [^|]+ \| (\d+) \| (\d+) \|$", page)]
-    return min(rows)
-
-
 def render_finding(lang: str) -> str:
     """Return the first finding of `hasim check` for the tutorial's cluster."""
     from hasim.analysis.check_command import CheckOptions, run_check
@@ -71,7 +61,6 @@ def render_finding(lang: str) -> str:
 
 def fill_page(text: str, lang: str, live: bool) -> str:
     """Return the text of a front page with each placeholder comment replaced by its generated content."""
-    right, cases = count_matching_cases()
     parts: dict[str, Callable[[], str]] = {
         "play": lambda: render_button(lang, FIRST_LESSON, "") if live else "",
         "course": lambda: render_lesson_list(lang, live),
@@ -82,4 +71,4 @@ def fill_page(text: str, lang: str, live: bool) -> str:
             part = render()
             text = text.replace(f"<!-- {name} -->", f"```{{raw}} html\n{part}\n```" if part else "")
     head = f'---\nmyst:\n  html_meta:\n    "description lang={lang}": "{DESCRIPTION[lang]}"\n---\n\n'
-    return head + text.replace("<!-- right -->", ACCURACY[lang].format(right=right, cases=cases))
+    return head + text

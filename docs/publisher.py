@@ -1,8 +1,8 @@
 """Set the address of the published repository: ``python docs/publisher.py OWNER/NAME``.
 
 The address is stored in ``pyproject.toml``, where ``hasim link``, the wheel and the site read it. This script also adds
-it to ``CITATION.cff`` and adds launch badges to the READMEs. It uses only the standard library, so that it can run
-before hasim is installed.
+it to ``CITATION.cff`` and gives the READMEs their launch badges and their links to the site. It uses only the standard
+library, so that it can run before hasim is installed.
 """
 
 from __future__ import annotations
@@ -13,10 +13,10 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 READMES = {
-    "README.md": ("en", "Run in your browser", "Open in Binder"),
-    "README.ja.md": ("ja", "ブラウザで実行", "Binder で開く"),
+    "README.md": ("en", "Run in your browser", "Open in Binder", "Documentation", ""),
+    "README.ja.md": ("ja", "ブラウザで実行", "Binder で開く", "ドキュメント", "index-ja.html"),
 }
-"""The language and the badge alt texts of each README."""
+"""The language of each README, the alt texts of its badges, and the name and path of its front page on the site."""
 FILES = ("pyproject.toml", "CITATION.cff", *READMES)
 REPOSITORY = r'(?m)^Repository = "https://github\.com/([\w.-]+)/([\w.-]+)"$'
 
@@ -33,6 +33,12 @@ def address(root: Path = ROOT) -> str:
     return "" if owner == "OWNER" else f"https://{owner.lower()}.github.io/{name}/"
 
 
+def link_pages(text: str, site: str) -> str:
+    """Point each ``<a data-page="NAME">`` to that page of the site. Without a site, it has no link."""
+    href = rf' href="{site}\1.html"' if site else ""
+    return re.sub(r'<a data-page="([\w/-]+)"[^>]*>', rf'<a data-page="\1"{href}>', text)
+
+
 def rename(owner: str, name: str, root: Path = ROOT) -> None:
     """Point all links to the repository `owner`/`name`."""
     repository = f"https://github.com/{owner}/{name}"
@@ -40,14 +46,16 @@ def rename(owner: str, name: str, root: Path = ROOT) -> None:
     site = address(root)
     links = f"repository-code: {repository}\nurl: {site}\n" if site else ""
     _replace(root / "CITATION.cff", r"(?m)(^repository-code: .*\nurl: .*\n)?(?=^keywords:)", links)
-    for file, (lang, live, binder) in READMES.items():
+    for file, (lang, live, binder, documentation, front_page) in READMES.items():
         lesson = f"{lang}/01-failover.ipynb"
         badges = (
             f"[![{live}](docs/images/live.svg)]({site}live/lab/index.html?path={lesson})\n"
             f"[![{binder}](https://mybinder.org/badge_logo.svg)]"
             f"(https://mybinder.org/v2/gh/{owner}/{name}/main?urlpath=lab/tree/notebooks/{lesson})\n"
+            f"[{documentation}]({site}{front_page})\n"
         )
         _replace(root / file, r"(?s)(?<=<!-- badges -->\n).*?(?=<!-- end badges -->)", badges if site else "")
+        (root / file).write_text(link_pages((root / file).read_text(encoding="utf-8"), site), encoding="utf-8")
 
 
 def _replace(path: Path, pattern: str, text: str) -> None:

@@ -43,8 +43,7 @@ TABLES: dict[str, Callable[[], Iterable[str]]] = {
     "real-repeats": real_lessons.render_repeats,
     "timelines": timelines.render_timelines,
     **{f"equivalents-{lang}": partial(equivalents.render_tables, lang) for lang in readme.READMES},
-    **{f"core-lessons-{lang}": partial(readme.render_lessons, True, lang) for lang in readme.READMES},
-    **{f"optional-lessons-{lang}": partial(readme.render_lessons, False, lang) for lang in readme.READMES},
+    **{f"lessons-{lang}": partial(readme.render_lessons, lang) for lang in readme.READMES},
 }
 """The functions that yield the lines of each generated section."""
 SECTION = re.compile(r"(?ms)^(<!-- generated: ([\w-]+) -->\n).*?^(<!-- end generated -->)")

@@ -961,13 +961,13 @@ class Session(Replay):
         return verifier.verify(explain_subject(world, records, resource, lang, seen_from)).with_tools(self.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
-        """Explain everything that is wrong with the cluster.
+        """Explain the problems that hasim finds in the cluster.
 
         The list starts with the reason why the website's client gets no page. It continues with the commands that
         were refused and whose effect is still missing, failures that repeat, other resources and nodes that are not
         in their expected state, mistakes in the configuration, requested states such as standby, and failures that
         have not been cleaned up. Unsafe settings come last, with the situation "hazard". A refused command precedes
-        the outage if it is older or would end the outage.
+        the outage if it is older or would end the outage. The first explanation is not always the true cause.
 
         Parameters
         ----------

@@ -19,7 +19,9 @@ from docs.examples import find_blocks
 from docs.generators import coverage
 from docs.update import PAGES, SECTION, TABLES, update_tables
 from hasim import Session
+from hasim.course.lessons import LESSONS
 from hasim.course.notebooks import resolve_lesson_language
+from hasim.course.selections import list_incident_ids
 from hasim.i18n import LANGUAGES
 from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
@@ -152,11 +154,24 @@ def test_coverage_page_includes_entire_suite() -> None:
     assert available | NEWER_CASES == coverage.cases()
 
 
-def test_accuracy_page_quotes_suite_results() -> None:
-    right = min(len(names) for names in conformance.load_baseline().values())
-    assert f"| {right} of {len(coverage.cases())} cases |" in (DOCS / "explanation" / "accuracy.md").read_text(
-        encoding="utf-8"
-    )
+@pytest.mark.parametrize("name", ["README.md", "README.ja.md", "CHANGELOG.md", "docs/index.md", "docs/index-ja.md"])
+def test_summaries_quote_current_figures(name: str) -> None:
+    accuracy = (DOCS / "explanation" / "accuracy.md").read_text(encoding="utf-8")
+    figures = [
+        (min(len(names) for names in conformance.load_baseline().values()), len(coverage.cases())),
+        (len(re.findall(r"(?m)^\| `\d\d-[\w-]+` \| Verified.* \| Verified", accuracy)), len(LESSONS)),
+        (int(re.findall(r"incidents, (\d+) have been replayed", accuracy)[0]), len(list_incident_ids())),
+    ]
+    assert "| {} of {} cases,".format(*figures[0]) in accuracy
+    text = (ROOT / name).read_text(encoding="utf-8")
+    patterns = [rf"\b{part} of (the )?{total}\b|\b{total} .中 {part}\b" for part, total in figures]
+    assert [pattern for pattern in patterns if not re.search(pattern, text)] == []
+
+
+def test_pages_do_not_link_to_notebooks_without_output() -> None:
+    for page in (*PAGES, *ROOT.glob("notebooks/*.ipynb")):
+        for link in re.findall(r"\]\(([^):]+\.ipynb)\)", page.read_text(encoding="utf-8")):
+            assert '"output_type"' in (page.parent / link).read_text(encoding="utf-8"), f"{page.name}: {link}"
 
 
 def list_anchors(page: Path) -> set[str]:
@@ -232,6 +247,7 @@ def test_site_builds_with_lesson_in_each_language(built_site: Path) -> None:
         assert len(shown) > 4
         assert {ET.fromstring(each)[1].tag for each in shown} == {"img"}
         assert "[root@node1 ~]# " in text
+        assert "hasim-preview-note" not in text
 
 
 @pytest.mark.packaging

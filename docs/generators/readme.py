@@ -7,20 +7,32 @@ import re
 import shutil
 import tempfile
 from collections.abc import Iterator
+from itertools import zip_longest
 from pathlib import Path
 from typing import Any
 
+from docs import publisher
 from hasim.course.lessons import LESSONS
-from hasim.course.navigation import format_lesson_table
+from hasim.i18n import translate
 from scripts import ROOT, browser
 
 READMES = {"en": ROOT / "README.md", "ja": ROOT / "README.ja.md"}
 IMAGES = ROOT / "docs" / "images"
 
 
-def render_lessons(is_core: bool, lang: str) -> Iterator[str]:
-    """Yield the lines of the table of core or optional lessons."""
-    yield from format_lesson_table(LESSONS, is_core, lang).replace("](", f"](notebooks/{lang}/").splitlines()
+def render_lessons(lang: str) -> Iterator[str]:
+    """Yield the lines of the table of lessons. A title links to its executed page once the site has an address."""
+    columns = [
+        [
+            f'{lesson.number}. <a data-page="lessons/{lang}/{lesson.name}">{lesson.title.render(lang)}</a>'
+            for lesson in LESSONS
+            if lesson.is_core == is_core
+        ]
+        for is_core in (True, False)
+    ]
+    yield from (f"| {translate('course.core', lang)} | {translate('course.optional', lang)} |", "| :-- | :-- |")
+    for core, optional in zip_longest(*columns, fillvalue=""):
+        yield publisher.link_pages(f"| {core} | {optional} |", publisher.address())
 
 
 def save_example_plot(lang: str) -> None:

@@ -87,15 +87,15 @@ def render_tasks() -> Iterator[str]:
 
 
 def render_incidents() -> Iterator[str]:
-    """Yield the lines of the table of the incidents that have been recorded."""
+    """Yield the number of incidents that have been recorded, and the lines of their table."""
     recordings = index_recordings()
     recorded = {lines[0]["course"] for lines in recordings.values()}
+    names = list_incident_ids()
+    replays = [(name, tools) for name in names for tools in EDITIONS if f"incident-{name}-{tools}" in recorded]
+    yield f"Of the {len(names)} incidents, {len(dict(replays))} have been replayed. The others are unverified."
     yield from ("", "| Incident | Tools | Result |", "|---|---|---|")
-    for name in list_incident_ids():
-        for tools in EDITIONS:
-            if f"incident-{name}-{tools}" in recorded:
-                result = describe_edition([read_incident(name, tools)], recordings, "incident")
-                yield f"| `{name}` | `{tools}` | {result} |"
+    for name, tools in replays:
+        yield f"| `{name}` | `{tools}` | {describe_edition([read_incident(name, tools)], recordings, 'incident')} |"
 
 
 def render_slips(folder: Path = SLIP_FOLDER) -> Iterator[str]:

@@ -18,6 +18,7 @@ from hasim.cli.hosted_lesson_links import (
     build_pages_url,
     find_repository,
 )
+from hasim.course.lessons import LESSONS
 from tests.support import ROOT
 
 LESSON = "ja/05-scores-and-constraints.ipynb"
@@ -83,7 +84,7 @@ def test_invalid_link_component_is_rejected(wrong: dict[str, str]) -> None:
         build_launch_links(given["owner"], given["name"], given["branch"], LESSON, hub=given["hub"], site=given["site"])
 
 
-def test_badges_require_repository_address(tmp_path: Path) -> None:
+def test_badges_and_site_links_require_repository_address(tmp_path: Path) -> None:
     for name in publisher.FILES:
         shutil.copy(ROOT / name, tmp_path)
     for given in (("Some-One", "my.hasim"), ("else", "my"), PLACEHOLDER):
@@ -95,6 +96,10 @@ def test_badges_require_repository_address(tmp_path: Path) -> None:
         for lang, readme in zip(("en", "ja"), readmes, strict=True):
             links = build_launch_links(*given, "main", f"{lang}/01-failover.ipynb")
             assert re.findall(r"\)\]\((http\S+)\)", readme) == ([links.lite, links.binder] if is_set else [])
+            pages = dict(re.findall(r'<a data-page="(.*?)"(?: href="(.*?)")?>', readme))
+            assert pages == {page: f"{build_pages_url(*given)}{page}.html" if is_set else "" for page in pages}
+            others = {page for page in pages if (ROOT / "docs" / f"{page}.md").exists()}
+            assert pages.keys() - others == {f"lessons/{lang}/{lesson.name}" for lesson in LESSONS}
     assert PLACEHOLDER == find_repository("no link here")
 
 
