@@ -119,20 +119,25 @@ def _display_result(change: ShownAnimation, session: Session, lang: str, *, with
         call_when_loaded(lambda: publish(snapshot, update=True))
 
 
+def _render_small(text: str) -> str:
+    # The browser's default size would be less than 11 px in JupyterLab.
+    return f'<small style="font-size:.85em">{escape(text)}</small>'
+
+
 def _build_bundle(
     change: ShownAnimation, session: Session, lang: str, *, with_plot: bool, is_on_board: bool
 ) -> tuple[dict[str, str], dict[str, Any]]:
     """Return the MIME bundle and its metadata."""
     sentence, status = change.animation.summary, get_plot_status(lang)
     data, metadata = {"text/plain": sentence}, {}
-    body = f"<small>{escape(status)}</small>" if status else ""
+    body = _render_small(status) if status else ""
     if with_plot and not status:
         plot = render_overview(session, lang)
         data = {"text/plain": f"{sentence}\n{plot.alt_text}", "image/png": plot.to_base64()}
         metadata["image/png"] = {"alt": plot.alt_text, "width": plot.width, "height": plot.height}
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.
     clock = change.animation.frames[-1].view.clock
-    caption = f'<figcaption style="margin:0 0 4px"><small>{clock}</small> {escape(sentence)}</figcaption>'
+    caption = f'<figcaption style="margin:0 0 4px">{_render_small(clock)} {escape(sentence)}</figcaption>'
     attributes = f'class="hasim-result" data-hasim-animation="{change.name}" lang="{lang}" style="{STYLE}"'
     attributes += ' data-hasim-on-board="true"' if is_on_board else ""
     return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata
