@@ -16,6 +16,8 @@ from scripts import browser
 from tests.support.lesson_runner import NOTEBOOKS
 
 _numbers = count(1)
+LAPTOP = {"width": 1366, "height": 680}
+"""The browser window of a small laptop, in pixels."""
 KERNEL_STATE = (
     "[(v.title, v.controller.session.world.time) for v in [__import__('hasim').lab.kernel.CURRENT.view] if v]"
 )

@@ -1,15 +1,20 @@
-"""Browser tests that run every lesson cell by cell and check that the diagram is up to date."""
+"""Browser tests that run every lesson cell by cell, and check the diagram and the cards."""
 
 from itertools import cycle
 from typing import Any
 
 import pytest
 
+from hasim.course.lessons import LESSONS
 from scripts import browser
-from tests.lab.lab_page import DIAGRAM_IN_VIEW, DISPLAYED_STATE, KERNEL_STATE, SHOWS_STATE, LabPage
+from tests.lab.card_layout import check_card
+from tests.lab.lab_page import DIAGRAM_IN_VIEW, DISPLAYED_STATE, KERNEL_STATE, LAPTOP, SHOWS_STATE, LabPage
 from tests.support import lesson_runner
+from tests.support.lesson_kernel import read_code_cells
 
-LESSONS = sorted(f"{name}.ipynb" for name in lesson_runner.LESSONS)
+pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
+
+CORE_LESSONS = {lesson.name for lesson in LESSONS if lesson.is_core}
 IS_INVESTIGATING = "__import__('hasim').lab.kernel.CURRENT.view.controller.investigating"
 
 
@@ -21,16 +26,20 @@ def reveal_incident(page: Any) -> None:
         page.locator(".hasim-exercise-next_hint").last.dispatch_event("click")
 
 
-def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
-    """Run a lesson cell by cell, and return a message for each cell after which the diagram was wrong."""
-    lab_page.open_lesson(name, lang)
+def walk(lab_page: LabPage, lang: str, name: str, *, checks_cards: bool) -> list[str]:
+    """Run a lesson cell by cell, and return a message for each problem with the diagram or a card."""
+    from playwright.sync_api import TimeoutError as PlaywrightTimeoutError
+
+    lab_page.open_lesson(f"{name}.ipynb", lang)
     page = lab_page.page
-    cells = page.evaluate("() => window.jupyterapp.shell.currentWidget.content.model.cells.length")
-    page.evaluate("() => { window.jupyterapp.shell.currentWidget.content.activeCellIndex = 0; }")
     wrong: list[str] = []
     before: Any = None
-    for number in range(cells):
-        browser.run_lab_command(page, "notebook:run-cell-and-select-next")
+    for cell, source in read_code_cells(lang, name).items():
+        output = lab_page.run_cell(cell)
+        is_task = source.startswith(("your_turn(", "exercise(", "incident("))
+        if checks_cards and is_task and (problems := check_card(output.locator(".hasim-live .hasim-card"), source)):
+            wrong.append(f"{cell}: {problems}")
+            lab_page.save_screenshot(f"card-{name}-{cell}")
         truth = browser.evaluate_in_kernel(page, KERNEL_STATE)
         if not truth or truth == before:
             continue
@@ -39,9 +48,9 @@ def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
             reveal_incident(page)
         page.keyboard.press("Escape")
         try:
-            page.wait_for_function(SHOWS_STATE, arg=[*truth[0], True, "false"], timeout=60_000)
-        except Exception:
-            wrong.append(f"cell {number}: {truth[0]}, shown {page.evaluate(DISPLAYED_STATE)}")
+            page.wait_for_function(SHOWS_STATE, arg=[*truth[0], True, "false"])
+        except PlaywrightTimeoutError:
+            wrong.append(f"{cell}: {truth[0]}, shown {page.evaluate(DISPLAYED_STATE)}")
     assert before, "the lesson displayed no cluster"
     page.wait_for_selector(f"{browser.PLOT}:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
@@ -49,17 +58,13 @@ def walk(lab_page: LabPage, lang: str, name: str) -> list[str]:
     return wrong
 
 
-@pytest.mark.browser
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(("name", "lang"), list(zip(LESSONS, cycle(["ja", "en"]))))
-def test_diagram_is_current_and_visible_after_every_cell(lab_page: LabPage, lang: str, name: str) -> None:
-    lab_page.page.set_viewport_size({"width": 1440, "height": 900})
-    assert walk(lab_page, lang, name) == []
+@pytest.mark.parametrize(("name", "lang"), list(zip(sorted(lesson_runner.LESSONS), cycle(["ja", "en"]))))
+def test_diagram_is_current_and_cards_are_in_view_after_every_cell(lab_page: LabPage, lang: str, name: str) -> None:
+    lab_page.page.set_viewport_size(LAPTOP)
+    assert walk(lab_page, lang, name, checks_cards=name in CORE_LESSONS) == []
 
 
-@pytest.mark.browser
-@pytest.mark.exhaustive
 def test_diagram_is_current_and_visible_on_small_screen(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1024, "height": 768})
     lab_page.page.emulate_media(reduced_motion="no-preference")
-    assert walk(lab_page, "en", LESSONS[0]) == []
+    assert walk(lab_page, "en", "01-failover", checks_cards=False) == []

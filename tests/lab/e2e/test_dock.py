@@ -45,7 +45,7 @@ def check_reload_and_restart(page: Any) -> None:
     assert count_failures(page) == 1
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("front_end", ["lab", "notebook_7"])
 def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, front_end: str) -> None:
     open_in: Callable[..., None] = getattr(lab_page, f"open_{front_end}")

@@ -8,13 +8,19 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
+from tests.lab.lab_page import DIAGRAM_IN_VIEW, LAPTOP, LabPage
 from tests.lab.terminal_pane import PaneDriver
 
 pytestmark = pytest.mark.browser
 
-LAPTOP = {"width": 1366, "height": 680}
-LESSONS = ("01-failover", "05-scores-and-constraints", "07-quorum", "08-fencing", "16-storage")
+LESSONS = {
+    "01-failover": "en",
+    "05-scores-and-constraints": "en",
+    "07-quorum": "en",
+    "08-fencing": "ja",
+    "16-storage": "ja",
+}
+"""The language for each lesson. `test_walk.py` uses the other one."""
 FIND_PROBLEMS = """() => {
   const all = (selector) => [...document.querySelectorAll(selector)].filter((each) => each.offsetParent);
   const [board] = all('.hasim-controls'), problems = [];
@@ -65,8 +71,7 @@ def check_live_status(page: Any) -> None:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("lang", ["en", "ja"])
-@pytest.mark.parametrize("lesson", LESSONS)
+@pytest.mark.parametrize(("lesson", "lang"), LESSONS.items())
 def test_terminal_diagram_and_plots_fit_after_every_cell(lab_page: LabPage, lesson: str, lang: str) -> None:
     page, problems = lab_page.page, {}
     page.set_viewport_size(LAPTOP)

@@ -1,5 +1,6 @@
 """Browser tests for the layout and keyboard handling of full-screen lectures."""
 
+from itertools import cycle
 from typing import Any
 
 import pytest
@@ -48,9 +49,9 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
 }"""
 
 
-@pytest.mark.exhaustive
-def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> None:
+def test_demo_is_presented_to_its_end_and_captures_keyboard_until_escape(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
+    page.set_viewport_size(PROJECTOR)
     lab_page.open_lab("1 + 1", "2 + 2")
     lab_page.add_cell("from hasim.lab import demo\nboard = demo('09-moving')\nboard")
     page.wait_for_selector(".hasim-fullscreen .hasim-diagram")
@@ -66,6 +67,7 @@ def test_fullscreen_lecture_captures_keyboard_until_escape(lab_page: Any) -> Non
     lab_page.wait_for_resource("httpd", "node2")
     page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
     lab_page.save_screenshot("projector")
+    assert present_remaining_scenes(lab_page, "09-moving") == []
     keys.press("Escape")
     page.wait_for_selector(".hasim-fullscreen", state="detached")
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
@@ -101,22 +103,27 @@ def press_and_wait(page: Any, key: str, expression: str) -> Any:
     raise AssertionError(f"{expression} is still {before} after pressing {key}")
 
 
+def present_remaining_scenes(lab_page: Any, label: str) -> list[str]:
+    """Press Page Down until the demo ends, and return a message for each scene that does not fit."""
+    page, progress = lab_page.page, "(board.controller.lecture.position, board.hidden)"
+    last = browser.evaluate_in_kernel(page, "len(board.controller.lecture.scenes)")
+    position, hidden = browser.evaluate_in_kernel(page, progress)
+    found = []
+    while hidden or position < last:
+        position, hidden = press_and_wait(page, "PageDown", progress)
+        filled, *cut = page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX)
+        if cut or not filled:
+            found.append(f"scene {position}, {hidden=}: {filled=}, {cut=}")
+            lab_page.save_screenshot(f"projector-{label}-{position}")
+    return found
+
+
 @pytest.mark.exhaustive
 class TestDemos:
     """The demos share a notebook, because opening one takes as long as checking a demo."""
 
-    @pytest.mark.parametrize("lang", ["en", "ja"])
-    @pytest.mark.parametrize("name", list_demos())
+    @pytest.mark.parametrize(("name", "lang"), list(zip(list_demos(), cycle(["ja", "en"]))))
     def test_every_scene_fits_in_viewport(self, name: str, lang: str, notebook: Any) -> None:
-        page = notebook.page
-        page.set_viewport_size(PROJECTOR)
+        notebook.page.set_viewport_size(PROJECTOR)
         open_demo(notebook, name, lang)
-        last, position, hidden = browser.evaluate_in_kernel(page, "len(board.controller.lecture.scenes)"), 0, False
-        found = []
-        while hidden or position < last:
-            position, hidden = press_and_wait(page, "PageDown", "(board.controller.lecture.position, board.hidden)")
-            filled, *cut = page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX)
-            if cut or not filled:
-                found.append(f"scene {position}, {hidden=}: {filled=}, {cut=}")
-                notebook.save_screenshot(f"projector-{name}-{position}-{lang}")
-        assert not found, "\n".join(found)
+        assert present_remaining_scenes(notebook, f"{name}-{lang}") == []

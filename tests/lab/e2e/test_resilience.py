@@ -41,6 +41,7 @@ def check_terminal_works(page: Any, name: str) -> None:
     )
 
 
+@pytest.mark.exhaustive
 def test_lesson_exercise_incident_and_reload_on_slow_laptop(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})

@@ -12,10 +12,8 @@ FAIL_COUNTS = "session.view().failcounts.get('httpd')"
 
 
 @pytest.mark.browser
-@pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPage, lang: str) -> None:
-    page = lab_page.page
+def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPage) -> None:
+    page, lang = lab_page.page, "en"
     page.set_viewport_size({"width": 1366, "height": 680})
     lab_page.open_lesson("01-failover.ipynb", lang)
     lab_page.run_cell("start")

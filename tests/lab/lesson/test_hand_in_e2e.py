@@ -1,7 +1,7 @@
-"""Browser test: lesson 1 is completed, downloaded as one file, graded in a class archive, and exported to HTML."""
+"""Browser test: a learner completes lesson 1, which is then downloaded, graded in a class archive, and exported."""
 
 import csv
-import json
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 from zipfile import ZipFile
@@ -12,30 +12,98 @@ from hasim.cli import main
 from hasim.course import get_exercise
 from hasim.i18n import translate
 from scripts import browser
-from tests.lab.lab_page import RESTART, LabPage
-from tests.lab.terminal_pane import PaneDriver
+from tests.lab.card_layout import check_card, find_problems
+from tests.lab.lab_page import KERNEL_STATE, LAPTOP, RESTART, SHOWS_STATE, LabPage
+from tests.support.lesson_kernel import read_code_cells
 
 TASK, QUIZ = "failover/bring-back", "failover/one-more"
 SOLUTION = ("crm resource cleanup httpd", "crm node standby node2", "crm node online node2")
+KILL = "pkill -9 httpd"
+BUTTONS = {"kill-2": "kill", "cleanup-node1": "cleanup", "move-force": "move"}
+COMMANDS = {"kill-node2-2": [KILL, KILL], "trap-1": [KILL], "unmove": ["crm resource clear web"]}
+SHOWN_STEP, INTERRUPTED_STEP = "trap-2", "trap-1"
+RESULTS = {
+    "kill-1": ("node1", "0 → 1"),
+    "kill-2": ("node1", "1 → 2"),
+    "kill-3": ("node2", "2 → 3"),
+    "kill-node2-2": ("node2", "1 → 2"),
+    "kill-node2-3": (None, "2 → 3"),
+    "cleanup-node2": ("node2", "3 → 0"),
+    "cleanup-node1": ("node2", "3 → 0"),
+    "move-force": ("node1", "→ node1"),
+    "trap-1": ("node1", "0 → 1"),
+    "trap-2": ("node1", "1 → 2"),
+    "trap-3": (None, "2 → 3"),
+    "unmove": ("node2", "→ node2"),
+}
+"""The node that runs httpd after a cell, and a change in its fail count or placement that the plots describe."""
+LABEL_CELL = """(id) => {
+  const cell = window.jupyterapp.shell.currentWidget.content.widgets.find(({ model }) => model.id === id);
+  cell.node.dataset.testCell = id;
+  return !cell.hasClass("hasim-withheld");
+}"""
+"""JavaScript that labels a cell with its ID, which Jupyter omits from the page, and returns whether it is shown."""
 
 
-def list_cells(notebook: Path) -> dict[str, str]:
-    cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
-    return {cell["id"]: "".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"}
+def reach_cell(page: Any, cell: str) -> Any:
+    """Wait until the lesson shows a cell, scroll to it, and return its locator."""
+    page.wait_for_function(LABEL_CELL, arg=cell)
+    found = page.locator(f"[data-test-cell={cell}]")
+    found.scroll_into_view_if_needed()
+    return found
+
+
+def type_command(cell: Any, line: str) -> None:
+    cell.locator("[data-hasim-mode=prompt] .xterm").click()
+    cell.page.keyboard.type(f"{line}\n")
+    cell.locator("[data-hasim-mode=busy]").wait_for(state="detached")
+
+
+def reload_page(lab_page: LabPage) -> None:
+    lab_page.save()
+    lab_page.page.reload()
+    lab_page.page.wait_for_function(browser.READY)
+
+
+def check_board(lab_page: LabPage, node: str | None, change: str) -> str:
+    """Wait until the diagram and the plots show where httpd runs and what changed. Return the plots' markup."""
+    page = lab_page.page
+    if node:
+        lab_page.wait_for_resource("httpd", node)
+    [(title, time)] = browser.evaluate_in_kernel(page, KERNEL_STATE)
+    page.wait_for_function(SHOWS_STATE, arg=[title, time, True, "false"])
+    page.wait_for_selector(f"{browser.PLOT}:visible")
+    return str(page.locator(f".hasim-plot-image[aria-label*='{change}']:visible").inner_html())
 
 
 def follow_lesson(lab_page: LabPage, cells: dict[str, str]) -> None:
-    """Run the cells before the exercises, with the first answer to each prediction and Show me for each step."""
-    for cell, source in cells.items():
-        if source.startswith("exercise("):
-            continue
-        output = lab_page.run_cell(cell)
+    """Go through the cells before the exercises with the mouse and the keyboard. Cards must open by themselves."""
+    page, plots = lab_page.page, ""
+    for name, source in takewhile(lambda item: not item[1].startswith("exercise("), cells.items()):
+        cell = reach_cell(page, name)
+        card = cell.locator(".hasim-live .hasim-card")
         if source.startswith("%%predict"):
-            output.locator(".hasim-predict-choice").first.click()
-            lab_page.read_saved(f'"predict:{cell}:')
-        elif source.startswith("your_turn("):
-            output.locator(".hasim-step-show").click()
-            output.locator(".hasim-step[data-hasim-card=done]:visible").wait_for()
+            card.locator(".hasim-predict-choice").first.click()
+        elif name in BUTTONS:
+            card.wait_for()
+            page.click(f".hasim-action-{BUTTONS[name]}")
+        elif name == SHOWN_STEP:
+            card.locator(".hasim-step-show").click()
+        elif name in COMMANDS:
+            for line in COMMANDS[name]:
+                type_command(cell, "seq 30; false")
+                card.locator(".hasim-card-verdict > *").wait_for()
+                assert find_problems(card) == []
+                if name == INTERRUPTED_STEP:
+                    reload_page(lab_page)
+                    reach_cell(page, name)
+                type_command(cell, line)
+        else:
+            cell.locator(".hasim-run").click()
+        cell.and_(page.locator("[data-hasim-state=finished]")).wait_for(state="attached")
+        if name in RESULTS:
+            previous, plots = plots, check_board(lab_page, *RESULTS[name])
+            assert plots != previous, name
 
 
 def download_notebook(page: Any) -> str:
@@ -49,16 +117,18 @@ def download_notebook(page: Any) -> str:
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, tmp_path: Path, lang: str) -> None:
     page = lab_page.page
-    page.set_viewport_size({"width": 1366, "height": 680})
+    page.set_viewport_size(LAPTOP)
     lab_page.open_lesson("01-failover.ipynb", lang)
-    unattempted, cells = lab_page.path.read_text(encoding="utf-8"), list_cells(lab_page.path)
+    unattempted, cells = lab_page.path.read_text(encoding="utf-8"), read_code_cells(lang, "01-failover")
     passed = translate("exercise.passed", lang)
     follow_lesson(lab_page, cells)
 
-    task = lab_page.run_cell("exercise-bring-back")
+    task = reach_cell(page, "exercise-bring-back")
+    task.locator(".hasim-run").click()
+    assert check_card(task.locator(".hasim-live .hasim-card"), cells["exercise-bring-back"]) == []
     for command in SOLUTION:
-        PaneDriver(page).run(command)
-    task.locator(".hasim-exercise").get_by_text(passed).wait_for()
+        type_command(task, command)
+    task.locator(".hasim-live .hasim-exercise").get_by_text(passed).wait_for()
     lab_page.save_screenshot("hand-in-passed")
     task.locator(".hasim-exercise-restart").click()
     page.wait_for_selector("button.hasim-action-undo:disabled:visible")
@@ -68,7 +138,9 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     page.wait_for_function(browser.READY)
     (lab_page.path.parent / ".hasim").rename(tmp_path / "autosaves")
     lab_page.run_cell("exercise-bring-back").locator(".hasim-exercise").get_by_text(passed).wait_for()
-    quiz = lab_page.run_cell("exercise-one-more").locator(".hasim-exercise")
+    cell = reach_cell(page, "exercise-one-more")
+    cell.locator(".hasim-run").click()
+    quiz = cell.locator(".hasim-live .hasim-exercise")
     quiz.get_by_role("button", name="node2").click()
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(translate("exercise.incorrect", lang)).wait_for()
@@ -76,6 +148,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(f"✔ {translate('exercise.correct', lang)}").wait_for()
     lab_page.save_screenshot("hand-in-quiz")
+    page.locator(".hasim-next a[href*='02-status-and-logs']").click(trial=True)
     lab_page.save()
     notebook = download_notebook(page)
 
@@ -97,9 +170,9 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
 
     with lab_page.open_export() as export:
         text = export.locator("body").inner_text()
-        predictions, steps = (sum(s.startswith(start) for s in cells.values()) for start in ("%%predict", "your_turn("))
+        predictions = sum(source.startswith("%%predict") for source in cells.values())
         assert text.count(translate("predict.answer", lang, answer="").strip()) >= predictions > 0
-        assert text.count(translate("step.shown", lang)) == steps > 0
+        assert text.count(translate("step.shown", lang)) == 1
         first_answer = translate("exercise.first_answer", lang, answer="node2")
         assert [expected for expected in (passed, *SOLUTION, first_answer) if expected not in text] == []
         assert export.locator("figure.hasim-result img:visible").count() >= predictions

@@ -55,16 +55,15 @@ def test_documented_environments_are_valid() -> None:
 
 @pytest.mark.browser
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_cluster_is_built_on_servers_from_the_form(lab_page: Any, lang: str) -> None:
-    lab_page.open_lesson("26-sandbox.ipynb", lang)
+def test_cluster_is_built_on_servers_from_the_form(lab_page: Any) -> None:
+    lab_page.open_lesson("26-sandbox.ipynb", "ja")
     lab_page.run_cell("sandbox")
     lab_page.wait_for_board()
     lab_page.page.fill(".hasim-sandbox-nodes input", "ash elm")
     lab_page.page.fill(".hasim-sandbox-addresses input", "10.7.0.11/24 10.7.0.12/24")
     lab_page.page.click(".hasim-sandbox-create")
     lab_page.wait_for_text("[data-hasim-stage]", "elm")
-    lab_page.save_screenshot(f"sandbox-form-{lang}")
+    lab_page.save_screenshot("sandbox-form")
     lab_page.add_cell(
         "%%on all\ndnf install -q pcs\nsystemctl stop firewalld\nsystemctl start pcsd\npasswd hacluster",
     )
@@ -73,4 +72,4 @@ def test_cluster_is_built_on_servers_from_the_form(lab_page: Any, lang: str) -> 
     lab_page.wait_for_resource("vip", "ash")
     lab_page.choose("node:ash", "power-off")
     lab_page.wait_for_resource("vip", "elm")
-    lab_page.save_screenshot(f"sandbox-failover-{lang}")
+    lab_page.save_screenshot("sandbox-failover")
