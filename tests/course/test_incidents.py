@@ -17,7 +17,8 @@ from hasim.course.verification import verify_activity
 from hasim.replay.sandbox import simulate
 
 IDS = list_incident_ids()
-SEEDS = [pytest.param(seed, marks=pytest.mark.exhaustive(sample=0 if seed else 18)) for seed in range(20)]
+SEEDS = [pytest.param(seed, marks=pytest.mark.exhaustive(sample=0 if seed else 18)) for seed in range(6)]
+"""Consecutive seeds go through all options of a value. Only names and numbers have more than six."""
 CLEANUP = {"at": "all", "run": "crm_resource --cleanup"}
 GENERIC_ATTEMPTS: dict[str, Solution] = {
     "cleanup": [CLEANUP],

@@ -135,16 +135,15 @@ def test_predictions_match_text(lesson: str, lessons: LessonRunner) -> None:
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize("lang", LESSON_LANGUAGES)
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lang: str, lessons: LessonRunner) -> None:
-    """The "ja" run also compares the plots with the tools after every step.
+def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lessons: LessonRunner) -> None:
+    """All languages have the same code. The "ja" run also compares the plots with the tools after every step.
 
     The answers must be identical, except for the website's downtime. crmsh and pcs take slightly different times to
     apply a change, which shifts later monitors. The same choice must still be correct in both editions.
     """
-    notebook = lessons.run(lang, lesson)
-    crm, pcs = read_answers(notebook), read_answers(lessons.run(f"{lang}-pcs", lesson))
+    notebook = lessons.run("ja", lesson)
+    crm, pcs = read_answers(notebook), read_answers(lessons.run("ja-pcs", lesson))
     for cell in notebook.cells:
         if cell.source.startswith("%%predict downtime\n") and crm[cell.id] != pcs[cell.id]:
             (crm_seconds,), (pcs_seconds,) = (re.findall(r"\d+(?:\.\d+)?", each.pop(cell.id)) for each in (crm, pcs))

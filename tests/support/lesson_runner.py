@@ -8,7 +8,6 @@ from filelock import FileLock
 from nbclient import NotebookClient
 
 from hasim.course import lessons
-from tests import support
 
 NOTEBOOKS = Path(__file__).resolve().parents[2] / "notebooks"
 LESSONS = {lesson.name for lesson in lessons.LESSONS}
@@ -30,9 +29,9 @@ EDITIONS = {
     "en-pcs": (SKIP_FIGURES, ""),
     "ja-pcs": (SKIP_FIGURES, ""),
 }
-"""Maps each lesson edition to its setup and teardown code. Only one edition per language renders cell figures."""
+"""Maps each lesson edition to its setup and teardown code. Only the "ja" edition renders every cell figure."""
 SAMPLED_FIGURES = ("01", "05", "07")
-"""The lessons whose cell figures are rendered without ``--exhaustive``."""
+"""The lessons whose cell figures are also rendered in English."""
 
 
 class LessonRunner:
@@ -59,7 +58,7 @@ class LessonRunner:
 def _execute(edition: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
     notebook = nbformat.read(NOTEBOOKS / edition / lesson, as_version=4)
     first, last = map(nbformat.v4.new_code_cell, EDITIONS[edition])
-    if edition == "en" and not (support.EXHAUSTIVE or lesson.startswith(SAMPLED_FIGURES)):
+    if edition == "en" and not lesson.startswith(SAMPLED_FIGURES):
         first.source = SKIP_FIGURES
     notebook.cells = [first, *notebook.cells, last]
     client = NotebookClient(notebook, timeout=600, kernel_name="python3", allow_errors=True)

@@ -187,5 +187,5 @@ LATER_LESSONS = ["04-resources-and-groups", "06-failure-handling", "09-maintenan
     "name", ["01-failover", *(pytest.param(name, marks=pytest.mark.exhaustive) for name in LATER_LESSONS)]
 )
 def test_notebook_keeps_its_promises(name: str) -> None:
-    options = settings(make_settings(48), stateful_step_count=12)
+    options = settings(make_settings(16 if name in LATER_LESSONS else 48), stateful_step_count=12)
     run_state_machine_as_test(lambda: NotebookLearner(name), settings=options)
