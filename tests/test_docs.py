@@ -247,7 +247,7 @@ def test_site_builds_with_lesson_in_each_language(built_site: Path) -> None:
         assert len(shown) > 4
         assert {ET.fromstring(each)[1].tag for each in shown} == {"img"}
         assert "[root@node1 ~]# " in text
-        assert "hasim-preview-note" not in text
+        assert 'class="hasim-preview-note"' not in text
 
 
 @pytest.mark.packaging

@@ -14,6 +14,8 @@ HIDE_DEAD_WIDGET = f""".jp-OutputArea-child:has(+ * > * > .hasim-static-copy):no
 {_DISCONNECTED} {{ display: none; }}
 {_DISCONNECTED} + .jp-OutputArea-child {{ display: flex; }}
 {_DISCONNECTED} + * .hasim-static-copy {{ display: block; }}"""
+HIDE_PREVIEW_NOTE = ".hasim-preview-note { display: none; }"
+"""A notebook that has been run has results, so its export omits the line on how to get them."""
 LIVE_WIDGETS: WeakSet[widgets.Widget] = WeakSet()
 """The widgets that have been displayed in cells."""
 
@@ -43,5 +45,6 @@ class StaticCopy:
             self._publish(update=True)
 
     def _publish(self, *, update: bool) -> None:
-        html = f'<div class="hasim-static-copy {self._name}"><style>{HIDE_DEAD_WIDGET}</style>{self._html}</div>'
+        style = HIDE_DEAD_WIDGET + HIDE_PREVIEW_NOTE
+        html = f'<div class="hasim-static-copy {self._name}"><style>{style}</style>{self._html}</div>'
         display_output({"text/plain": "", "text/html": html}, display_id=self._name, update=update)

@@ -54,6 +54,8 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
             "node3 is ruled out",
         ):
             assert expected in text
+        assert "A preview of" in export.content()
+        assert "A preview of" not in text
         assert "Box(" not in export.content()
         assert export.locator("figure.hasim-result img:visible").count() == 1
         assert export.get_by_text(FIRST_EXPLANATION).is_visible()
