@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property, reduce
-from itertools import combinations, product
+from itertools import combinations, pairwise, product
 from typing import Any, Final, NamedTuple
 
-from hasim.cib import Cib, Element
+from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import add, format_score, parse_score
@@ -354,6 +354,14 @@ class ConditionChecker:
             )
             found = self._report(True, "group_colocation", name=group.id, resource=resource, primary=primary)
             findings.append(_combine([*self._compare(actual, expected, group.id), found]))
+        if primary_role is None and matches_value("INFINITY", score):
+            links = (
+                (item.primary, item.dependent)
+                for item in self._cluster.colocations
+                if item.score >= INFINITY and item.dependent_role is not Role.PROMOTED
+            )
+            if self._is_chained(primary, resource, links, "colocated"):
+                findings.append(self._report(True, "chained_colocation", resource=resource, primary=primary))
         yield _choose(findings, self._report(False, "no_colocation", resource=resource, primary=primary))
 
     def check_order(
@@ -374,7 +382,31 @@ class ConditionChecker:
             actual = {"first-action": "start", "then-action": "start", "kind": "Mandatory"}
             found = self._report(True, "group_order", name=group.id, first=first, then=then)
             findings.append(_combine([*self._compare(actual, expected, group.id), found]))
+        if matches_value("Mandatory", kind) and matches_value("start", first_action) and then_action == "start":
+            links = (
+                link
+                for element in self._cluster.cib.constraints.all("rsc_order")
+                for (before, before_action), (after, after_action) in iter_ordered_pairs(element)
+                if (read_order_kind(element), before_action, after_action) == ("Mandatory", "start", "start")
+                for link in product(self._list_resources(before), self._list_resources(after))
+            )
+            if self._is_chained(first, then, links, "ordered"):
+                findings.append(self._report(True, "chained_order", first=first, then=then))
         yield _choose(findings, self._report(False, "no_order", first=first, then=then))
+
+    def _is_chained(self, first: str, then: str, links: Iterable[tuple[Resource, Resource]], option: str) -> bool:
+        """Return whether `links`, and the groups that have the attribute `option`, lead from `first` to `then`."""
+        groups = (each for each in self._list_resources() if isinstance(each, Group) and getattr(each, option))
+        edges = {
+            (before.configured_id, after.configured_id)
+            for link in (*links, *(pair for group in groups for pair in pairwise(group.children)))
+            for before, after in product(link[0].leaves(), link[1].leaves())
+        }
+        reached = {leaf.configured_id for each in self._list_resources(first) for leaf in each.leaves()}
+        found: set[str] = set()
+        while reached := {after for before, after in edges if before in reached} - found:
+            found |= reached
+        return any(leaf.configured_id in found for each in self._list_resources(then) for leaf in each.leaves())
 
     def _list_groups(self, first: str, then: str) -> list[Group]:
         """List the groups in which one member comes before another."""
@@ -469,10 +501,11 @@ class ConditionChecker:
             met = name in self._session.world.machines[node].packages
             yield self._report(met, "installed" if met else "not_installed", name=name, node=node)
 
-    def check_blocked(self, ports: list[str], on: Nodes = "all") -> Iterator[Finding]:
-        """Check that the firewall rejects ports, such as ``80/tcp``, from a client on the local network."""
+    def check_blocked(self, ports: list[str], on: Nodes = "all", peer: str = "") -> Iterator[Finding]:
+        """Check that the firewall rejects ports, such as ``80/tcp``, from the node `peer` or from a local client."""
+        source = self._session.world.network.links[0].addresses[peer] if peer else http_client.ADDRESS
         for node, port in product(self._list_nodes(on), ports):
-            met = self._session.world.machines[node].is_blocking(port, http_client.ADDRESS)
+            met = self._session.world.machines[node].is_blocking(port, source)
             yield self._report(met, "blocked" if met else "not_blocked", port=port, node=node)
 
     def check_probe(self, run: str, on: Nodes = "all", status: Any = 0, output: str = "") -> Iterator[Finding]:

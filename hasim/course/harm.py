@@ -11,7 +11,7 @@ import operator
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from hasim.cluster.settle import is_busy
 from hasim.cluster.world import Simulation, World
@@ -40,6 +40,13 @@ _OPTIONAL_KINDS: Final = ("parameter", "device_monitor")
 _ORDER_KINDS: Final = {"order", "stop_order", "promotion_order"}
 _LASTING_KINDS: Final = ("online", "running", "served", "unit", "replication", "encryption", "qnetd")
 """What the learner has started must return after a reboot, if it does with the reference solution."""
+
+
+class SideEffect(NamedTuple):
+    """A change, and the inputs that undo it. They are empty if the change cannot help to meet a goal."""
+
+    aspect: Aspect
+    undo: Inputs = ()
 
 
 class Baseline:

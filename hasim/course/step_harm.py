@@ -22,6 +22,7 @@ from hasim.course.conditions import Finding
 from hasim.course.damage import compare_files
 from hasim.course.harm import Baseline, Harm, apply_inputs, describe_harm
 from hasim.course.predicates import has_rebooted
+from hasim.course.regressions import Trials
 from hasim.course.solutions import is_wait
 from hasim.course.survey import Aspect, Survey, read_corosync
 from hasim.explain.hazards.machines import find_corosync_hazards
@@ -56,6 +57,7 @@ class StepBaseline(Baseline):
     def __init__(self, start: World, solved: World, is_solved: Callable[[], bool]) -> None:
         self._removable, self.is_solved = (), cache(is_solved)
         self._present = self._solved, self._start = [Survey(apply_inputs(solved, ())), Survey(start)]
+        self.trials = Trials(solved)
         self._injects_fault = bool(
             _list_faults(solved) - _list_faults(start) or self._solved.powered_off - self._start.powered_off
         )
@@ -99,6 +101,11 @@ class StepBaseline(Baseline):
             yield from sorted(each for each in attempt.exhausted - start.exhausted if each.name in names)
         added = attempt.restrictions - start.restrictions - solved.restrictions
         yield from sorted(each for each in added if each.kind != "stickiness" or each.name in names)
+        overridden = (attempt.restrictions & start.restrictions) - solved.restrictions
+        yield from sorted(each for each in overridden if each.kind == "stickiness")
+        for aspect in (Aspect("failback", name) for name in sorted(names)):
+            if [each.qualities.get(aspect) for each in (attempt, solved, start)] == [True, False, False]:
+                yield aspect._replace(kind="stickiness")
         yield from self._find_needless_ties(attempt, names)
         gained = {
             aspect

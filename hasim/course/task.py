@@ -270,7 +270,8 @@ class Task:
         yield "harm.goal", self._baselines[0][1].examine(session.world, lang)
 
     def _examine_step_harm(self, session: Session, lang: str) -> Iterator[tuple[str, Finding]]:
-        from hasim.course.side_effects import examine_side_effects
+        from hasim.course.regressions import Trials, find_regression
+        from hasim.course.side_effects import SideEffects
         from hasim.course.step_harm import StepBaseline, examine_crashes
 
         solution = self.list_inputs(session, session.tools if session.tools in TOOLS else self.text.tools)
@@ -291,11 +292,10 @@ class Task:
         _, baseline, solved = self._step_baselines[0]
         yield "harm.goal", baseline.examine(session.world, lang)
         yield "harm.goal", examine_crashes(session, solved, self._meets_goals, lang)
-        if (
-            not (found := examine_side_effects(session, solved.world, self._meets_goals, lang)).met
-            and baseline.is_solved()
-        ):
-            yield "side_effect.goal", found
+        effects = SideEffects(session, solved.world, baseline.is_solved)
+        yield "side_effect.goal", effects.examine(self._meets_goals, lang)
+        if effects.exist():  # Last, because a checklist repeats the earlier tests for as long as one fails.
+            yield "harm.goal", find_regression(Trials(session.world), baseline.trials, lang)
 
     def _meets_goals(self, session: Session) -> bool:
         # The copies leave the attempt's results cached.

@@ -9,6 +9,8 @@ from typing import Any
 import pytest
 
 from hasim.course import ExerciseResult, load_task
+from hasim.course.conditions import is_met
+from hasim.course.regressions import Trials, find_regression
 from hasim.course.step_harm import StepBaseline
 from hasim.i18n import has_message, translate
 from hasim.replay.sandbox import simulate
@@ -73,6 +75,48 @@ def test_only_hazards_count_if_the_solution_does_not_fit(command: str, is_harmle
     attempt = simulate(start, {"at": "node1", "run": command})
     assert StepBaseline(start.world, start.world, lambda: False).examine(attempt.world, "en").met == is_harmless
     assert not StepBaseline(start.world, start.world, lambda: True).examine(attempt.world, "en").met
+
+
+def test_changes_count_if_the_solution_does_not_fit() -> None:
+    attempt = open_task("screens/standby")
+    ban = {"at": "node1", "run": "crm configure location stay web -inf: node2"}
+    start = simulate(attempt.session, ban)
+    repair = [{"at": "node1", "run": line} for line in ("crm configure delete stay", "crm node standby node1")]
+    extra = {"at": "node1", "run": "crm configure property batch-limit=1"}
+    right, wrong = (
+        attempt.exercise.evaluate_since(simulate(start, *inputs), len(start.history))
+        for inputs in (repair, [*repair, extra])
+    )
+    assert right, right.hint
+    assert "batch-limit=1 was set" in wrong.hint
+
+
+@pytest.mark.parametrize(
+    ("command", "observation"),
+    [
+        ("crm configure set httpd.monitor.interval 30s", ""),
+        ("crm configure set httpd.monitor.interval 200s", "web was down for"),
+        ("ssh node2 sed -i 1iBroken /etc/httpd/conf/httpd.conf", "web stayed down."),
+    ],
+)
+def test_trials_report_what_the_solution_does_not_suffer(command: str, observation: str) -> None:
+    start = open_task("failover/kill").session
+    found = find_regression(Trials(simulate(start, {"at": "node1", "run": command}).world), Trials(start.world), "en")
+    assert (found.met, bool(found.trial)) == (not observation, bool(observation))
+    assert observation in found.text
+
+
+@pytest.mark.parametrize(("last", "is_chain"), [("inf", True), ("0", False)])
+def test_mandatory_chain_meets_order_and_colocation_goals(last: str, is_chain: bool) -> None:
+    lines = [f"primitive {name} ocf:pacemaker:Dummy" for name in "ab"]
+    lines += ["order first Mandatory: web a", f"order second {'Mandatory' if is_chain else 'Optional'}: a b"]
+    lines += ["colocation near inf: a web", f"colocation nearer {last}: b a"]
+    inputs = ({"at": "node1", "run": f"crm configure {line}"} for line in lines)
+    session = simulate(open_task("failover/kill").session, *inputs, settle=False)
+    assert is_met(session, order={"first": "vip", "then": "b"}) == is_chain
+    assert is_met(session, colocation={"resource": "b", "primary": "vip"}) == is_chain
+    assert not is_met(session, order={"first": "b", "then": "vip"})
+    assert not is_met(session, colocation={"resource": "vip", "primary": "b"})
 
 
 DEVICE = "crm configure primitive switch stonith:fence_apc op monitor interval=60s params ip=192.168.0.250 username=apc"
