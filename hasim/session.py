@@ -955,7 +955,8 @@ class Session(Replay):
             now, terms = int(world.now), ScoreBreakdown(resource, node, None)
             if cluster_status.unpack_cached(viewpoint.cib, now, world.timezone).node(node) is not None:
                 query, zone = (viewpoint.cib, now, resource, node), get_timezone(world.timezone)
-                notes = describe_unscored_causes(*query, lang, zone=zone)
+                facts = collect_runtime_facts(world, viewpoint.node, records)
+                notes = describe_unscored_causes(*query, lang, facts, zone=zone)
                 terms = replace(break_down_score(*query, zone=zone), notes=notes)
             return replace(terms, lang=lang, seen_from=viewpoint.label)
         return verifier.verify(explain_subject(world, records, resource, lang, seen_from)).with_tools(self.tools)
@@ -1006,7 +1007,7 @@ class Session(Replay):
         """Suggest changes that would let a resource run.
 
         Each remedy has been run on a copy of the cluster, where it worked and stopped nothing else. A manual repair
-        cannot be tried, so it has no commands.
+        cannot be tried, so only the steps before it have commands.
 
         Parameters
         ----------

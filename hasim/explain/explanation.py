@@ -69,6 +69,8 @@ class Explanation:
         A sentence about the error behind a failed operation, or "". It follows `hidden_cause`.
     symptom : str
         A sentence about what the website's client sees, or "". Only `Session.diagnose` sets it.
+    fencing : str
+        A sentence about the fencing of the missing node in the first cause, or "". Only the summary shows it.
     warnings : tuple of str
         All configuration mistakes that concern the resource.
     is_outdated : bool
@@ -99,6 +101,7 @@ class Explanation:
     hidden_cause: str = ""
     agent_error: str = ""
     symptom: str = ""
+    fencing: str = ""
     warnings: tuple[str, ...] = ()
     is_outdated: bool = False
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)

@@ -8,7 +8,13 @@ from datetime import datetime, tzinfo
 
 from hasim.cib import Cib
 from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
-from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord, OperationStartRecord, TransitionRecord
+from hasim.cluster.status.records import (
+    FenceSuccessRecord,
+    MembershipRecord,
+    OperationRecord,
+    OperationStartRecord,
+    TransitionRecord,
+)
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint, is_outside_partition
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
@@ -150,12 +156,27 @@ def explain_subject(
     explanation = add_device_fault(explanation, world, records, viewpoint.cib, viewpoint.members)
     explanation = add_storage_fault(explanation, world, viewpoint.cib)
     explanation = add_machine_facts(explanation, world, records)
+    explanation = replace(explanation, fencing=_describe_fenced_absence(explanation, world, records))
     if name in world.nodes:
         notes = explanation.describe_omitted(merge_causes(diagnose_pcsd(world)))
         explanation = replace(explanation, notes=(*explanation.notes, *notes))
     if not viewpoint.is_partitioned:
         return explanation
     return replace(explanation, notes=(viewpoint.describe(lang), *explanation.notes))
+
+
+def _describe_fenced_absence(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> str:
+    """Say that the node whose absence explains a placement, or is itself explained, has not been back since fencing."""
+    first = explanation.causes[0] if explanation.causes and explanation.situation in ("running", "node") else None
+    if first is None or first.key not in ("offline-network", "offline-software", "offline-booting"):
+        return ""
+    node = first.nodes[0]
+    for record in reversed(records):
+        if isinstance(record, MembershipRecord) and node in record.members and len(record.members) > 1:
+            break
+        if isinstance(record, FenceSuccessRecord) and record.target == node and record.action != "on":
+            return translate("summary.fenced", explanation.lang, node=node, when=_format_time(world, record.time))
+    return ""
 
 
 def _explain_startup(
@@ -207,6 +228,8 @@ def _explain_from(
     unknown = [node for node in actual or () if node not in explanation.nodes and node in viewpoint.members]
     if unknown and explanation.situation == "running" and explanation.actual_state:
         hidden = hidden or describe_extra_copy(world, cib, explanation.primitive, unknown[0], lang)
+    if explanation.situation == "blocked" and "multiple-active" in explanation.cause_keys:
+        hidden = describe_enabled_unit(world, resolve_primitives(cluster, explanation.primitive)[0], lang)
     hidden = hidden or ("" if error else _describe_wait(explanation, records))
     explanation = replace(explanation, hidden_cause="" if explanation.mistake else hidden)
     explanation = _add_writer(explanation, world, cib, facts)

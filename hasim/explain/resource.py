@@ -430,7 +430,7 @@ class ResourceExplainer:
             tuple(other if change == cause.remedies[0] else change for change in first)
             for cause in causes
             for other in cause.remedies[1:MAX_REMEDIES]
-            if other.key in ("cleanup", "repair", "install")
+            if other.key in ("cleanup", "repair")
         ]
         for combinations in ([first, *variants], [tuple(changes)]):
             usable = [item for item in dict.fromkeys(combinations) if 1 < len(item) <= MAX_REMEDIES]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, replace
+from shlex import quote
 
 from hasim.cib.duration import parse_duration
 from hasim.cluster.agents import ocf
@@ -19,7 +20,7 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.causes.agent_error import read_logged_error
 from hasim.explain.checks.dependencies import find_later_storage
-from hasim.explain.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
+from hasim.explain.reason_text import AGENT_MISSING, TIMED_OUT, describe_result
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.trial import Trial, TrialStep, run_trial
@@ -124,6 +125,7 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
     logged = read_logged_error(world, leaf, node, failed.operation, failed.reason)
     error = failed.observation or (Observation("error", logged) if logged else None)
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
+    command = ""
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         key, text = "install.agent", f"ocf:{leaf.provider}:{leaf.type}"
     elif "Cannot assign requested address" in text and (provider := _find_address_resource(leaf, text)):
@@ -134,11 +136,12 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
         key = "repair.testregex" if error.kind == "status.200" else "repair.status"
     elif error and error.kind == "subnet":
         key = "repair.subnet"
-    elif failed.rc == NOT_INSTALLED and leaf.type != "Filesystem":  # It reports a missing device in this way.
-        key = "install.manually"
+    elif error and error.kind == "directory":
+        key, command = "repair.directory", f"mkdir -p {quote(text)}"
     else:
         key = "repair.manually" if error or (failed.reason and failed.status != TIMED_OUT) else "repair.unknown"
-    return Retest(changes.advise(key, {"node": node, "resource": name, "text": text}, lambda cib: cib), error)
+    fields = {"node": node, "resource": name, "text": text}
+    return Retest(changes.advise(key, fields, lambda cib: cib, command), error)
 
 
 def _find_address_resource(leaf: Primitive, text: str) -> str:

@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
 from hasim.core.breakdown import ScoreBreakdown, ScoreIndex
-from hasim.core.resource import Clone, Group, Primitive
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
-from hasim.explain.cause import merge_causes
+from hasim.explain.cause import Cause, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.explanation import describe_links
 from hasim.explain.reason_text import describe_reason
+from hasim.explain.resource import ResourceExplainer
+from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.transition_prediction import resolve_primitives
+from hasim.explain.what_if import WhatIfScheduler
 from hasim.i18n import format_list, translate
 
 
@@ -91,13 +96,27 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
 
 
 def describe_unscored_causes(
-    cib: Cib, now: int, resource: str, node: str, lang: str, *, zone: tzinfo = UTC
+    cib: Cib, now: int, resource: str, node: str, lang: str, facts: RuntimeFacts = NO_FACTS, *, zone: tzinfo = UTC
 ) -> tuple[str, ...]:
-    """Describe what keeps a resource off a node although its score there does not show them."""
-    search = BlockerSearch(schedule(cib, now, explain=True, zone=zone))
+    """Describe what keeps a resource off a node although its score there does not show it."""
+    scheduler = WhatIfScheduler(cib, now, zone)
+    search = BlockerSearch(scheduler.schedule(explain=True), facts)
     leaves, host = resolve_primitives(search.cluster, resource), search.cluster.node(node)
-    if host is None or not leaves or any(leaf.assigned is host for leaf in leaves):
+    if host is None or not leaves:
         return ()
+    causes = [] if any(leaf.assigned is host for leaf in leaves) else _list_exclusions(search, resource, leaves, host)
+    explainer = ResourceExplainer(scheduler, resource, lang, facts, search.decision)
+    if explainer.has_problem and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
+        # A node that awaits fencing holds the resource up on all other nodes too.
+        found = explainer.find_causes()[0]
+        causes += (each for each in found if not each.nodes or each.key.startswith(("unclean", "unfenced")))
+        causes += (replace(each, nodes=(node,)) for each in found if node in each.nodes and each not in causes)
+    texts = (text for cause in merge_causes(causes) for text in (cause.describe(lang), *describe_links([cause], lang)))
+    return tuple(translate("explanation.also", lang, cause=text) for text in dict.fromkeys(texts))
+
+
+def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Primitive], host: Node) -> list[Cause]:
+    """Return the reasons beyond the score why the scheduler has not assigned a resource to a node."""
     settings = [*search.find_unmanaged_causes(leaves[0])]
     name = leaves[0].configured_id
     instances = clone.leaves() if (clone := leaves[0].in_clone) else ()
@@ -105,12 +124,10 @@ def describe_unscored_causes(
     settings += () if spare else search.blame_clone_limit(leaves[0])
     keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
     causes = [*search.find_node_problems(host), *(cause for cause in settings if cause.key in keys)]
-    is_collective = isinstance(search.cluster.resource(resource), Group | Clone)
-    if is_collective and host.available and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
-        # The score of a group or clone omits those of its members or instances.
+    if host.available and (search.scores.get_breakdown(resource, host.name).score or 0) >= 0:
+        # The score omits capacity, and that of a group or clone omits those of its members or instances.
         causes += search.find_blockers_on_node(spare[0] if spare else leaves[0], host)
-    texts = (cause.describe(lang) for cause in merge_causes(each for each in causes if each.nodes in ((), (node,))))
-    return tuple(translate("explanation.also", lang, cause=text) for text in texts)
+    return [cause for cause in causes if cause.nodes in ((), (host.name,))]
 
 
 @dataclass(frozen=True, slots=True)

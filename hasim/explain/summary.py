@@ -42,12 +42,13 @@ def summarize_explanation(explanation: Explanation) -> str:
     """
     lang, key = explanation.lang, f"summary.{explanation.situation}"
     if not has_message(key):
-        return split_lead(explanation.cause, lang)[0]
+        lead = split_lead(explanation.cause, lang)[0]
+        return join_sentences([lead, explanation.fencing if len(split_sentences(lead)) == 1 else ""], lang)
     state = translate(key, lang, subject=explanation.subject, **explanation.fields)
     # What the cluster cannot see, or was told by mistake, matters more than the scheduler's reason.
     decisive = explanation.hidden_cause or explanation.agent_error or explanation.mistake
     decisive = decisive or ("" if explanation.lasting_cause else explanation.actual_state)
-    reason = split_sentences(decisive)[0] if decisive else _summarize_cause(explanation)
+    reason = split_sentences(decisive)[0] if decisive else explanation.fencing or _summarize_cause(explanation)
     return join_sentences([state, reason], lang)
 
 

@@ -41,7 +41,7 @@ from hasim.tools.runtime.shell_runner import run_line
 
 TYPO_ERRORS = tuple(
     f"check.error.{kind}"
-    for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned")
+    for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned", "hosts")
 )
 """The mistakes that are reported although they may be intended."""
 _UNMANAGED_CAUSES = frozenset({"maintenance-mode", "unmanaged"})

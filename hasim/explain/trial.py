@@ -69,6 +69,8 @@ def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
     """Run steps on a copy of the world until one fails. The cluster settles after each, and once if there are none."""
     sim, steps = _LimitedSimulation(world), list(steps)
     for node, line in steps:
+        while line and node and sim.machines[node].power == "booting" and sim.step():
+            pass
         if not line:
             apply_fault(sim, "power-on", {"node": node})
         elif run_line(sim, node or _choose_node(sim), line).exit:

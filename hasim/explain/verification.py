@@ -1,7 +1,7 @@
 """Verification of explanations and remedies on copies of a simulated cluster.
 
 The scheduler only proposes remedies. One is offered if its commands succeed, the problem is gone once the cluster has
-settled, and nothing that worked has stopped. A remedy with a manual step cannot be tried, so it has no commands.
+settled, and nothing that worked has stopped. A remedy with a manual step has commands only up to that step.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
-from itertools import chain, groupby
+from itertools import chain, groupby, takewhile
 
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, unpack_cached
@@ -231,18 +231,25 @@ class Verifier:
     # -- trials --
 
     def _filter(self, remedies: Iterable[Remedy], goal: Goal, resource: str) -> list[Remedy]:
-        """Return the manual remedies without commands, and those that reach the goal, with their side effects."""
+        """Return the manual remedies, and those that reach the goal, with their side effects."""
         kept: list[Remedy] = []
         for remedy in remedies:
             if remedy.changes[0].key == "timeout" and any(item.changes[0].key == "timeout" for item in kept):
                 continue  # A shorter timeout was enough.
             if remedy.is_manual:
-                kept.append(replace(remedy, changes=tuple(map(_remove_commands, remedy.changes)), effects=()))
+                kept.append(self._try_until_manual(remedy))
             for tried, trial in self._try_tools(remedy, lambda *both: goal(*both) and not self._does_harm(both[1])):
                 before, after = (_read_placement(world) for world in (self._baseline, trial.world))
                 own = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
                 kept.append(replace(tried, effects=tuple(find_side_effects(before, after, own))))
         return kept
+
+    def _try_until_manual(self, remedy: Remedy) -> Remedy:
+        """Return a remedy without the commands from its first manual step on, or without any if earlier ones fail."""
+        head = tuple(takewhile(lambda change: not change.is_manual, remedy.changes))
+        trials = self._try_tools(replace(remedy, changes=head), lambda *_: True) if head else ()
+        tried = next((item.changes for item, _ in trials), ())
+        return replace(remedy, changes=(*tried, *map(_remove_commands, remedy.changes[len(tried) :])), effects=())
 
     def _try_tools(self, remedy: Remedy, goal: Goal) -> Iterator[tuple[Remedy, Trial]]:
         """Yield a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another."""

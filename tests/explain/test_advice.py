@@ -85,7 +85,10 @@ def test_advice_ends_a_fencing_loop(tools: str) -> None:
     assert explanation.cause.startswith("node2 has been in a fencing loop")
     assert session.diagnose()[0].cause.startswith("node2 has been in a fencing loop")
     assert "as soon as node2 is up, keep its cluster services from starting at boot" in str(explanation.remedies[0])
-    while session.run("node2", f"{tools} cluster disable").exit:  # A remedy with a manual step shows no commands.
+    disable, repair = explanation.remedies[0].changes
+    assert disable.get_command(tools)
+    assert not repair.get_command(tools)
+    while session.run(disable.node, disable.get_command(tools)).exit:
         session.wait(1)
     session.wait(200)
     count = len(session.records())

@@ -81,7 +81,6 @@ def test_storage_that_starts_after_its_user_is_named(order: str) -> None:
     first = build(f"{NO_FENCING}{STORAGE.format(group='vg')}{order}\n", "pcs resource cleanup").why("fs")
     assert "fs needs the storage that lvm provides, but it is configured to start before lvm." in first.cause
     assert "make fs start after lvm" in str(first)
-    assert "install what is missing" not in str(first)
 
 
 @pytest.mark.parametrize(("group", "members"), [("other", "fs lvm"), ("vg", "lvm fs")])
@@ -194,7 +193,6 @@ def test_inactive_logical_volume_is_named(device: str, exists: bool) -> None:
     session.wait(90)
     first = session.diagnose()[0]
     assert first.cause.startswith(f"The logical volume /dev/{device} is not active") == exists
-    assert "install what is missing" not in str(first)
 
 
 def test_rule_that_opts_no_node_in_is_shown() -> None:

@@ -197,7 +197,8 @@ def test_score_on_a_node_says_that_the_node_is_unavailable() -> None:
     session = build(WEBSITE.replace("apache op monitor", "apache op monitor on-fail=standby"), "pkill -9 httpd")
     (note,) = session.why("web", "node1").notes
     assert "node1 went into standby because the monitor operation of httpd failed" in note
-    assert build(WEBSITE, "ssh node2 crm cluster stop").why("vip", "node2").notes == ("In addition, node2 is offline.",)
+    notes = build(WEBSITE, "ssh node2 crm cluster stop").why("vip", "node2").notes
+    assert notes == ("In addition, node2 is offline because its cluster services are not running.",)
 
 
 def test_score_of_a_group_names_what_excludes_a_member() -> None:

@@ -68,7 +68,9 @@ def test_maintenance_mode_does_not_mask_broken_configuration() -> None:
     run_lines(session, "crm configure property maintenance-mode=true", "crm resource cleanup")
     finding = session.diagnose()[0]
     assert finding.cause.index("Invalid command 'Oops'") < finding.cause.index("maintenance mode")
-    assert [(remedy.is_manual, remedy.commands) for remedy in finding.remedies] == [(True, ())]
+    (remedy,) = finding.remedies
+    assert remedy.is_manual
+    assert remedy.commands == ("crm configure property maintenance-mode=false",)
 
 
 def test_remedy_names_node_if_it_would_fail_on_another() -> None:

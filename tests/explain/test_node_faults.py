@@ -39,7 +39,7 @@ def list_causes(session: Session) -> list[str]:
     [
         ("db1:1;db2:2", "unable to fence node1 and node2: no fence device has that exact node name"),
         ("node1:1", "unable to fence node2: no fence device has that exact node name"),
-        ("node1:2;node2:1", "pdu switches node2 when it is asked to fence node1"),
+        ("node1:2;node2:1", "pdu is configured to switch node2 when it is asked to fence node1"),
         ("node1:1;node2:12", "asks for the outlet or virtual machine 12 to fence node2"),
     ],
 )
@@ -224,7 +224,7 @@ def test_wrong_victim_is_named_although_another_fencing_has_followed() -> None:
     session = build(APP + PDU.format("node1:1;node2:1"))
     session.fault("unplug", node="node2")
     session.wait(150)
-    assert "pdu switches node1 when it is asked to fence node2" in list_causes(session)[0]
+    assert "pdu is configured to switch node1 when it is asked to fence node2" in list_causes(session)[0]
 
 
 def test_unplugged_node_with_the_address_explains_the_outage() -> None:

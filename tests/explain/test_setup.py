@@ -66,6 +66,9 @@ def test_each_step_of_pcs_setup_is_diagnosed() -> None:
     apply_first_remedy(session, "node1")
     assert "the firewall on node1 and node2 blocks pcsd (2224/tcp)" in session.diagnose()[0].cause
     apply_first_remedy(session, "node1")
+    assert "hacluster has no password on node1 and node2" in session.why("node2").cause
+    assert "pcs host auth" not in str(session.why("node2"))
+    run(session, "echo practice | passwd --stdin hacluster")
     assert "pcs has not been authenticated to node1 and node2" in session.why("node2").cause
     assert session.remedies("web", "node2")
     with pytest.raises(SessionError, match="The cluster is not running") as caught:

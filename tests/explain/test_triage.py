@@ -171,7 +171,7 @@ def test_a_command_on_a_missing_copy_of_the_cib_names_the_omitted_step() -> None
     session = Session("tutorial")
     session.run("node1", "CIB_file=copy.xml crm configure property maintenance-mode=true")
     cause = session.diagnose()[0].cause
-    assert "`cibadmin --query > copy.xml` has not been run on node1" in cause
+    assert "copy.xml did not exist on node1. `cibadmin --query > copy.xml` creates it" in cause
     assert "\x1b" not in cause
 
 

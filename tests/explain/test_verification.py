@@ -131,7 +131,7 @@ MISTAKES = {
     "outlets": (
         "fenced",
         ["pcs stonith update pdu 'pcmk_host_map=node1:2;node2:1'", "pkill -9 corosync"],
-        "^The fence device pdu switches node2 when it is asked to fence node1",
+        "^The fence device pdu is configured to switch node2 when it is asked to fence node1",
         False,
     ),
     "node address": (

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from hasim.cluster.agents.ocf import ERROR, EXIT_REASON_PREFIX, OK, UNIMPLEMENTED
-from hasim.cluster.agents.validation import CheckRule, iter_failed_rules, merge_values
+from hasim.cluster.agents.validation import CheckRule, iter_failed_rules, merge_values, observe_missing_directory
 from hasim.cluster.fencing.catalog import AGENT_CLASSES
 from hasim.cluster.observation import Observation
 from hasim.data import load_table
@@ -243,7 +243,9 @@ class ResourceAgent:
         values = merge_values(self.checks, self.get_defaults(call), given, request.meta, {"#id": request.resource})
         for rule in iter_failed_rules(self.checks, action, values, call.machine):
             log = (f"ERROR: {rule.error.format_map(values)}",) if rule.error else ()
-            result: ActionResult | None = ActionResult(rule.rc, rule.reason.format_map(values), log=log)
+            seen = None if rule.reason or rule.error else observe_missing_directory(rule, values, call.machine)
+            reason = rule.reason.format_map(values)
+            result: ActionResult | None = ActionResult(rule.rc, reason, log=log, observation=seen)
             if rule.method:
                 result = getattr(self, rule.method)(call)
             if result is None:

@@ -10,6 +10,7 @@ from functools import cache
 
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.agents.ocf import NOT_CONFIGURED
+from hasim.cluster.observation import Observation
 from hasim.data import load_table
 from hasim.linux.accounts import PASSWD, read_table
 from hasim.linux.filesystem import get_parent, normalize_path
@@ -77,6 +78,14 @@ def iter_failed_rules(
             continue
         if not rule.require or not _passes(rule.require, values, machine):
             yield rule
+
+
+def observe_missing_directory(rule: CheckRule, values: Mapping[str, str], machine: Machine) -> Observation | None:
+    """Return the parent directory that a rule requires and the machine lacks, if any."""
+    for name, test in rule.require.items():
+        if test == "parent" and not _apply_test(test, values[name], machine):
+            return Observation("directory", get_parent(normalize_path(values[name])))
+    return None
 
 
 def _passes(tests: Mapping[str, str], values: Mapping[str, str], machine: Machine | None) -> bool:

@@ -23,9 +23,17 @@ from hasim.linux.packages.agent_files import read_agent_script
 from hasim.linux.packages.spellings import find_skipped_package, is_skipped_unit
 from hasim.linux.services.servers.lifecycle import find_placeholder_port, is_stub_unit
 from hasim.linux.services.unitfile import normalize_unit_name
+from hasim.linux.storage import drbd
+from hasim.linux.storage.mount_table import is_local
 
 if TYPE_CHECKING:
     from hasim.cluster.world import Simulation
+
+COMMON_MOUNT_OPTIONS = (
+    *("defaults", "ro", "rw", "bind", "rbind", "sync", "async", "auto", "noauto", "nofail", "_netdev", "discard"),
+    *("atime", "noatime", "nodiratime", "relatime", "dev", "nodev", "exec", "noexec", "suid", "nosuid"),
+)
+"""The options of mount(8) that do not make a local mount fail. A real mount rejects one that it does not know."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,6 +80,8 @@ def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Elem
         return _find_missing_ping_host(sim, node, primitive)
     if isinstance(model, MysqlAgent) and primitive.id in read_promoted_max(resources):
         return AgentNotice("replication", {"resource": primitive.id})
+    if type_ == "drbd":
+        return _find_missing_drbd_address(sim, node, primitive)
     if standard in ("systemd", "service", "lsb"):
         return _find_service_notice(sim, node, type_)
     if standard == "stonith":
@@ -84,6 +94,9 @@ def _find_ignored(sim: Simulation, node: str, primitive: Element) -> AgentNotice
     standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
     agent, parameters = format_agent_name(standard, provider, type_), read_parameters(primitive)
     names = [name for name in load_toml("ignored_parameters").get(agent, ()) if parameters.get(name)]
+    if agent == "ocf:heartbeat:Filesystem" and is_local(parameters.get("device", ""), parameters.get("fstype", "")):
+        options = filter(None, parameters.get("options", "").split(","))
+        names += [f"options={option}" for option in options if option not in COMMON_MOUNT_OPTIONS]
     if not names or agent in sim.stub_agents or read_agent_script(sim.machines[node].files, provider, type_):
         return None
     return AgentNotice("ignored", {"resource": primitive.id, "names": ", ".join(names)})
@@ -121,6 +134,20 @@ def _find_missing_network(sim: Simulation, node: str, primitive: Element) -> Age
         return None
     fields = {"resource": primitive.id, "address": str(address), "subnets": ", ".join(map(str, subnets))}
     return AgentNotice("no-subnet", fields)
+
+
+def _find_missing_drbd_address(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+    """Return a notice if the ``on`` section of a node has an address that no machine has."""
+    name = read_parameters(primitive).get("drbd_resource", "")
+    resource = drbd.list_resources(sim.machines[node]).get(name)
+    known = {address for link in sim.network.links for address in link.addresses.values()}
+    known.update(address for machine in sim.machines.values() for address in machine.addresses)
+    for host in (resource.section.body or ()) if resource else ():
+        for setting in (host.body or ()) if host.words[0] == "on" and host.words[-1] in sim.nodes else ():
+            address = setting.words[-1].rpartition(":")[0]
+            if setting.words[0] == "address" and address not in known:
+                return AgentNotice("drbd-address", {"name": name, "address": address})
+    return None
 
 
 def _find_missing_ping_host(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:

@@ -249,9 +249,13 @@ class BlockerSearch:
                 return
             fixes = (allow, changes.set_property("symmetric-cluster", "true"))
             locations = (each for each in self.cib.constraints.all("rsc_location") if each.get("rsc") == top)
-            rules = ((each.id, rule.get("score") or "") for each in locations for rule in each.all("rule"))
-            elements = ("symmetric-cluster", *(id for id, score in rules if not score.startswith("-")))
-            yield Cause("opt-in", {"resource": top}, allow.edit, (node.name,), fixes, elements=elements)
+            rules = ((each, rule) for each in locations for rule in each.all("rule"))
+            allowing = [(each, rule) for each, rule in rules if not (rule.get("score") or "").startswith("-")]
+            elements = ("symmetric-cluster", *(each.id for each, _ in allowing))
+            # A rule for one role can match without allowing the resource.
+            unmatched = [each.id for each, rule in allowing if not (each.get("role") or rule.get("role"))]
+            key, fields = ("opt-in.rule", {"id": unmatched[0]}) if unmatched else ("opt-in", {})
+            yield Cause(key, {"resource": top, **fields}, allow.edit, (node.name,), fixes, elements=elements)
 
     def _trace_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the causes behind the -INFINITY terms of a score or, if there are none, behind all negative terms."""

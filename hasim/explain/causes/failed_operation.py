@@ -152,7 +152,7 @@ class FailureCauseBuilder:
         """Suggest a manual repair followed by a cleanup. If the operation timed out, suggest a longer timeout first."""
         operation, leaf = failure.operation, failure.resource
         cleanup = self.candidates.suggest_cleanup(leaf, failure.node)
-        fixes = [changes.repair(cleanup, result, missing=operation.rc == NOT_INSTALLED)]
+        fixes = [changes.repair(cleanup, result)]
         configured = leaf.operation_by_key.get((operation.operation, operation.interval_ms))
         if operation.status == TIMED_OUT and configured is not None:
             seconds = 2 * (parse_duration(configured.get("timeout")) or 20_000) // 1000
@@ -172,7 +172,7 @@ class FailureCauseBuilder:
         if recorded:
             last = min((failure.operation for failure in recorded), key=lambda entry: entry.operation != "start")
             result = describe_result(last.rc, last.status, last.exit_reason)
-            fix = changes.repair(fix, result, missing=last.rc == NOT_INSTALLED)
+            fix = changes.repair(fix, result)
             if last.operation == "start":
                 key, fields = "start-failed", {"resource": leaf.name, "result": result}
         ids = [failure.operation.id for failure in recorded]

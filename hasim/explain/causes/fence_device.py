@@ -58,7 +58,9 @@ def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> s
     for device in read_devices(cib, int(world.now)) if is_checked else ():
         if device.id in named and device.agent is not None:
             sim = Simulation(world)
-            is_refused = device.agent.find_problem(build_call(sim, node, device))
+            call = build_call(sim, node, device)
+            # Parameters are checked only together with the login.
+            is_refused = device.agent.find_problem(call) and not device.agent.find_parameter_error(call)
             sim.network = replace(world.network, power_switch_login=None)
             if is_refused and not device.agent.find_problem(build_call(sim, node, device)):
                 return translate("hidden_cause.login", explanation.lang, device=device.id)

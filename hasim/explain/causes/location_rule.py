@@ -59,6 +59,8 @@ def blame_attribute(
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
     fields |= {"writer": writer.configured_id, "hosts": get_parameters(writer).get("host_list", "")}
     elements = (constraint.id, writer.configured_id)
+    if not fields["hosts"].split() and value == "0":
+        return Cause("no-hosts", fields, edit, (node.name,), elements=elements)
     published = iter_published_attributes(cluster.cib)
     is_healthy = any(item.name == name and value == item.healthy != item.disconnected for item in published)
     if facts.can_reach is None:  # Only the value tells what the last ping found.

@@ -233,7 +233,9 @@ def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
         stale = [entry for entry in conf.nodes if not any(is_entry_for(sim, node, entry, n) for n in world.nodes)]
         # The entries are to blame only if the partition would have a majority without their votes.
         if corosync.expected - sum(entry.votes for entry in stale) < 2 * corosync.total <= corosync.expected:
-            yield _blame("stale", node, entries=", ".join(entry.name or entry.address for entry in stale))
+            fields = {"entries": ", ".join(entry.name or entry.address for entry in stale)}
+            fix = changes.advise("join.stale", fields, lambda cib: cib)
+            yield Cause("join.stale", fields, fix.edit, (node,), (fix,))
     elif conf.device is not None and 2 * (corosync.total + conf.device.votes) > corosync.expected:
         yield from diagnose_quorum_device(world, node)
 
@@ -271,7 +273,7 @@ def diagnose_pcsd(world: World) -> Iterator[Cause]:
         strangers = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
         locked = (node for node in strangers if not check_password(world.machines[node], "hacluster", None))
         causes += [_blame("password", node) for node in locked]
-        causes += [_blame("auth", node) for node in strangers]
+        causes = causes or [_blame("auth", node) for node in strangers]  # It cannot succeed before the rest is done.
     yield from causes
 
 

@@ -33,6 +33,7 @@ _CHECKS = (
     resources.check_fence_targets,
     resources.check_locations,
     resources.check_uncloned_pings,
+    resources.check_ping_hosts,
     resources.check_connectivity,
     resources.check_monitors,
     dependencies.check_storage,

@@ -164,7 +164,8 @@ def check_fence_targets(cluster: WorkingSet) -> Iterator[ConfigError]:
             other = plug if plug in nodes else owners.setdefault(outlet, node)
             if other != node:
                 key, fields = f"resource:{device.id} target={node}", {"node": node, "other": str(other)}
-                yield ConfigError(key, device.id, frozenset({device.id}), "check.error.target", fields)
+                message = "check.error.target.mapped" if plug in nodes else "check.error.target"
+                yield ConfigError(key, device.id, frozenset({device.id}), message, fields)
 
 
 def check_parameters(cluster: WorkingSet) -> Iterator[ConfigError]:
@@ -212,6 +213,15 @@ def check_uncloned_pings(cluster: WorkingSet) -> Iterator[ConfigError]:
             related = frozenset(item.top.id for item in resolve(cluster, constraint.get("rsc") or ""))
             key, fields = f"resource:{leaf.id} uncloned", {"name": name, "other": constraint.id}
             yield ConfigError(key, leaf.id, related, "check.error.uncloned", fields, is_certain=False)
+
+
+def check_ping_hosts(cluster: WorkingSet) -> Iterator[ConfigError]:
+    """Yield a possible error for each ping resource that has no hosts on any node."""
+    for leaf in (leaf for leaf in list_enabled(cluster) if leaf.type in ("ping", "pingd") and cluster.nodes):
+        if not any(get_parameters(leaf, node).get("host_list", "").split() for node in cluster.nodes):
+            name, fields = leaf.configured_id, {"name": get_parameters(leaf).get("name", "pingd")}
+            key, message = f"resource:{name} hosts", "check.error.hosts"
+            yield ConfigError(key, name, frozenset({leaf.top.id}), message, fields, is_certain=False)
 
 
 def check_connectivity(cluster: WorkingSet) -> Iterator[ConfigError]:

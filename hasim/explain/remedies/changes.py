@@ -124,6 +124,11 @@ class RemedyChange:
         return self.pcs if tools == PCS else self.crm
 
     @property
+    def is_manual(self) -> bool:
+        """Whether the change needs more than a command or the power switch."""
+        return self.key == "stop-manually" or not (self.crm or self.key == "power-on")
+
+    @property
     def rank(self) -> int:
         """The sort key that breaks ties between changes. A lower rank is less invasive."""
         return RANKS.index(self.key.partition(".")[0])
@@ -361,9 +366,9 @@ def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
     )
 
 
-def repair(cleanup: RemedyChange, result: str, *, missing: bool = False) -> RemedyChange:
-    """Return a change that asks for a manual repair (or an installation, if `missing`) before the cleanup."""
-    return replace(cleanup, key="install" if missing else "repair", fields={**cleanup.fields, "result": result})
+def repair(cleanup: RemedyChange, result: str) -> RemedyChange:
+    """Return a change that asks for a manual repair before the cleanup."""
+    return replace(cleanup, key="repair", fields={**cleanup.fields, "result": result})
 
 
 def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = False) -> RemedyChange:

@@ -87,7 +87,7 @@ class Remedy:
     @property
     def is_manual(self) -> bool:
         """Whether a change needs more than a command or the power switch, so that hasim cannot try it."""
-        return any(item.key == "stop-manually" or not (item.crm or item.key == "power-on") for item in self.changes)
+        return any(change.is_manual for change in self.changes)
 
     @property
     def cost(self) -> tuple[bool, int, int, int]:

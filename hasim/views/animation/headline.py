@@ -148,7 +148,8 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
         return is_simple and measure_width(headline.text) <= MAX_WIDTH
 
     # Prefer the later of two equal causes, because it may have reverted the earlier one.
-    ranked = sorted([*results, *reversed(causes)], key=lambda claim: -claim.priority)
+    # A failover precedes the other results of its priority.
+    ranked = sorted([*results, *reversed(causes)], key=lambda claim: (-claim.priority, claim.key != "failed_over"))
     main = [next(item for item in ranked if item in items) for items in (causes, results) if items]
     if main[0].side and not fits(main):
         main = main[:1]

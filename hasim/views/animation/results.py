@@ -158,7 +158,8 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
         if narrative.context.is_background(name) or resource.cloned:
             started = {node for start in own_starts for node in start.nodes}
             if here := tuple(node for node in nodes if node in started and node in resource.running):
-                yield make("started", MINOR, nodes=here)
+                is_restart = not resource.cloned and {start.key for start in own_starts} == {"restarted"}
+                yield make("restarted" if is_restart and here == old_nodes else "started", MINOR, nodes=here)
             elif stopped := tuple(node for node in old_nodes if node in members and node not in nodes):
                 yield make("result.stopped", MINOR, nodes=stopped)
         elif key != "running":
