@@ -327,7 +327,7 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         is_removed = keys == ["absent"] and obstacles[0].key.startswith(("join.no-conf", "offline-"))
         causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
         if any(cause.key in SETTINGS_CAUSES for cause in obstacles):  # The network is not to blame.
-            causes = [cause for cause in causes if cause.key != "offline-network" or len(cause.nodes) > 1]
+            causes = [cause for cause in causes if cause.key not in ("offline", "offline-network") or cause.nodes[1:]]
         idle = {node for cause in obstacles if cause.key in IDLE_CAUSES for node in cause.nodes}
         vague = ("pending", "offline", "offline-software")
         causes = [cause for cause in causes if cause.key not in vague or not idle.issuperset(cause.nodes)]

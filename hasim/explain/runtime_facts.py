@@ -8,7 +8,8 @@ from functools import partial
 
 from hasim.cib import Cib
 from hasim.cluster.agents.node_attributes import find_external_attributes, list_resource_stubs
-from hasim.cluster.corosync.totem import can_communicate
+from hasim.cluster.corosync.conf import is_loopback
+from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_listed
 from hasim.cluster.corosync.votequorum import has_tie_breaker
 from hasim.cluster.fencing.agents import is_fence_agent_missing
 from hasim.cluster.fencing.devices import (
@@ -82,6 +83,8 @@ class RuntimeFacts:
     """What the agent saw at the last failure of each operation, by node, resource, operation and interval."""
     can_reach: Callable[[str, str], bool] | None = field(default=None, compare=False, repr=False)
     """A test of whether a node can ping a host now."""
+    ignored_nodes: frozenset[str] = frozenset()
+    """The missing nodes that Corosync's own state or settings separate, although the network connects them."""
 
     def find_observation(self, failure: FailedOperation) -> Observation | None:
         """Return what the agent saw when an operation failed."""
@@ -124,7 +127,20 @@ def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[E
         journals=journals,
         observations=seen,
         can_reach=partial(_can_reach, sim),
+        ignored_nodes=frozenset(
+            name for name in missing if missing[name] == "network" and _is_ignored(sim, node, name)
+        ),
     )
+
+
+def _is_ignored(sim: Simulation, node: str, peer: str) -> bool:
+    own, other = sim.stacks[node].corosync, sim.stacks[peer].corosync
+    if own is None or other is None or not sim.network.is_connected(node, peer):
+        return False
+    is_frozen = any("corosync" in sim.stacks[name].frozen for name in (node, peer))
+    is_known = is_listed(sim, node, peer) and is_listed(sim, peer, node)
+    is_local = is_loopback(own.bind_address) or is_loopback(other.bind_address)
+    return is_frozen or is_local or not is_known or bool(find_mismatch(own, other))
 
 
 def _can_reach(sim: Simulation, node: str, host: str) -> bool:

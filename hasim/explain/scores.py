@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import UTC, tzinfo
 
 from hasim.cib import INFINITY, Cib
@@ -13,7 +13,7 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
-from hasim.explain.cause import Cause, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.explanation import describe_links
 from hasim.explain.reason_text import describe_reason
@@ -107,10 +107,15 @@ def describe_unscored_causes(
     causes = [] if any(leaf.assigned is host for leaf in leaves) else _list_exclusions(search, resource, leaves, host)
     explainer = ResourceExplainer(scheduler, resource, lang, facts, search.decision)
     if explainer.has_problem and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
-        # A node that awaits fencing holds the resource up on all other nodes too.
-        found = explainer.find_causes()[0]
-        causes += (each for each in found if not each.nodes or each.key.startswith(("unclean", "unfenced")))
-        causes += (replace(each, nodes=(node,)) for each in found if node in each.nodes and each not in causes)
+        known = {cause.identity for cause in causes}
+        # A node that awaits fencing holds the resource up on the other nodes too.
+        fencing = () if host.unclean else ("unclean", "unfenced")
+        for cause in explainer.find_causes()[0]:
+            is_local = node in cause.nodes and not cause.key.startswith("unfenced")
+            if cause.identity not in known and (is_local or not cause.nodes or cause.key.startswith(fencing)):
+                causes.append(cause)
+    if any(cause.links for cause in causes):  # The links already name the dependencies.
+        causes = [cause for cause in causes if cause.depth is not CauseDepth.RELATION] or causes
     texts = (text for cause in merge_causes(causes) for text in (cause.describe(lang), *describe_links([cause], lang)))
     return tuple(translate("explanation.also", lang, cause=text) for text in dict.fromkeys(texts))
 

@@ -104,3 +104,12 @@ def test_wrong_drbd_address_is_reported_as_not_simulated(address: str, is_report
     session.write("node1", "/etc/drbd.d/r0.res", f"resource r0 {{ device /dev/drbd0; disk /dev/sdb; {hosts} }}")
     result = session.run("node1", "crm -F configure primitive data ocf:linbit:drbd params drbd_resource=r0")
     assert (f"No simulated machine has {address}" in result.stderr) == is_reported
+
+
+def test_suspended_corosync_is_not_called_a_network_partition() -> None:
+    session = build(NO_FENCING + APP.format(""))
+    session.run("node2", "pkill -STOP corosync")
+    session.wait(60)
+    for answer in (session.why("app", seen_from="node1"), session.why("app", "node2", seen_from="node1")):
+        assert "node2 is offline" in str(answer)
+        assert "network partition" not in str(answer)

@@ -216,7 +216,7 @@ class BlockerSearch:
             problem = self.facts.missing_nodes.get(node.name)
             if node.pending or problem == "joining":
                 key = "pending"
-            elif problem:
+            elif problem and node.name not in self.facts.ignored_nodes:
                 key = f"offline-{problem}"
             else:
                 key = "offline"
