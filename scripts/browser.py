@@ -108,7 +108,9 @@ class NotebookServer:
 
 
 @contextmanager
-def serve_lab(folder: Path, settings: Path, *, port: int = 0, base_url: str = "") -> Iterator[NotebookServer]:
+def serve_lab(
+    folder: Path, settings: Path, *, port: int = 0, base_url: str = "", python: Path | str = sys.executable
+) -> Iterator[NotebookServer]:
     """Serve a folder with JupyterLab and Notebook 7 on loopback, with only the settings of ``hasim lab``."""
     port, token = port or find_free_port(), secrets.token_hex(16)
     settings.mkdir(parents=True, exist_ok=True)
@@ -118,7 +120,7 @@ def serve_lab(folder: Path, settings: Path, *, port: int = 0, base_url: str = ""
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
     options += [f"--ServerApp.base_url={base_url}/"]
     address = f"http://127.0.0.1:{port}{base_url}"
-    with _run_server(["jupyterlab", *options], settings, f"{address}/api/status?token={token}") as process:
+    with _run_server(["jupyterlab", *options], settings, f"{address}/api/status?token={token}", python) as process:
         yield NotebookServer(folder, address, token, process)
 
 
@@ -133,7 +135,9 @@ def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
 
 
 @contextmanager
-def _run_server(command: list[str], settings: Path, probe: str) -> Iterator["subprocess.Popen[bytes]"]:
+def _run_server(
+    command: list[str], settings: Path, probe: str, python: Path | str = sys.executable
+) -> Iterator["subprocess.Popen[bytes]"]:
     """Start a server in a subprocess, wait until `probe` responds, and stop the server on exit."""
     folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
     folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
@@ -143,7 +147,7 @@ def _run_server(command: list[str], settings: Path, probe: str) -> Iterator["sub
     else:  # In a checkout, the installed copy of the extension may be outdated.
         environment["JUPYTER_PATH"] = str(lab.LABEXTENSIONS.parent)
     with (settings / "server.log").open("w") as log:
-        server = subprocess.Popen([sys.executable, "-m", *command], env=environment, stdout=log, stderr=log)
+        server = subprocess.Popen([python, "-m", *command], env=environment, stdout=log, stderr=log)
         try:
             wait_for_server(probe, server, settings / "server.log")
             yield server

@@ -31,3 +31,20 @@ def test_creating_board_defers_unused_imports() -> None:
     begin = "from hasim import Session; from hasim.lab import Board; Board(Session('tutorial'), autosave=False)"
     deferred = {"hasim.analysis", "hasim.course.registry", "hasim.tools.completion"}
     assert list_imported_modules(begin) & {"pandas", "networkx", "jinja2", "rich", *deferred} == set()
+
+
+@pytest.mark.exhaustive
+def test_english_plots_need_neither_pandas_nor_japanese_font() -> None:
+    """JupyterLite does not download them for a plot."""
+    list_imported_modules("""
+sys.modules.update(pandas=None, matplotlib_fontja=None)
+import warnings, matplotlib
+from hasim import Session
+from hasim.plotting.accessor import PLOT_KINDS
+matplotlib.use("agg")
+warnings.filterwarnings("error", "Glyph .* missing")
+session = Session("tutorial")
+session.kill("httpd")
+for figure in (session.plot(), *(session.plot(kind).figure for kind in PLOT_KINDS)):
+    figure.canvas.draw()
+""")

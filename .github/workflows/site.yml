@@ -27,7 +27,7 @@ jobs:
       - run: python docs/publisher.py "$GITHUB_REPOSITORY"
       - run: python -m pip install -c tests/constraints.txt -e ".[dev]"
       - run: python docs/build.py --live --intersphinx site
-      - name: Check that plots appear in a browser
+      - name: Check that both plots appear in a browser
         run: python -m pytest --tier browser --strict-skips tests/lab/test_lite_smoke.py
         env:
           HASIM_ONLINE_SITE: site

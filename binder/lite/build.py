@@ -5,8 +5,8 @@
 Needs Python 3.11 or newer and npm. The script downloads JupyterLite (pinned in ``requirements.txt``), the Pyodide
 version that JupyterLite names, and wheels in the versions of Pyodide's lock file or else of the Binder image.
 
-The site serves everything that the live view needs. After the first cell, the browser downloads matplotlib, networkx
-and pandas from Pyodide's distribution and verifies them against the hashes in its lock file.
+The site serves everything that the live view needs. The browser downloads matplotlib and networkx after the first
+cell, and pandas when a cell needs it, from Pyodide's distribution. It verifies them against the lock file's hashes.
 
 FOLDER caches the downloads. It defaults to a temporary directory.
 """

@@ -7,6 +7,8 @@ const en = {
   slow: "The cluster is taking a long time to load. Reloading the page keeps your work.",
   failed: "Part of the Board could not be displayed. Reloading the page keeps your work.",
   viewFailed: "This part of the Board could not be displayed. The cluster is not affected.",
+  incompatible: (names: string) =>
+    `Parts of the Board may not work in this version of Jupyter. Try updating hasim. (Not found: ${names})`,
   retry: "Try again",
   reload: "Reload the page",
   run: {
@@ -37,6 +39,8 @@ const ja: typeof en = {
   slow: "クラスタの読み込みに時間がかかっています。ページを再読み込みしても、作業内容は失われません。",
   failed: "ボードの一部を表示できませんでした。ページを再読み込みしても、作業内容は失われません。",
   viewFailed: "この部分を表示できませんでした。クラスタには影響ありません。",
+  incompatible: (names) =>
+    `このバージョンの Jupyter では、ボードの一部が動作しない可能性があります。hasim を更新してみてください（見つからない API: ${names}）。`,
   retry: "再試行",
   reload: "ページを再読み込み",
   run: {

@@ -1,30 +1,39 @@
-"""Availability of matplotlib, networkx and pandas, which the JupyterLite site downloads in the background."""
+"""Availability of matplotlib, networkx and pandas, which the JupyterLite site downloads when they are needed."""
 
 from __future__ import annotations
 
 import asyncio
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from importlib import import_module
 from importlib.util import find_spec
+from types import TracebackType
 from typing import Any, Final
 
-from hasim.i18n import translate
+from IPython.core.getipython import get_ipython
 
-LIBRARIES: Final = ("matplotlib", "networkx", "pandas")
+from hasim.course.notebooks import language
+from hasim.i18n import translate
+from hasim.i18n.display import measure_width
+
+PLOT_LIBRARIES: Final = ("matplotlib", "networkx")
+TABLE_LIBRARY: Final = "pandas"
+LIBRARIES: Final = (*PLOT_LIBRARIES, TABLE_LIBRARY)
 FONT_PACKAGE: Final = "matplotlib-fontja"
 DOWNLOAD_DELAY_SECONDS: Final = 2.0
-"""The delay in seconds between the first cell and the download, so that the live view can load first."""
-LIBRARY_USE: Final = re.compile(
-    r"\b(matplotlib|networkx|pandas|plotting)\b|\.plot\b"
-    r"|\.(downtime|events|failcounts|placement|predictions|scores|\w*to_(data)?frame|\w+_graph)\b"
-)
-"""Matches cells that must wait for the download. Imports are synchronous, so they cannot wait for it themselves."""
+"""The delay in seconds between a cell and the background download, so that the live view can load first."""
 EXTENSION_CALL_PREFIX: Final = "def _hasim_call():"
 """The start of the code that the extension runs. It never waits, although its arguments may quote cells."""
+_PLOT_USE: Final = re.compile(r"\b(matplotlib|networkx|plotting)\b|\.(plot|\w+_graph)\b")
+_TABLE_USE: Final = re.compile(
+    r"\b(pandas|list_incidents)\b"
+    r"|(?<!\.plot)\.(downtime|events|failcounts|placement|predictions|scores|\w*to_(data)?frame)\b"
+)
 
-_download: asyncio.Future[None] | None = None
+_plot_packages: set[str] = set(PLOT_LIBRARIES)
+"""The packages that the plots of this notebook need. The font is added when Japanese is first used."""
+_downloads: dict[str, asyncio.Future[None]] = {}
 _callbacks: list[Callable[[], object]] = []
 
 
@@ -32,7 +41,7 @@ def get_plot_status(lang: str) -> str:
     """Return the reason why plots are unavailable, or "" if they are available. Imports none of the libraries."""
     if _is_loading():
         return translate("libraries.loading", lang)
-    missing = _find_missing()
+    missing = [name for name in PLOT_LIBRARIES if find_spec(name) is None]
     if not missing:
         return ""
     key = "libraries.download_failed" if sys.platform == "emscripten" else "libraries.not_installed"
@@ -40,52 +49,74 @@ def get_plot_status(lang: str) -> str:
 
 
 def call_when_loaded(callback: Callable[[], object]) -> None:
-    """Call `callback` once, after the download succeeds or fails. Do nothing if no download is pending."""
+    """Call `callback` once, after the download for plots succeeds or fails. Do nothing if it is not pending."""
     if _is_loading() and callback not in _callbacks:
         _callbacks.append(callback)
 
 
+def list_required_packages(source: str) -> set[str]:
+    """Return the packages that a cell must wait for. Imports are synchronous, so they cannot wait themselves."""
+    if source.lstrip().startswith(("%%on", "%%write")):
+        return set()
+    plots = _plot_packages if _PLOT_USE.search(source) else set()
+    return plots | ({TABLE_LIBRARY} if _TABLE_USE.search(source) else set())
+
+
 async def prepare_cell(source: str) -> None:
-    """Wait for the libraries if a cell uses them. The site's ``start.mjs`` calls this before every cell."""
+    """Wait for the packages that a cell uses. The site's ``start.mjs`` calls this before every cell."""
     if source.startswith(EXTENSION_CALL_PREFIX):
         return
-    if LIBRARY_USE.search(source) and not source.lstrip().startswith(("%%on", "%%write")):
-        await _start_download()
-    elif _download is None:
-        from IPython.core.getipython import get_ipython
-
-        shell: Any = get_ipython()
+    shell: Any = get_ipython()
+    if _schedule_download not in shell.events.callbacks["post_run_cell"]:
         shell.events.register("post_run_cell", _schedule_download)
+        shell.set_custom_exc((ModuleNotFoundError,), _show_import_error)
+    if language() == "ja" or re.search(r"""["']ja["']""", source) or measure_width(source) > len(source):
+        _plot_packages.add(FONT_PACKAGE)
+    required = list_required_packages(source)
+    _start_download(required)
+    await asyncio.gather(*(_downloads[name] for name in required))
 
 
-def _find_missing() -> list[str]:
-    return [name for name in LIBRARIES if find_spec(name) is None]
+def _show_import_error(
+    shell: Any, kind: type, error: ModuleNotFoundError, traceback: TracebackType, tb_offset: int | None = None
+) -> None:
+    """Say why a library is unavailable, in place of a traceback."""
+    name, lang = error.name, language()
+    if name not in LIBRARIES:
+        shell.showtraceback((kind, error, traceback), tb_offset=tb_offset)
+    elif name not in _downloads or not _downloads[name].done():  # The cell's source did not reveal that it needs it.
+        _start_download([name])
+        print(translate("libraries.run_again", lang, name=name))
+    elif name == TABLE_LIBRARY:
+        print(translate("libraries.table_download_failed", lang))
+    else:
+        print(get_plot_status(lang))
 
 
 def _is_loading() -> bool:
-    if _download is None:
-        return sys.platform == "emscripten" and bool(_find_missing())
-    return not _download.done()
+    return sys.platform == "emscripten" and not all(
+        name in _downloads and _downloads[name].done() for name in _plot_packages
+    )
 
 
 def _schedule_download(_: object) -> None:
-    if _download is None:
-        asyncio.get_event_loop().call_later(DOWNLOAD_DELAY_SECONDS, _start_download)
+    if _is_loading():
+        asyncio.get_event_loop().call_later(DOWNLOAD_DELAY_SECONDS, _start_download, _plot_packages)
 
 
-def _start_download() -> asyncio.Future[None]:
-    global _download
-    if _download is None:
-        _download = asyncio.ensure_future(_load_packages())
-    return _download
+def _start_download(names: Iterable[str]) -> None:
+    if new := sorted(set(names) - _downloads.keys()):
+        download = asyncio.ensure_future(_load_packages(new))
+        download.add_done_callback(_run_callbacks)
+        _downloads.update(dict.fromkeys(new, download))
 
 
-async def _load_packages() -> None:
+def _run_callbacks(_: object) -> None:
+    while _callbacks and not _is_loading():
+        asyncio.get_event_loop().call_soon(_callbacks.pop(0))
+
+
+async def _load_packages(names: list[str]) -> None:
     pyodide, ffi, console = import_module("pyodide_js"), import_module("pyodide.ffi"), import_module("js").console
-    try:
-        # Pyodide reports a failed download to errorCallback and does not raise.
-        names = ffi.to_js([*LIBRARIES, FONT_PACKAGE])
-        await pyodide.loadPackage(names, messageCallback=console.debug, errorCallback=console.warn)
-    finally:
-        while _callbacks:
-            asyncio.get_running_loop().call_soon(_callbacks.pop(0))
+    # Pyodide reports a failed download to errorCallback and does not raise.
+    await pyodide.loadPackage(ffi.to_js(names), messageCallback=console.debug, errorCallback=console.warn)

@@ -244,11 +244,16 @@ def _measure_character(character: str, family: tuple[str, ...], bold: bool) -> f
     return (full - empty) / 100
 
 
-@cache
 def _load_japanese_font() -> tuple[str, ...]:
-    """Register the font of matplotlib-fontja without importing it, which would change the user's ``rcParams``."""
+    """Return the family of the Japanese font, if it is installed. JupyterLite may install it after the first plot."""
     spec = find_spec("matplotlib_fontja")
-    for folder in (spec.submodule_search_locations or ()) if spec else ():
+    return _register_font(*spec.submodule_search_locations or ()) if spec else ()
+
+
+@cache
+def _register_font(*folders: str) -> tuple[str, ...]:
+    """Register the font of matplotlib-fontja without importing it, which would change the user's ``rcParams``."""
+    for folder in folders:
         for path in Path(folder).glob("fonts/*.ttf"):
             font_manager.fontManager.addfont(path)
             return (FontProperties(fname=path).get_name(),)

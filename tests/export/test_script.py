@@ -6,6 +6,7 @@ import json
 import re
 import shutil
 import subprocess
+import sys
 from functools import cache
 from pathlib import Path
 
@@ -152,8 +153,9 @@ def test_script_installs_a_fence_agent_that_the_project_lacks() -> None:
 def test_script_is_valid_bash(tools: str, lang: str) -> None:
     text = export_script(get_sample(tools).world, tools, lang).text
     assert text.isascii() == (lang == "en")
-    if not shutil.which("bash"):
-        pytest.skip("not applicable: bash is not installed")
+    # On Windows, "bash" may be the launcher of a Linux subsystem that is not installed.
+    if sys.platform == "win32" or not shutil.which("bash"):
+        pytest.skip("not applicable: there is no native bash")
     checks = [["bash", "-n"], *([["shellcheck", "-"]] if shutil.which("shellcheck") else [])]
     for check in checks:
         result = subprocess.run(check, input=text, capture_output=True, encoding="utf-8", check=False)

@@ -5,12 +5,16 @@ import inspect
 import json
 import re
 import sys
+from collections.abc import Iterator
+from types import SimpleNamespace
 
 import pytest
 
+from hasim.i18n import translate
 from hasim.lab import libraries
 from hasim.lab.board import Board
-from hasim.lab.libraries import LIBRARY_USE, get_plot_status
+from hasim.lab.lesson.recorder import open_shell
+from hasim.lab.libraries import FONT_PACKAGE, PLOT_LIBRARIES, get_plot_status, list_required_packages
 from hasim.session import Session
 from tests.support import ROOT
 
@@ -20,7 +24,7 @@ def test_status_names_only_missing_library(monkeypatch: pytest.MonkeyPatch, lang
     assert get_plot_status(lang) == ""
     monkeypatch.setitem(sys.modules, "networkx", None)
     assert "networkx" in get_plot_status(lang)
-    assert "pandas" not in get_plot_status(lang)
+    assert "matplotlib" not in get_plot_status(lang)
 
 
 @pytest.mark.parametrize("cls", [Session, Board])
@@ -33,18 +37,72 @@ def test_methods_that_return_library_objects_wait_for_download(cls: type) -> Non
         and re.search(r"\b(pd|nx)\.|Axes|Figure|Plot", str(function.__annotations__.get("return")))
     ]
     assert names
-    assert [name for name in names if not LIBRARY_USE.search(f"value.{name}()")] == []
+    assert [name for name in names if not list_required_packages(f"value.{name}()")] == []
 
 
-def test_call_from_extension_does_not_wait_for_download(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.fixture
+def lite(monkeypatch: pytest.MonkeyPatch) -> Iterator[SimpleNamespace]:
+    """A kernel in which every download fails, with a list of the requested packages and a function that runs a cell."""
+    requested: list[str] = []
+
+    async def load(names: list[str]) -> None:
+        requested.extend(names)
+
+    async def run(source: str) -> None:
+        await libraries.prepare_cell(source)
+        shell.run_cell(source)
+        await asyncio.sleep(0)
+
+    for name, value in {"_load_packages": load, "_downloads": {}, "_plot_packages": set(PLOT_LIBRARIES)}.items():
+        monkeypatch.setattr(libraries, name, value)
+    monkeypatch.setenv("HASIM_LANG", "en")
+    with open_shell() as shell:
+        yield SimpleNamespace(requested=requested, run=lambda source: asyncio.run(run(source)))
+
+
+@pytest.mark.parametrize(
+    ("lang", "source", "expected"),
+    [
+        ("en", "session.plot()", {*PLOT_LIBRARIES}),
+        ("en", "session.plot.scores()", {*PLOT_LIBRARIES}),
+        ("en", "session.scores()", {"pandas"}),
+        ("en", "session.plot(lang='ja')", {*PLOT_LIBRARIES, FONT_PACKAGE}),
+        ("en", "session.plot(title='配置')", {*PLOT_LIBRARIES, FONT_PACKAGE}),
+        ("ja", "session.plot()", {*PLOT_LIBRARIES, FONT_PACKAGE}),
+        ("ja", "%%on node1\ncat a.plot", set()),
+    ],
+)
+def test_cell_downloads_only_what_it_needs(
+    lite: SimpleNamespace, monkeypatch: pytest.MonkeyPatch, lang: str, source: str, expected: set[str]
+) -> None:
+    monkeypatch.setenv("HASIM_LANG", lang)
+    asyncio.run(libraries.prepare_cell(source))
+    assert set(lite.requested) == expected
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_failed_download_shows_message_instead_of_traceback(
+    lite: SimpleNamespace, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], lang: str
+) -> None:
+    monkeypatch.setenv("HASIM_LANG", lang)
+    for name in ("networkx", "pandas"):
+        monkeypatch.setitem(sys.modules, name, None)
+    for source, message in [
+        ("import networkx", get_plot_status(lang)),
+        ("__import__('pan' + 'das')", translate("libraries.run_again", lang, name="pandas")),
+        ("__import__('pan' + 'das')", translate("libraries.table_download_failed", lang)),
+    ]:
+        lite.run(source)
+        assert capsys.readouterr().out == f"{message}\n"
+    lite.run("import no_such_module")
+    assert "Traceback" in capsys.readouterr().out
+
+
+def test_call_from_extension_does_not_wait_for_download(lite: SimpleNamespace) -> None:
     script = (ROOT / "frontend" / "src" / "extension" / "connection.ts").read_text(encoding="utf-8")
     call = script.partition("function formatCall")[2].split("`")[1]
-    downloads: list[str] = []
-    monkeypatch.setattr(libraries, "_start_download", lambda: asyncio.sleep(0, downloads.append("started")))
     asyncio.run(libraries.prepare_cell(call + "session.plot"))
-    assert downloads == []
-    asyncio.run(libraries.prepare_cell("session.plot"))
-    assert downloads == ["started"]
+    assert lite.requested == []
 
 
 def test_first_lesson_cell_does_not_wait_for_download() -> None:
@@ -53,4 +111,4 @@ def test_first_lesson_cell_does_not_wait_for_download() -> None:
     for path in paths:
         cells = json.loads(path.read_text(encoding="utf-8"))["cells"]
         first = next((cell for cell in cells if cell["cell_type"] == "code"), {"source": []})
-        assert not LIBRARY_USE.search("".join(first["source"])), path
+        assert not list_required_packages("".join(first["source"])), path

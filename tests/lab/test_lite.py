@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from hasim.i18n import translate
-from hasim.lab.libraries import LIBRARIES, LIBRARY_USE
+from hasim.lab.libraries import LIBRARIES, PLOT_LIBRARIES, list_required_packages
 from scripts import browser, jupyterlite
 from tests import support
 from tests.lab.lab_page import RESTART, RESTORE_BUTTON
@@ -73,7 +73,7 @@ def test_lessons_run_in_pyodide(folder: Path) -> None:
     for name, result in found.items():
         cells = json.loads((ROOT / "notebooks" / "ja" / name).read_text(encoding="utf-8"))["cells"]
         assert bool(result["cells"]) == any(cell["cell_type"] == "code" for cell in cells), name
-        waiting = {cell["id"] for cell in cells if LIBRARY_USE.search("".join(cell["source"]))}
+        waiting = {cell["id"] for cell in cells if list_required_packages("".join(cell["source"]))}
         unexpected += [
             (name, cell, text) for cell, text in result["errors"] if cell not in waiting or text not in missing
         ]
@@ -105,13 +105,17 @@ def test_only_cells_that_use_libraries_wait_for_download(page: Any, folder: Path
         )
 
         page.wait_for_function(browser.READY)
-        source = "session.failcounts; loaded = __import__(libraries.LIBRARIES[-1])"
+        source = "session.plot; loaded = __import__(libraries.PLOT_LIBRARIES[0])"
         page.evaluate(f"source => void ({jupyterlite.RUN_CELL})(source)", source)
         page.wait_for_function(f"() => !({browser.READY})()")
         site.stubs_released.set()
-        assert jupyterlite.run_cell(page, "loaded.__name__, seen")["text/plain"] == "('pandas', [''])"
+        assert jupyterlite.run_cell(page, "loaded.__name__, seen")["text/plain"] == "('matplotlib', [''])"
+        assert not [path for path in site.sent if path.name.startswith(("pandas", "matplotlib_fontja"))]
+
+        source = "session.failcounts; __import__(libraries.TABLE_LIBRARY).__name__"
+        assert jupyterlite.run_cell(page, source)["text/plain"] == "'pandas'"
         fonts = "import glob, site; glob.glob(site.getsitepackages()[0] + '/matplotlib_fontja/fonts/*')"
-        assert ".ttf" in jupyterlite.run_cell(page, fonts)["text/plain"]
+        assert ".ttf" in jupyterlite.run_cell(page, f"session.plot, 'ja'; {fonts}")["text/plain"]
     assert site.external_requests == []
 
 
@@ -133,8 +137,15 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     assert 1 <= page.locator(".hasim-controls").count()
     check_clicks(page)
     save_screenshot(page)
-    failure = translate("libraries.download_failed", "en", names=", ".join(LIBRARIES))
-    assert jupyterlite.run_cell(page, f"session.failcounts; {STATUS}")["text/plain"] == repr(failure)
+    for source, message in [
+        ("session.plot()", translate("libraries.download_failed", "ja", names=", ".join(PLOT_LIBRARIES))),
+        ("session.failcounts()", translate("libraries.table_download_failed", "ja")),
+    ]:
+        outputs = page.evaluate(jupyterlite.RUN_CELL, source)
+        printed = [output.get("text", output) for output in outputs if output["output_type"] in ("stream", "error")]
+        assert printed == [f"{message}\n"]
+    page.wait_for_selector(f".hasim-plot:has-text('{PLOT_LIBRARIES[0]}')")
+    assert any(path.name.startswith("matplotlib_fontja") for path in site.sent)
     assert [] == errors
     remote = set(jupyterlite.read_remote_packages(folder).values())
     assert {url for url in requests if url.startswith("http") and urlsplit(url).hostname != "127.0.0.1"} <= remote

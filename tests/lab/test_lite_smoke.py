@@ -10,6 +10,7 @@ import pytest
 from matplotlib.image import imread
 
 from scripts import jupyterlite
+from tests.lab.board_plots import check_first_failover_is_plotted
 
 SITE = os.environ.get("HASIM_ONLINE_SITE", "")
 pytestmark = pytest.mark.browser
@@ -37,8 +38,9 @@ def test_same_checks_pass_in_jupyterlab(lab_page: Any) -> None:
 
 @pytest.mark.skipif(not SITE, reason="not applicable: needs internet access and a built site in HASIM_ONLINE_SITE")
 @pytest.mark.parametrize("lang", ["en", "ja"])
-def test_site_displays_plot(page: Any, lang: str) -> None:
+def test_site_displays_both_plots(page: Any, lang: str) -> None:
     with jupyterlite.serve_site(Path(SITE), isolated=False) as site:
         page.goto(f"{site.address}/live/lab/index.html?path={lang}/01-failover.ipynb")
         page.wait_for_selector(".hasim-diagram", timeout=240_000)
+        check_first_failover_is_plotted(page)
         check_notebook_api(page, lang)

@@ -5,9 +5,10 @@
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { PageConfig } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
+import { isRunning } from "../private_api";
 import type { Connection } from "./connection";
 import type { LessonFlow } from "./lesson_flow";
-import { isCodeCell, isRunning, listOutputs } from "./notebooks";
+import { isCodeCell, listOutputs } from "./notebooks";
 import { RECORD_KEY } from "./record";
 
 const VISIBILITY_POLL_MS = 200;

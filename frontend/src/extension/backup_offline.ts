@@ -5,6 +5,7 @@ import { Dialog } from "@jupyterlab/apputils";
 import { PathExt } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { createButton, createElement, createNotice } from "../dom";
+import { isConnectionError } from "../private_api";
 import { MESSAGES } from "./backup_messages";
 import type { Connection } from "./connection";
 import { getLanguage } from "./notebooks";
@@ -18,15 +19,6 @@ function downloadNotebook({ context }: NotebookPanel): void {
   setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_TIMEOUT_MS);
 }
 
-/** Whether a dialog only reports a symptom of the lost server. JupyterHub's dialog is not one: it can restart the server. */
-function isConnectionError(dialog: Dialog<unknown>, { context }: NotebookPanel): boolean {
-  const bundle = Dialog.translator.load("jupyterlab");
-  const label = dialog.node.ariaLabel ?? dialog.node.querySelector(".jp-Dialog-header")?.textContent;
-  return ["Server Connection Error", "Directory not found", "Error Starting Kernel", "File Save Error for %1"].some(
-    (text) => label?.startsWith(bundle.__(text, PathExt.basename(context.path))),
-  );
-}
-
 export function attachOfflineNotice(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
   const messages = MESSAGES[getLanguage(panel)];
   const button = createButton("hasim-backup-download", messages.download, () => downloadNotebook(panel));
@@ -37,8 +29,10 @@ export function attachOfflineNotice(app: JupyterFrontEnd, panel: NotebookPanel, 
   notice.lang = getLanguage(panel);
   let timer: number | undefined;
 
+  const translate = (title: string) =>
+    Dialog.translator.load("jupyterlab").__(title, PathExt.basename(panel.context.path));
   const dismiss = (dialog: Dialog<unknown>) => {
-    if (notice.isConnected && panel.isVisible && isConnectionError(dialog, panel)) dialog.reject();
+    if (notice.isConnected && panel.isVisible && isConnectionError(dialog, translate)) dialog.reject();
   };
   const onDialogAdded = (_: unknown, dialog: Dialog<unknown>) => {
     // A plain text dialog has a label, so it never has to appear. Others are recognized when their title is rendered.

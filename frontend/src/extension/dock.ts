@@ -5,6 +5,7 @@ import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createButton, createElement, createNotice } from "../dom";
 import type { DockState } from "../generated/messages";
+import { isMissingModelError } from "../private_api";
 import { chooseLanguage, TEXTS } from "../texts";
 import { BoardFrame } from "./board_frame";
 import type { Connection } from "./connection";
@@ -40,8 +41,7 @@ export class Dock {
     });
     // A model that has missed one of its children ignores all later updates.
     const onRejection = ({ reason }: PromiseRejectionEvent) => {
-      if (panel.isVisible && String(reason).includes("widget model not found"))
-        this.frames.get(this.state.front)?.setStatus("failed");
+      if (panel.isVisible && isMissingModelError(reason)) this.frames.get(this.state.front)?.setStatus("failed");
     };
     window.addEventListener("unhandledrejection", onRejection, { signal: createCloseSignal(panel) });
   }

@@ -23,6 +23,7 @@ export class DockPanel {
   constructor(
     private readonly app: JupyterFrontEnd,
     private readonly panel: NotebookPanel,
+    private readonly panelLayout: BoxLayout,
   ) {
     this.sidebar.addClass("hasim-dock");
     this.sidebar.hide();
@@ -54,10 +55,9 @@ export class DockPanel {
 
   /** Move the notebook into the split panel. The browser resets the focus and the scroll position of a moved element. */
   private moveNotebook(): void {
-    const { content, layout } = this.panel;
+    const { content } = this.panel;
     const [focused, { scrollTop }] = [document.activeElement, content.outerNode];
-    const box = layout as BoxLayout;
-    box.insertWidget(box.widgets.indexOf(content), this.split);
+    this.panelLayout.insertWidget(this.panelLayout.widgets.indexOf(content), this.split);
     this.notebook.addWidget(content);
     for (const widget of [this.split, content]) BoxLayout.setStretch(widget, 1);
     for (const widget of [this.panel, this.split, this.notebook]) widget.processMessage(Widget.Msg.FitRequest);

@@ -2,6 +2,10 @@
 
 import type { JupyterFrontEnd, JupyterFrontEndPlugin } from "@jupyterlab/application";
 import type { NotebookPanel } from "@jupyterlab/notebook";
+import { Widget } from "@lumino/widgets";
+import { createNotice } from "../dom";
+import { disconnectWidgets, findContentLayout, missingApiEvents, missingApis } from "../private_api";
+import { TEXTS } from "../texts";
 import { attachAutorun } from "./autorun";
 import { attachBackup } from "./backup";
 import { Connection } from "./connection";
@@ -11,11 +15,11 @@ import { attachInlineCode } from "./inline_code";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
 import { attachNotebookState } from "./notebook_state";
-import { getLanguage, isCodeCell } from "./notebooks";
+import { createCloseSignal, getLanguage, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { attachRecord } from "./record";
 import { usesHasim } from "./usage";
-import { disconnectWidgets, widgetsPlugin } from "./widgets";
+import { widgetsPlugin } from "./widgets";
 
 /** Resolve once a cell uses hasim, or shows a Board that an imported module has created. */
 async function waitForHasim({ content: notebook, context }: NotebookPanel): Promise<void> {
@@ -34,16 +38,33 @@ async function waitForHasim({ content: notebook, context }: NotebookPanel): Prom
   });
 }
 
+/** Show a notice above the notebook if this version of Jupyter lacks something that the extension uses. */
+function attachCompatibilityNotice(panel: NotebookPanel): void {
+  let notice: Widget | undefined;
+  const update = () => {
+    if (!missingApis.size) return;
+    notice?.dispose();
+    notice = new Widget({ node: createNotice(TEXTS[getLanguage(panel)].incompatible([...missingApis].join(", "))) });
+    notice.addClass("hasim-incompatible");
+    panel.contentHeader.addWidget(notice);
+  };
+  missingApiEvents.addEventListener("change", update, { signal: createCloseSignal(panel) });
+  update();
+}
+
 async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promise<void> {
-  registerPlaceholder(panel.content.rendermime); // before the first rendering of the cells
+  const layout = findContentLayout(panel);
+  if (layout) registerPlaceholder(panel.content.rendermime); // before the first rendering of the cells
   await waitForHasim(panel);
   if (panel.isDisposed) return;
+  attachCompatibilityNotice(panel);
+  if (!layout) return; // the kernel then shows the Board below a cell, as in a page without the extension
   panel.addClass("hasim-notebook");
   panel.node.lang = getLanguage(panel);
   const connection = new Connection(panel, app.serviceManager.contents);
   connection.kernelEnded.connect(() => disconnectWidgets(panel.context));
   const flow = new LessonFlow(panel, connection);
-  const dock = new Dock(app, panel, new DockPanel(app, panel), connection, () => flow.resume());
+  const dock = new Dock(app, panel, new DockPanel(app, panel, layout), connection, () => flow.resume());
   attachRecord(panel.context.model, connection);
   attachNotebookState(app, panel, connection, () => flow.scrollToStop());
   attachLessonKeys(app, panel, flow);

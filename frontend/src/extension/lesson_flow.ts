@@ -4,6 +4,7 @@
 import type { Cell, CodeCell, ICodeCellModel } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { createBox, createButton, createText } from "../dom";
+import { isRunning } from "../private_api";
 import { TEXTS } from "../texts";
 import {
   type CellProgress,
@@ -15,7 +16,7 @@ import {
   isPlainCode,
 } from "./cell_kinds";
 import type { Connection } from "./connection";
-import { getLanguage, isCodeCell, isRunning } from "./notebooks";
+import { getLanguage, isCodeCell } from "./notebooks";
 
 const SKIPPED_KEY = "hasim_skipped";
 const TITLE_KEY = "hasim_title";

@@ -4,8 +4,9 @@
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
+import { isRunning } from "../private_api";
 import { isLive, isOriginal, type LessonFlow, readProgress } from "./lesson_flow";
-import { createCloseSignal, isRunning } from "./notebooks";
+import { createCloseSignal } from "./notebooks";
 
 const RUN_COMMAND = "notebook:run-cell-and-select-next"; // bound to Shift+Enter and the toolbar's run button
 const TEXT_INPUT = "textarea, select, input, [contenteditable=true], .cm-editor";

@@ -5,6 +5,7 @@ import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { Notebook, NotebookPanel } from "@jupyterlab/notebook";
 import type { KernelMessage } from "@jupyterlab/services";
+import { queueSaves } from "../private_api";
 import type { Connection } from "./connection";
 import { createCloseSignal, listOutputs } from "./notebooks";
 import { RECORD_KEY } from "./record";
@@ -24,15 +25,8 @@ const getOffset = (notebook: Notebook, cell: Cell) =>
 /** Save soon after a cell or the record of the learner's work changes, unless the user has turned autosave off. */
 function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
   const { context } = panel;
-  // Overlapping saves would be reported as a conflict with another program, so queue them, including manual ones.
-  const save = context.save.bind(context);
-  let queue = Promise.resolve();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  context.save = () => {
-    clearTimeout(timer);
-    queue = queue.then(save, save);
-    return queue;
-  };
+  queueSaves(context, () => clearTimeout(timer));
 
   const saveIfEnabled = () => {
     const toggle = "docmanager:toggle-autosave";

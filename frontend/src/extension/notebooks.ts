@@ -1,14 +1,12 @@
 // Queries on an open notebook.
 
-import type { Cell, ICellModel, ICodeCellModel } from "@jupyterlab/cells";
+import type { ICellModel, ICodeCellModel } from "@jupyterlab/cells";
 import type { INotebookModel, NotebookPanel } from "@jupyterlab/notebook";
 import { chooseLanguage, type Language } from "../texts";
 
 export const WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json";
 
 export const isCodeCell = (cell: ICellModel): cell is ICodeCellModel => cell.type === "code";
-
-export const isRunning = (cell: Cell): boolean => !!cell.inputArea?.promptNode?.textContent?.includes("*");
 
 /** Return the language of the notebook or its folder (`ja`, `ja-pcs`), or else that of the page. */
 export function getLanguage(panel: NotebookPanel): Language {

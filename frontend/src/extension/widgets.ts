@@ -10,26 +10,13 @@ import {
   JupyterLuminoWidget,
 } from "@jupyter-widgets/base";
 import type { JupyterFrontEndPlugin } from "@jupyterlab/application";
+import { ignoreMessagesToRemovedViews, registerWidgetManager } from "../private_api";
 import { mountView } from "../widgets/host";
-
-/** The part of JupyterLab's widget manager that is not in `IWidgetManager`. */
-interface NotebookWidgetManager {
-  context?: object;
-  disconnect?(): void;
-}
-
-const managersByContext = new WeakMap<object, NotebookWidgetManager>();
-
-/** Mark the widgets of a notebook as disconnected. ipywidgets does so on a restart, but not on a crash or a shutdown. */
-export function disconnectWidgets(context: object): void {
-  managersByContext.get(context)?.disconnect?.();
-}
 
 class HasimModel extends DOMWidgetModel {
   override initialize(...args: Parameters<DOMWidgetModel["initialize"]>): void {
     super.initialize(...args);
-    const manager = this.widget_manager as NotebookWidgetManager;
-    if (manager.context) managersByContext.set(manager.context, manager);
+    registerWidgetManager(this.widget_manager);
   }
 
   /** Keep the identity of unchanged values, which Backbone would replace without an event. */
@@ -53,16 +40,6 @@ class HasimView extends DOMWidgetView {
   }
 }
 
-/** ipywidgets applies a layout asynchronously, and throws a TypeError if the view has been removed in the meantime. */
-function ignoreMessagesToRemovedViews(): void {
-  for (const { prototype } of [JupyterLuminoWidget, JupyterLuminoPanelWidget]) {
-    const { processMessage } = prototype;
-    prototype.processMessage = function (message) {
-      if (Reflect.get(this, "_view") !== null) processMessage.call(this, message);
-    };
-  }
-}
-
 export const widgetsPlugin: JupyterFrontEndPlugin<void> = {
   id: "hasim:widgets",
   description: "Renders the diagram, the plots and the terminal of a Board.",
@@ -70,6 +47,6 @@ export const widgetsPlugin: JupyterFrontEndPlugin<void> = {
   requires: [IJupyterWidgetRegistry],
   activate(_, registry: IJupyterWidgetRegistry) {
     registry.registerWidget({ name: "hasim", version: "1.0.0", exports: { HasimModel, HasimView } });
-    ignoreMessagesToRemovedViews();
+    for (const wrapper of [JupyterLuminoWidget, JupyterLuminoPanelWidget]) ignoreMessagesToRemovedViews(wrapper);
   },
 };

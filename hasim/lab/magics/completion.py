@@ -8,6 +8,7 @@ from IPython.core.completer import CompletionContext, SimpleCompletion, context_
 from IPython.core.getipython import get_ipython
 
 from hasim.lab import kernel
+from hasim.lab.private_api import wrap_inspection
 from hasim.session import Session
 
 if TYPE_CHECKING:
@@ -78,22 +79,4 @@ def register_completer() -> None:
     if completer is None or matcher in completer.custom_matchers:
         return
     completer.custom_matchers.append(matcher)
-    kernel = getattr(shell, "kernel", None)
-    if kernel is not None:
-        _patch_inspect(kernel)
-
-
-def _patch_inspect(kernel: Any) -> None:
-    """Wrap the kernel's inspection handler, which is named differently in ipykernel and in JupyterLite."""
-    name = next((name for name in ("do_inspect", "inspect") if hasattr(kernel, name)), "")
-    if not name:
-        return
-    original = getattr(kernel, name)
-
-    def inspect(code: str, cursor_pos: int, *arguments: Any, **options: Any) -> Any:
-        text = get_help(code, cursor_pos)
-        if not text:
-            return original(code, cursor_pos, *arguments, **options)
-        return {"status": "ok", "found": True, "data": {"text/plain": text}, "metadata": {}}
-
-    setattr(kernel, name, inspect)
+    wrap_inspection(getattr(shell, "kernel", None), get_help)

@@ -66,7 +66,6 @@ class PlotsPanel(ObservingView):
         self.widget.on_msg(lambda _, content, __: self._receive(content))
         self._observe(controller, "ticks", self.refresh)
         self._observe(controller, "followed", self._invalidate)
-        call_when_loaded(self._invalidate)
 
     def refresh(self) -> None:
         """Take a snapshot of the session if it has changed and its result may be shown."""
@@ -85,6 +84,7 @@ class PlotsPanel(ObservingView):
 
     def create_reply(self, request: PlotRequest) -> PlotReply:
         """Return the image, the reason it is unavailable, or a request to retry."""
+        call_when_loaded(self._invalidate)
         with RENDER_LOCK, pause_garbage_collection():
             lang, moments, (session, snapshot) = self._controller.lang, self._animator.moments, self._source
             reply = PlotReply(

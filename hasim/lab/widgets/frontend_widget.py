@@ -9,12 +9,10 @@ import traitlets
 
 from hasim.lab.autosave_folder import is_voila
 from hasim.lab.notebook import PAGE
+from hasim.lab.private_api import read_anywidget_traits
 
 STATIC: Final = Path(__file__).parents[1] / "static"
 """The folder with the views for pages without the extension, built by ``npm run build``."""
-_HOST_TRAITS: Final = tuple(
-    f"_{part}_{key}" for part in ("model", "view") for key in ("name", "module", "module_version")
-)
 
 
 def create_json_trait() -> Any:
@@ -55,10 +53,7 @@ class FrontendWidget(widgets.DOMWidget):  # type: ignore[misc]
 @cache
 def _load_anywidget_traits() -> dict[str, str]:
     """Return the traits that make anywidget render a widget."""
-    from anywidget import AnyWidget
-
-    prototype = AnyWidget()  # In Google Colab, this also enables third-party widgets.
-    return {name: getattr(prototype, name) for name in _HOST_TRAITS} | {
+    return read_anywidget_traits() | {
         "_esm": (STATIC / "widgets.js").read_text(encoding="utf-8"),
         "_css": (STATIC / "widgets.css").read_text(encoding="utf-8"),
     }

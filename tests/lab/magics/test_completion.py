@@ -10,6 +10,7 @@ from IPython.core.interactiveshell import InteractiveShell
 
 from hasim.lab import kernel as current
 from hasim.lab.magics import completion
+from hasim.lab.private_api import wrap_inspection
 from hasim.session import Session
 
 
@@ -72,7 +73,7 @@ class Kernel:
 def test_inspect_shows_command_help_or_falls_back_to_kernel(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(current.CURRENT, "session", session)
     kernel: Any = Kernel()
-    completion._patch_inspect(kernel)
+    wrap_inspection(kernel, completion.get_help)
     reply = kernel.do_inspect("%%on node1\ncrm_mon", 13, 0)
     assert reply["found"]
     assert "crm_mon" in reply["data"]["text/plain"]
@@ -89,7 +90,7 @@ class BrowserKernel:
 
 def test_inspect_patch_supports_jupyterlite_and_unknown_kernels(shell: InteractiveShell) -> None:
     kernel = BrowserKernel()
-    completion._patch_inspect(kernel)
+    wrap_inspection(kernel, completion.get_help)
     assert kernel.inspect("%%on node1\ncrm_mon", 13, 0)["found"]
     assert "print" == kernel.inspect("print", 2, 0)["asked"]
-    completion._patch_inspect(object())
+    wrap_inspection(object(), completion.get_help)

@@ -4,6 +4,7 @@ import type { Terminal as TerminalService } from "@jupyterlab/services";
 import type { Terminal } from "@jupyterlab/terminal";
 import type { Widget } from "@lumino/widgets";
 import type { Terminal as Xterm } from "@xterm/xterm";
+import { findXterm } from "../../private_api";
 import type { Display, TerminalInput } from "./input";
 import { createLog, type Screen, updateLog } from "./screen";
 import { expandTabs, stripControls } from "./text";
@@ -44,8 +45,8 @@ export async function loadXterm(input: TerminalInput): Promise<LoadedXterm | nul
       Object.assign(connection, { [name]: new Signal(connection) });
     const widget = new Terminal(connection, { lineHeight: 1.1, scrollback: 20000, cursorBlink: false, autoFit: false });
     await widget.ready;
-    // The widget has no public access to its xterm.js instance, which is needed for scrolling.
-    const term: Xterm = Reflect.get(widget, "_term");
+    const term = findXterm(widget);
+    if (!term) return null;
     term.options.convertEol = true;
     return { widget, term, messages: Widget.Msg };
   } catch {

@@ -1,0 +1,122 @@
+// Every use of an API that JupyterLab or ipywidgets does not promise to keep, except for CSS class names.
+// None of these functions throws if its API is gone. tests/lab/test_compatibility.py checks the other modules.
+
+import type { Cell, CodeCell } from "@jupyterlab/cells";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import type { IRenderMime } from "@jupyterlab/rendermime";
+import type { BoxLayout, Panel, Widget } from "@lumino/widgets";
+import type { Terminal as Xterm } from "@xterm/xterm";
+
+/** The names of the APIs that were needed and not found. */
+export const missingApis = new Set<string>();
+/** Dispatches `change` when a name is added. */
+export const missingApiEvents = new EventTarget();
+
+function reportMissing(name: string): void {
+  if (missingApis.has(name)) return;
+  missingApis.add(name);
+  missingApiEvents.dispatchEvent(new Event("change"));
+}
+
+type Renderer = IRenderMime.IRenderer & { mimeType?: string };
+
+interface WidgetManager {
+  context?: object;
+  disconnect?(): void;
+}
+
+const managersByContext = new WeakMap<object, WidgetManager>();
+let hasManagerWithoutContext = false;
+
+/** Remember which notebook a widget manager serves. ipywidgets offers no way to look up a notebook's manager. */
+export function registerWidgetManager(manager: object): void {
+  const { context } = manager as WidgetManager;
+  if (context) managersByContext.set(context, manager);
+  else hasManagerWithoutContext = true; // normal in a console
+}
+
+/** Mark the widgets of a notebook as disconnected. ipywidgets does so on a restart, but not on a crash or a shutdown. */
+export function disconnectWidgets(context: object): void {
+  const manager = managersByContext.get(context);
+  if (manager?.disconnect) manager.disconnect();
+  else if (manager) reportMissing("WidgetManager.disconnect");
+  else if (hasManagerWithoutContext) reportMissing("WidgetManager.context");
+}
+
+/** ipywidgets applies a layout asynchronously, and throws a TypeError if the view has been removed in the meantime. */
+export function ignoreMessagesToRemovedViews(wrapper: { prototype: Pick<Widget, "processMessage"> } | undefined): void {
+  if (!wrapper) return void reportMissing("JupyterLuminoWidget");
+  const { processMessage } = wrapper.prototype;
+  wrapper.prototype.processMessage = function (message) {
+    if (!("_view" in this)) reportMissing("JupyterLuminoWidget._view");
+    if (Reflect.get(this, "_view") !== null) processMessage.call(this, message);
+  };
+}
+
+/**
+ * Return how far ipywidgets has rendered a widget output. It reports this only as a child or as text.
+ * A text that is not recognized gives `unknown`, and the dock offers a reload if that lasts.
+ */
+export function readRenderStatus(renderer: Widget): "rendered" | "loading" | "failed" | "unknown" {
+  const { widgets } = renderer as Partial<Pick<Panel, "widgets">>;
+  if (!widgets) reportMissing("WidgetRenderer.widgets");
+  if (!widgets || widgets.length) return "rendered";
+  const text = renderer.node.textContent ?? "";
+  if (text.startsWith("Loading widget")) return "loading";
+  return text.startsWith("Error displaying widget") ? "failed" : "unknown";
+}
+
+/** List the visible renderers of a MIME type in a cell, with their outputs. An output area does not expose them. */
+export function listRenderers(cell: Cell, mimeType: string) {
+  const area = (cell as Partial<Pick<CodeCell, "outputArea">>).outputArea;
+  return (area?.widgets ?? []).flatMap((item, index) => {
+    const renderer = (item as Partial<Pick<Panel, "widgets">>).widgets?.at(-1) as Renderer | undefined;
+    return area && renderer?.mimeType === mimeType && !renderer.isHidden
+      ? [{ renderer, output: area.model.get(index) }]
+      : [];
+  });
+}
+
+/** Whether a promise was rejected because a widget has missed one of its children. The error has no type of its own. */
+export const isMissingModelError = (reason: unknown): boolean => String(reason).includes("widget model not found");
+
+/** Whether a cell is running or queued. Before JupyterLab 4.3, only the prompt shows this. */
+export const isRunning = (cell: Cell): boolean => !!cell.inputArea?.promptNode?.textContent?.includes("*");
+
+/** Return the layout that holds a notebook's text, or null. JupyterLab has no place for a widget beside the text. */
+export function findContentLayout({ content, layout }: NotebookPanel): BoxLayout | null {
+  const box = layout as Partial<BoxLayout> | null;
+  if (box?.insertWidget && box.widgets?.includes(content)) return box as BoxLayout;
+  reportMissing("NotebookPanel.layout");
+  return null;
+}
+
+/** Return the xterm.js instance of a terminal widget, or null. The widget has no public methods for scrolling. */
+export function findXterm(terminal: Widget): Xterm | null {
+  const term: Xterm | undefined = Reflect.get(terminal, "_term");
+  if (!term) reportMissing("Terminal._term");
+  return term ?? null;
+}
+
+/** Queue all saves, including manual ones. Jupyter reports overlapping saves as a conflict with another program. */
+export function queueSaves(context: { save(): Promise<void> }, onRequest: () => void): void {
+  const save = context.save.bind(context);
+  let queue = Promise.resolve();
+  const enqueue = () => {
+    onRequest();
+    queue = queue.then(save, save);
+    return queue;
+  };
+  if (!Reflect.set(context, "save", enqueue)) reportMissing("Context.save");
+}
+
+/**
+ * Whether a dialog only reports a symptom of a lost server. Dialogs have no IDs, so this compares the translated title.
+ * JupyterHub's dialog is not one of them: it can restart the server.
+ */
+export function isConnectionError(dialog: Widget, translate: (title: string) => string): boolean {
+  const label = dialog.node.ariaLabel ?? dialog.node.querySelector(".jp-Dialog-header")?.textContent;
+  return ["Server Connection Error", "Directory not found", "Error Starting Kernel", "File Save Error for %1"].some(
+    (title) => label?.startsWith(translate(title)),
+  );
+}
