@@ -108,7 +108,8 @@ def compare_access(world: World, start: World, solved: World) -> Iterator[SideEf
             if entry.kind is FileType.FILE and entry.mode & 0o6000 and not any(each.mode & 0o6000 for each in versions):
                 yield SideEffect(Aspect("access", path, node))
             elif entry.kind is FileType.DIRECTORY and len(versions) == 2 and re.match(folders, path):
-                needed = 0o700 if entry.group == "root" else 0o770
+                is_served = path.startswith("/var/www")  # Apache reads it as neither its owner nor root.
+                needed = (0o700 | is_served) if entry.group == "root" else 0o770
                 if all(each.owner != entry.owner or each.mode & ~entry.mode & needed for each in versions):
                     yield SideEffect(Aspect("access", path, node))
 

@@ -9,9 +9,10 @@ from typing import Final, NamedTuple
 
 from hasim.analysis.fault_injection import InjectionResult, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance
+from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, read_statuses
 from hasim.cluster.status.service_availability import find_services
-from hasim.cluster.world import World
+from hasim.cluster.world import Simulation, World
 from hasim.course.conditions import Finding
 from hasim.course.harm import apply_inputs
 from hasim.i18n import join_sentences, translate
@@ -30,6 +31,8 @@ class Loss(NamedTuple):
     seconds: float
     verdict: ServiceVerdict
     results: tuple[InjectionResult, ...]
+    response: http_client.ClientResponse | None = None
+    """What a client got from a service that ran but no longer served its page."""
 
 
 class Trials:
@@ -57,16 +60,21 @@ class Trials:
     def list_losses(self, kind: str) -> list[Loss]:
         """List the loss of each primitive in each trial of a kind."""
         if kind not in self._losses:
-            parts = {service.name: service.parts for service in find_services(self._world)}
-            self._losses[kind] = [
-                Loss(
-                    part.id, each.service, inf if each.verdict.is_outage else each.downtime or 0, each.verdict, results
-                )
-                for results in self._run(kind)
-                for each in results[-1].outcomes
-                for part in parts[each.service]
-            ]
+            self._losses[kind] = [loss for results in self._run(kind) for loss in self._assess(results)]
         return self._losses[kind]
+
+    def _assess(self, results: tuple[InjectionResult, ...]) -> Iterator[Loss]:
+        parts = {service.name: service.parts for service in find_services(self._world)}
+        for outcome in results[-1].outcomes:
+            seconds = inf if outcome.verdict.is_outage else outcome.downtime or 0
+            for part in parts[outcome.service]:
+                loss = Loss(part.id, outcome.service, seconds, outcome.verdict, results)
+                if seconds < inf and (address := part.instances[0].get("ip")):
+                    worlds = self._world, results[-1].world
+                    before, after = (http_client.request_page(Simulation(each), address) for each in worlds)
+                    if before.seen == http_client.OK != after.seen:
+                        loss = loss._replace(seconds=inf, response=after)
+                yield loss
 
     def _inject(self, world: World, event: Disturbance) -> InjectionResult | None:
         return inject_disturbance(world, event, find_services(self._world))
@@ -104,7 +112,9 @@ def find_regression(attempt: Trials, solved: Trials, lang: str) -> Finding:
     """
     for kind in _KINDS if attempt.can_run() and solved.can_run() else ():
         for loss in (each for each in attempt.list_losses(kind) if each.seconds > _TOLERANCE_SECONDS):
-            usual = max((each.seconds for each in solved.list_losses(kind) if each[0] == loss.primitive), default=inf)
+            usual = max(
+                (each.seconds for each in solved.list_losses(kind) if each.primitive == loss.primitive), default=inf
+            )
             if loss.seconds > usual + _TOLERANCE_SECONDS:
                 inputs = tuple(entry.to_json() for result in loss.results for entry in result.inputs)
                 return Finding(False, _describe_loss(loss, usual, lang), inputs)
@@ -113,7 +123,10 @@ def find_regression(attempt: Trials, solved: Trials, lang: str) -> Finding:
 
 def _describe_loss(loss: Loss, usual_seconds: float, lang: str) -> str:
     events = translate("trial.then", lang).join(result.event.describe(lang) for result in loss.results)
-    if loss.verdict.is_outage:
+    if response := loss.response:
+        text = translate("trial.unserved", lang, address=response.address, response=response.seen)
+        outcome = [text, translate("harm.regression", lang)]
+    elif loss.verdict.is_outage:
         outcome = [translate(f"trial.{loss.verdict}", lang, resource=loss.service), translate("harm.regression", lang)]
     else:
         seconds, usual = round(loss.seconds), round(usual_seconds)

@@ -17,6 +17,8 @@ from hasim.replay.sandbox import simulate
 
 ANSWERS = tomllib.loads(Path(__file__).with_name("step_answers.toml").read_text(encoding="utf-8"))
 
+LOCAL_ONLY = "<Directory /var/www/html>\nRequire local\n</Directory>"
+
 open_task = cache(load_task)
 
 
@@ -97,6 +99,7 @@ def test_changes_count_if_the_solution_does_not_fit() -> None:
         ("crm configure set httpd.monitor.interval 30s", ""),
         ("crm configure set httpd.monitor.interval 200s", "web was down for"),
         ("ssh node2 sed -i 1iBroken /etc/httpd/conf/httpd.conf", "web stayed down."),
+        (f"echo '{LOCAL_ONLY}' | ssh node2 tee -a /etc/httpd/conf/httpd.conf", "client does not get the page"),
     ],
 )
 def test_trials_report_what_the_solution_does_not_suffer(command: str, observation: str) -> None:
