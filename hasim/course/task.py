@@ -295,7 +295,9 @@ class Task:
         effects = SideEffects(session, solved.world, baseline.is_solved)
         yield "side_effect.goal", effects.examine(self._meets_goals, lang)
         if effects.exist():  # Last, because a checklist repeats the earlier tests for as long as one fails.
-            yield "harm.goal", find_regression(Trials(session.world), baseline.trials, lang)
+            found = find_regression(Trials(session.world), baseline.trials, lang)
+            if not found.met and baseline.is_solved():  # A solution that does not fit is no standard.
+                yield "harm.goal", found
 
     def _meets_goals(self, session: Session) -> bool:
         # The copies leave the attempt's results cached.
