@@ -36,6 +36,7 @@ EXTERNAL_PAGES = {
     "benchmarks/README.md": "benchmarks.md",
 }
 """Maps the project's pages outside docs/ to their names on the site."""
+README_LINK = re.compile(r"\[([^\]]+)\]\(\.\./\.\./README(?:\.ja)?\.md\)")
 
 
 def copy_sources(source: Path, chosen: list[str], live: bool) -> None:
@@ -65,6 +66,9 @@ def _rewrite_links(page: Path, pages: dict[Path, Path]) -> str:
 
     # The site has no source files, but its API reference shows the same docstring.
     text = page.read_text(encoding="utf-8").replace("../../hasim/core/__init__.py", "../reference/api/core.rst")
+    # The READMEs are not on the site either. They stand for the repository, if it has an address.
+    repository = "https://github.com/{}/{}".format(*publisher.publisher())
+    text = README_LINK.sub(rf"[\1]({repository})" if publisher.address() else r"\1", text)
     return re.sub(r"\]\(([^)#\s]+\.md)", rewrite, text)
 
 

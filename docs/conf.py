@@ -8,7 +8,7 @@ from sphinx.application import Sphinx
 from sphinx.pycode import ModuleAnalyzer
 
 import hasim
-from docs.publisher import address
+from docs.publisher import address, publisher
 
 project = "hasim"
 author = "the hasim developers"
@@ -32,6 +32,9 @@ html_static_path = ["_static"]
 html_css_files = ["site.css"]
 html_js_files = ["site.js"]
 html_baseurl = address()
+if html_baseurl:
+    _icon = {"name": "GitHub", "html": "GitHub", "url": "https://github.com/{}/{}".format(*publisher()), "class": ""}
+    html_theme_options = {"footer_icons": [_icon]}
 html_favicon = "_static/hasim.svg"
 html_sidebars = {
     "**": [

@@ -29,9 +29,10 @@ CELL_TIMEOUT_SECONDS = 300
 """The time limit of one cell, in seconds."""
 LIVE = {
     "en": "This is a read-only copy of the lesson. To use the Board, make predictions, and solve the exercises, "
-    "run `hasim lab {name}`.",
+    "[install hasim](../../tutorials/getting-started.md) and run `.venv/bin/hasim lab {name}`.",
     "ja": "このページは閲覧専用です。ボードを操作したり、予想や演習に取り組んだりするには、"
-    "`hasim lab {name} --lang ja` を実行してください。",
+    "[hasim をインストール](../../tutorials/getting-started-ja.md)して、"
+    "`.venv/bin/hasim lab {name} --lang ja` を実行してください。",
 }
 FOLD = re.compile(r'\A<details class="hasim-(?:explanation|follow-up)">.*\n\n|\n\n</details>(?=\Z|\n\n#)')
 """The markup that folds the explanation of a prediction. A page shows the answers, so it needs no folding."""
@@ -104,7 +105,8 @@ class Lesson:
                 head, line, rest = PREVIEW_NOTE.sub("", cell.source).partition("\n")
                 yield FOLD.sub("", cell.source) if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
-                yield _format_code(cell.source)
+                if cell.metadata["hasim"]["kind"] != "setup":  # A running lesson hides this code, too.
+                    yield _format_code(cell.source)
                 yield from self._render_outputs(cell.outputs)
 
     def _render_outputs(self, outputs: Iterable[Any]) -> Iterator[str]:

@@ -62,8 +62,9 @@ jobs:
       - id: pages
         uses: actions/deploy-pages@v4
 
-  # Set the repository address on the first run, which adds the launch badges to the READMEs.
+  # Set the repository address on the first run, which links the READMEs to the published site.
   name:
+    needs: publish
     runs-on: ubuntu-latest
     timeout-minutes: 5
     permissions:

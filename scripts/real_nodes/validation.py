@@ -77,7 +77,7 @@ def check_slip(commands: str) -> None:
 def _check_header(header: Mapping[str, Any]) -> list[str]:
     """Check a header and return the names of its machines."""
     if unknown := sorted(header.keys() - HEADER_KEYS):
-        raise UnplayableSessionError(f"real nodes do not support the header keys {', '.join(unknown)}")
+        raise UnplayableSessionError(f"real nodes cannot be set up from the session's options ({', '.join(unknown)})")
     if header.get("scenario") not in SCENARIOS:
         raise UnplayableSessionError(f"real nodes support only the scenarios {', '.join(SCENARIOS)}")
     if header.get("dialect", "2.1") != "2.1":
