@@ -90,6 +90,7 @@ def compare_cibs(world: World, start: World, solved: World, is_solved: Callable[
             is_harmless = None
         # Even if the solution changes a setting, a value outside the harmless range must be its own.
         is_usual = is_harmless is None or (setting.name, setting.value) in used
+        is_usual &= (setting.scope, setting.name) != ("object", "alert")  # No goal notices one that cannot run.
         old = next((each.value for each in before if each._replace(value=setting.value) == setting), None)
         # The harmless values cannot know what an existing resource needs.
         is_kept = old is not None and setting._replace(value=old) in after and _is_essential(setting, old)
