@@ -23,6 +23,7 @@ from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
 from hasim.explain.cause import Cause, merge_causes
 from hasim.explain.causes.agent_error import describe_agent_error
+from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.fence_device import add_device_fault
 from hasim.explain.causes.fencing_loop import add_fencing_loop, find_fencing_loop
 from hasim.explain.causes.machine_facts import add_machine_facts
@@ -35,6 +36,7 @@ from hasim.explain.causes.membership import (
     diagnose_quorum,
     is_starting,
 )
+from hasim.explain.causes.preference import describe_missing_instance
 from hasim.explain.causes.storage import add_storage_fault
 from hasim.explain.causes.unnoticed_failure import (
     describe_enabled_unit,
@@ -251,8 +253,12 @@ def _add_writer(explanation: Explanation, world: World, cib: Cib, facts: Runtime
         return explanation
     zone = get_timezone(world.timezone)
     root = explain_resource(cib, int(world.now), writer, lang=explanation.lang, facts=facts, zone=zone)
-    if not root.is_problem:
-        return explanation
+    if not root.is_problem:  # It runs, but on other nodes.
+        search = BlockerSearch(schedule(cib, int(world.now), explain=True, zone=zone), facts)
+        nodes = (node for cause in explanation.causes if cause.key == "attribute-unwritten" for node in cause.nodes)
+        leaf = resolve_primitives(search.cluster, writer)[0]
+        hidden = explanation.hidden_cause or describe_missing_instance(search, leaf, nodes, explanation.lang)
+        return replace(explanation, hidden_cause=hidden)
     hidden = explanation.hidden_cause if root.cause_keys <= explanation.cause_keys else root.cause
     return replace(explanation, hidden_cause=hidden, find_remedies=lambda: [*root.remedies, *explanation.remedies])
 

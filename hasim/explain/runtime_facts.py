@@ -214,7 +214,7 @@ def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevic
 
 
 def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
-    """Diagnose why a target has not been fenced: no device can be tried, or the last attempt failed."""
+    """Diagnose why a target has not been fenced: no device can be tried, none works, or the last attempt failed."""
     if problem := find_fencing_obstacle(sim, node, target):
         if problem.key == "disabled":
             usable = (device for device in list_disabled_devices(sim, node) if can_fence(sim, node, device, target))
@@ -222,7 +222,10 @@ def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem
         return problem
     fencer = sim.stacks[node].fencer
     last = next((operation for operation in fencer.history(target) if operation.ended), None) if fencer else None
-    if last is None or not last.reason:
+    # After a cleanup of the history, only the devices themselves can tell why nothing happens.
+    corosync = sim.stacks[node].corosync
+    is_untried = fencer is not None and not any(fencer.history(target)) and corosync is not None and corosync.quorate
+    if not is_untried and (last is None or not last.reason):
         return None
     levels = read_topology(sim, node, target).values()
     devices = [
@@ -234,7 +237,11 @@ def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem
     if not devices:
         return None
     may_work = any(peer != target and not find_device_problem(sim, peer, device) for peer, device in devices)
-    return FencingProblem("failed", tuple(dict.fromkeys(device.id for _, device in devices)), last.reason, may_work)
+    names = tuple(dict.fromkeys(device.id for _, device in devices))
+    if last is not None:
+        return FencingProblem("failed", names, last.reason, may_work)
+    reasons = [find_device_problem(sim, peer, device) for peer, device in devices]
+    return FencingProblem("unusable", names, reasons[0]) if all(reasons) and sim.stacks[node].sbd is None else None
 
 
 def infer_runtime_facts(cib: Cib, now: int) -> RuntimeFacts:

@@ -70,6 +70,10 @@ class BlockerSearch:
         if not self.cluster.quorate and options.no_quorum_policy != "ignore" and leaf.requires is not Requires.NOTHING:
             yield self.lost_nodes.blame_quorum()
         yield from self._find_disabling_settings(leaf)
+        # A member that overrides the setting still waits for the start of its unmanaged group or clone.
+        parent = next((item for item in iter_lineage(leaf) if not item.managed), leaf)
+        if leaf.managed and not parent.managed:
+            yield from (cause for cause in self._find_disabling_settings(parent) if cause.key != "target-role")
         if isinstance(leaf.in_clone, Clone) and not leaf.in_clone.clone_max:
             yield from self.blame_clone_limit(leaf)
         if leaf.blocked:
@@ -83,7 +87,7 @@ class BlockerSearch:
         fix = changes.set_property(name, value)
         return Cause(key, {}, fix.edit, remedies=(fix,), elements=(name,))
 
-    def _find_disabling_settings(self, leaf: Primitive) -> Iterator[Cause]:
+    def _find_disabling_settings(self, leaf: Resource) -> Iterator[Cause]:
         """Yield the settings that stop or unmanage the resource."""
         options = self.cluster.options
         if options.maintenance_mode:

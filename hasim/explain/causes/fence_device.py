@@ -17,6 +17,8 @@ from hasim.explain.hazards.configuration import find_long_fence_delay
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.network.reachability import resolve
 
+_FAILURE_SUFFIXES = ("-failed", "-unanswered", "-unusable")
+
 
 def add_device_fault(
     explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib, members: Sequence[str]
@@ -34,12 +36,7 @@ def add_device_fault(
 
 def _describe_wrong_address(explanation: Explanation, world: World, cib: Cib) -> str:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
-    named = {
-        name
-        for cause in explanation.causes
-        if cause.key.endswith(("-failed", "-unanswered"))
-        for name in cause.elements
-    }
+    named = {name for cause in explanation.causes if cause.key.endswith(_FAILURE_SUFFIXES) for name in cause.elements}
     named |= {explanation.primitive} if "start-failed" in explanation.cause_keys else set()
     node = next((name for name in world.nodes if world.machines[name].on), "")
     for device in read_devices(cib, int(world.now)) if named and node else ():
@@ -69,7 +66,7 @@ def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> s
 
 def _describe_silent_device(explanation: Explanation, world: World, cib: Cib, members: Sequence[str]) -> str:
     """Name a device that has failed, and whose hardware exists but answers no member."""
-    failed = (cause for cause in explanation.causes if cause.key.endswith(("-failed", "-unanswered")))
+    failed = (cause for cause in explanation.causes if cause.key.endswith(_FAILURE_SUFFIXES))
     named = {name for cause in failed for name in (*cause.elements, cause.fields.get("resource"))}
     sim, nodes = Simulation(world), [node for node in members if world.machines[node].on]
     for device in read_devices(cib, int(world.now)) if named and nodes and explanation.is_problem else ():

@@ -13,7 +13,7 @@ from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
-from hasim.explain.runtime_facts import RuntimeFacts
+from hasim.explain.runtime_facts import FencingProblem, RuntimeFacts
 from hasim.explain.what_if import compose_edits
 
 
@@ -59,7 +59,7 @@ class LostNodeCauseBuilder:
         key, fields = "unfenced", {"resource": leaf.name}
         if problem is not None:
             key, fields = (
-                f"unfenced-{problem.key}",
+                f"unfenced-{self._name_problem(problem)}",
                 fields | {"devices": ", ".join(problem.devices), "reason": problem.reason},
             )
         edit = changes.confirm_fencing(node.name).edit
@@ -132,4 +132,14 @@ class LostNodeCauseBuilder:
         if problem is None:
             return Cause("unclean", {}, start.edit, (node.name,), fixes)
         fields = {"devices": ", ".join(problem.devices), "reason": problem.reason}
-        return Cause(f"unclean-{problem.key}", fields, start.edit, (node.name,), fixes, elements=problem.devices)
+        key = f"unclean-{self._name_problem(problem)}"
+        return Cause(key, fields, start.edit, (node.name,), fixes, elements=problem.devices)
+
+    def _name_problem(self, problem: FencingProblem) -> str:
+        """Return the suffix of the message key. The fencer treats a device that has not opted in as banned."""
+        if problem.key != "banned" or self.cluster.options.symmetric:
+            return problem.key
+        devices = (leaf.top for leaf in self.cluster.leaves() if leaf.configured_id in problem.devices)
+        locations = (location for top in devices for item in top.walk() for location in item.locations)
+        nodes = (entry.node for location in locations for entry in location.entries)
+        return problem.key if any(node.online and not node.unclean for node in nodes) else "opt-in"

@@ -35,6 +35,18 @@ def explain_absence(
     return [reduce(Cause.with_link, reversed(links), cause) for cause in causes]
 
 
+def describe_missing_instance(search: BlockerSearch, leaf: Primitive, names: Iterable[str], lang: str) -> str:
+    """Say what keeps a cloned primitive off the first of the named nodes that is available, or return ""."""
+    clone = leaf.in_clone
+    for node in filter(None, map(search.cluster.node, names)):
+        if isinstance(clone, Clone) and node.available and search.find_instance(leaf, node) is None:
+            causes = list(search.reset().find_blockers_on_node(leaf, node))
+            causes += search.blame_clone_limit(leaf) if _count_instances(clone, leaf) >= clone.clone_max else ()
+            if text := translate("why.separator", lang).join(cause.describe(lang) for cause in merge_causes(causes)):
+                return translate("hidden_cause.absent", lang, resource=leaf.configured_id, node=node.name, causes=text)
+    return ""
+
+
 def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: str, promoted: bool) -> Iterator[Cause]:
     """Yield the term that decides between the primitive's node and another node, then the strongest opposing term."""
     host = leaf.assigned or next(iter(leaf.active_on), node)

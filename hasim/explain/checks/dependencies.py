@@ -56,6 +56,8 @@ def _list_kinds(resources: Iterable[Resource]) -> set[str]:
 
 
 def _colocate(cluster: WorkingSet, resource: Resource, other: Resource) -> RemedyChange:
+    if (apart := _find_anti_colocation(cluster, resource, other)) is not None:
+        return changes.replace_colocation(cluster.cib, apart, resource.top.id, other.top.id)
     return changes.add_colocation(cluster.cib, resource.top.id, other.top.id, promoted=other.top.promotable)
 
 
@@ -71,6 +73,16 @@ def _is_placement_fixed(first: Resource, second: Resource) -> bool:
         nodes = set(top.cluster.nodes) if top.cluster.options.symmetric else {entry.node for entry in entries}
         allowed.append(nodes - {entry.node for entry in entries if entry.score <= -INFINITY})
     return allowed[0].isdisjoint(allowed[1]) or len(allowed[0] | allowed[1]) == 1
+
+
+def _find_anti_colocation(cluster: WorkingSet, first: Resource, second: Resource) -> Element | None:
+    """Return the constraint, without resource sets, that forbids two resources to share a node."""
+    for item in cluster.colocations:
+        if item.score <= -INFINITY and {item.dependent.top, item.primary.top} == {first.top, second.top}:
+            constraint = cluster.cib.by_id(item.id)
+            if constraint is not None and constraint.get("with-rsc") and not _is_replicated(second):
+                return constraint
+    return None
 
 
 def _find_separation(first: Resource, second: Resource) -> Symptom | None:
@@ -197,7 +209,9 @@ def find_stranded_addresses(cluster: WorkingSet) -> Iterator[ConfigError]:
             fields["node"] = top.assigned_nodes[0].name
             key, fix = f"resource:{top.id} stranded", _colocate(cluster, top, servers[0])
             message = "check.error.stranded"
-            if isinstance(top, Group) and isinstance(servers[0], Primitive) and len(together[servers[0]]) == 1:
+            if (apart := _find_anti_colocation(cluster, top, servers[0])) is not None:
+                message, fields["constraint"] = f"{message}.apart", apart.id
+            elif isinstance(top, Group) and isinstance(servers[0], Primitive) and len(together[servers[0]]) == 1:
                 message, fix = f"{message}.group", changes.add_to_group(servers[0].id, top.id)
             yield ConfigError(key, top.id, related, message, fields, Symptom.PLACEMENT, fix=fix)
 

@@ -382,6 +382,14 @@ def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = Fals
     return _build(key, f"remedy.{verb}", edit, fields, target=resource, id=id_, role=role, xml=write_xml_line(element))
 
 
+def replace_colocation(cib: Cib, constraint: Element, resource: str, other: str) -> RemedyChange:
+    """Replace a constraint with a mandatory colocation of `resource` with `other`."""
+    steps = remove_constraint(constraint), add_colocation(cib, resource, other)
+    crm, pcs, low = map(" && ".join, zip(*((step.crm, step.pcs, step.low) for step in steps), strict=True))
+    fields = {"id": constraint.id, "resource": resource, "other": other}
+    return RemedyChange("colocate.instead", crm, low, combine_edits(steps), fields, pcs=pcs)
+
+
 def add_to_group(resource: str, group: str) -> RemedyChange:
     """Append a primitive that is in no group to an existing group."""
     crm, pcs = f"crm configure modgroup {group} add {resource}", f"pcs resource group add {group} {resource}"
