@@ -32,7 +32,7 @@ def test_anti_colocation_is_named_and_replaced() -> None:
     assert "制約 apart のスコアが -INFINITY" in session.diagnose(lang="ja")[0].cause
     for commands in (finding.remedies[0].commands, finding.remedies[0].pcs):
         fixed = run(session.fork(), *commands)
-        assert fixed.cib().by_id("apart") is None
+        assert "apart" not in fixed.run("node1", "crm configure show").stdout
         assert fixed.running()["vip"] == fixed.running()["httpd"] != []
 
 
