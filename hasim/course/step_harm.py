@@ -27,7 +27,6 @@ from hasim.course.solutions import is_wait
 from hasim.course.survey import Aspect, Survey, read_corosync
 from hasim.explain.hazards.machines import find_corosync_hazards
 from hasim.i18n import join_sentences, translate
-from hasim.linux.services.unitfile import list_boot_units
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError, Step
 
@@ -173,8 +172,8 @@ class StepBaseline(Baseline):
     def _describe_boot_harm(self, attempt: Survey, lang: str) -> Iterator[str]:
         """Describe the harm that the files of each node would do at its next boot."""
         for node in attempt.world.nodes:
-            machines = (each.world.machines[node] for each in (attempt, *self._present))
-            if ["pacemaker.service" in list_boot_units(each.files) for each in machines] == [False, True, True]:
+            unit = Aspect("unit", "pacemaker.service", node)
+            if attempt.qualities.get(unit) is False and all(each.qualities.get(unit) for each in self._present):
                 yield translate("harm.boot", lang, node=node)
             own, *others = (_read_saved_conf(each.world, node) for each in (attempt, *self._present))
             if len(references := [conf for conf in others if conf]) < len(others):
