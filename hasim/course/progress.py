@@ -86,6 +86,8 @@ class ClusterProgress:
         """The history when a cell last started or finished. Later steps are the learner's own."""
         self._accepted_status: object = None
         """The status that the last correct answer has led to. Any other status is the result of an experiment."""
+        self._has_entered = False
+        """Whether a cell has started. Until then, the work in a resumed session counts as recent."""
 
     @cached_property
     def _checkpoints(self) -> Checkpoints:
@@ -128,7 +130,8 @@ class ClusterProgress:
         follows_solution = has_accepted_status and self._is_accepted(index, session)
         has_worked = summarize_state(before.world) != summarize_state(session.world)
         has_undone = start < len(self._reached)
-        return Reset(checkpoint, follows_solution, has_worked or has_undone or follows_solution)
+        has_resumed = not self._has_entered and self.has_own_work(self._initial) and self.has_own_work(session)
+        return Reset(checkpoint, follows_solution, has_worked or has_undone or has_resumed or follows_solution)
 
     def is_own(self, session: Session) -> bool:
         """Return whether a session is one of this cluster, and not a file that the learner has opened."""
@@ -217,6 +220,7 @@ class ClusterProgress:
 
     def enter(self, index: int, session: Session, entry: Entry) -> None:
         """Note that a cell has started as `entry` says. After a `Reset`, `session` is the restored one."""
+        self._has_entered = True
         match entry:
             case Credit(after=after):
                 self.mark_reached(after)

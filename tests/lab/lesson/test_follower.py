@@ -189,3 +189,18 @@ LATER_LESSONS = ["04-resources-and-groups", "06-failure-handling", "09-maintenan
 def test_notebook_keeps_its_promises(name: str) -> None:
     options = settings(make_settings(16 if name in LATER_LESSONS else 48), stateful_step_count=12)
     run_state_machine_as_test(lambda: NotebookLearner(name), settings=options)
+
+
+def test_scrolling_after_a_kernel_restart_keeps_the_cluster() -> None:
+    learner = NotebookLearner("01-failover")
+    try:
+        learner.position = 2
+        learner.run_cell()
+        learner.give_up(is_skipped=True)
+        learner.use_board("type")
+        learner.restart_kernel()
+        history = learner.lesson.session.history
+        learner.run_cell(is_requested=False)
+        assert learner.lesson.session.history == history
+    finally:
+        learner.teardown()
