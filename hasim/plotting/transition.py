@@ -26,7 +26,7 @@ OPERATION_COLORS: Final = {
     "migrate_from": "series1",
     "stonith": "error",
 }
-STATE_STYLES: Final = {"completed": ("✓ ", "ok"), "failed": ("✗ ", "error"), "in-flight": ("▶ ", "warning")}
+STATE_STYLES: Final = {"completed": ("✓ ", "ok"), "failed": ("× ", "error"), "in-flight": ("▶ ", "warning")}
 
 
 def plot_transition(

@@ -14,9 +14,11 @@ from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons import LESSONS
 from hasim.i18n import LANGUAGES
 from hasim.plotting import rendering
+from hasim.plotting._axes import _load_japanese_font
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CELL_WIDTH_PIXELS, CSS_DPI, open_figure
+from hasim.plotting.transition import STATE_STYLES
 from tests.plotting.inspection import find_defects, find_omissions
 
 BOARD_SIZE_PIXELS = (640, 245)
@@ -83,3 +85,10 @@ def test_each_plot_of_each_step_is_legible_on_board(lesson: str, monkeypatch: py
         for kind in PLOT_KINDS:
             rendering.render_plot(kind, session, lang=lang)
     assert defects == []
+
+
+def test_transition_marks_exist_in_the_japanese_font() -> None:
+    """Importing matplotlib_fontja, as some lessons do, makes it the only font."""
+    figure = Figure()
+    figure.text(0.1, 0.5, "".join(mark for mark, _ in STATE_STYLES.values()), family=_load_japanese_font())
+    assert find_defects(figure) == []
