@@ -81,8 +81,8 @@ def _show_import_error(
     shell: Any, kind: type, error: ModuleNotFoundError, traceback: TracebackType, tb_offset: int | None = None
 ) -> None:
     """Say why a library is unavailable, in place of a traceback."""
-    name, lang = error.name, language()
-    if name not in LIBRARIES:
+    name, lang = (error.name or "").replace("_", "-"), language()
+    if name not in (*LIBRARIES, FONT_PACKAGE):
         shell.showtraceback((kind, error, traceback), tb_offset=tb_offset)
     elif name not in _downloads or not _downloads[name].done():  # The cell's source did not reveal that it needs it.
         _start_download([name])
@@ -90,7 +90,7 @@ def _show_import_error(
     elif name == TABLE_LIBRARY:
         print(translate("libraries.table_download_failed", lang))
     else:
-        print(get_plot_status(lang))
+        print(get_plot_status(lang) or translate("libraries.download_failed", lang, names=name))
 
 
 def _is_loading() -> bool:

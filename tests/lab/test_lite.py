@@ -68,7 +68,7 @@ def test_lessons_run_in_pyodide(folder: Path) -> None:
     assert 0 == done.returncode, done.stderr[-2000:]
     found = {each["name"]: each for each in map(json.loads, done.stdout.splitlines())}
     assert names == sorted(found)
-    missing = {f"No module named '{name}'" for name in LIBRARIES}
+    missing = {f"No module named '{name}'" for name in (*LIBRARIES, "matplotlib_fontja")}
     unexpected = []
     for name, result in found.items():
         cells = json.loads((ROOT / "notebooks" / "ja" / name).read_text(encoding="utf-8"))["cells"]
