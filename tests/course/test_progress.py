@@ -179,6 +179,7 @@ class Learner(RuleBasedStateMachine):
     def start_kernel(self) -> None:
         self.progress = ClusterProgress(self.cells, 0, self.session)
         self.solved_status: object = None
+        self.has_resumed_work = self.progress.has_own_work(self.session)
         self.mark_reached(len(self.moments) - 1)
 
     def mark_reached(self, position: int) -> None:
@@ -319,6 +320,7 @@ class Learner(RuleBasedStateMachine):
                 if trial is not None:
                     self.accept(index, Moment(trial, self.now.setting))
         self.progress.enter(index, self.session, entry)
+        self.has_resumed_work = False
         return entry
 
     def decide(self, index: int, *, is_attended: bool) -> Entry:
@@ -344,6 +346,7 @@ class Learner(RuleBasedStateMachine):
             is_solution = is_own_answer and now.status == self.solved_status
             assert entry.follows_solution == is_solution, "only an unchanged correct answer may be called correct"
             is_in_use = is_solution or self.has_undone or now.state != reached.state
+            is_in_use |= self.has_resumed_work and self.progress.has_own_work(self.session)
             assert entry.is_in_use == is_in_use, "a cluster in use may be replaced only on request"
             assert self.progress.has_own_work(self.session) or not now.setting, "work would be lost"
         return entry
