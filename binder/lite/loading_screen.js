@@ -29,6 +29,14 @@
   const lang = lesson.slice(0, 2), messages = MESSAGES[lang];
   const scriptUrl = document.currentScript.src;
 
+  // JupyterLite identifies a kernel session by file name, so a lesson would never start beside the restored tab of
+  // another edition. Give each edition its own workspace.
+  const address = new URL(location.href);
+  if (lesson.includes("/") && !address.searchParams.has("workspace")) {
+    address.searchParams.set("workspace", lesson.split("/")[0]);
+    history.replaceState(history.state, "", address);
+  }
+
   const createElement = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
   /** Fetch all files in parallel, and call `onProgress` with the size of each chunk. */

@@ -2,6 +2,7 @@
 
 import os
 import re
+import sys
 import zlib
 from collections.abc import Mapping
 from pathlib import Path
@@ -40,6 +41,8 @@ def _is_notebook() -> bool:
 
 def get_notebook_folder() -> Path:
     """Return the folder in which the kernel started."""
+    if sys.platform == "emscripten":  # JupyterLite enters the notebook's folder only after IPython has started.
+        return Path.cwd()
     shell: Any = get_ipython()
     return Path(getattr(shell, "starting_dir", None) or os.getcwd())
 

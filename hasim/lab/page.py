@@ -1,5 +1,6 @@
 """The functions that the JupyterLab extension calls in the kernel. See ``frontend/src/extension/connection.ts``."""
 
+import os
 from collections.abc import Iterator
 from importlib.machinery import all_suffixes
 from pathlib import Path
@@ -17,8 +18,10 @@ from hasim.lab.record import RECORD
 from hasim.lab.widgets.static_copy import LIVE_WIDGETS
 
 
-def connect(saved_json: str) -> None:
+def connect(saved_json: str, notebook_path: str = "") -> None:
     """Adopt the notebook's record, let a lesson continue from any cell, and send the state to the page."""
+    if notebook_path:  # Jupyter Server sets this variable, which names the autosave files, but JupyterLite does not.
+        os.environ.setdefault("JPY_SESSION_NAME", notebook_path)
     PAGE.has_extension = True
     register_magics()
     register_cell_hook()

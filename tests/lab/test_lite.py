@@ -134,6 +134,8 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     assert "fail-count=" in printed["mon-both"]
     page.wait_for_selector(".hasim-diagram")
     assert "クライアント" in page.inner_text(".hasim-client")  # The language follows the folder name.
+    autosave = jupyterlite.run_cell(page, "board.controller.autosave.journal.path")["text/plain"]
+    assert "/ja/.hasim/01-failover." in autosave  # Otherwise lessons and editions would resume each other's sessions.
     assert 1 <= page.locator(".hasim-controls").count()
     check_clicks(page)
     save_screenshot(page)
@@ -194,6 +196,10 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
         page.wait_for_selector(RESTORE_BUTTON, state="detached", timeout=4 * MINUTE_MS)
         page.wait_for_function(browser.READY, timeout=4 * MINUTE_MS)
         page.wait_for_selector(FAILED)
+
+    page.goto(f"{site.address}/lab/index.html?path=ja/01-failover.ipynb")  # Another edition has its own cluster.
+    page.wait_for_selector(".hasim-diagram:visible", timeout=4 * MINUTE_MS)
+    assert page.locator(FAILED).count() == 0
 
 
 def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any) -> None:

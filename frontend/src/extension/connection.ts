@@ -105,9 +105,11 @@ export class Connection {
     this.kernel?.requestExecute(request).done.catch(() => {}); // the kernel may end before it answers
   }
 
-  /** Pass the notebook's record to the kernel, and request its state. */
+  /** Pass the notebook's record and path to the kernel, and request its state. */
   sendHandshake(): void {
-    if (this.kernel) this.call("connect", JSON.stringify(this.panel.context.model.getMetadata(RECORD_KEY) ?? null));
+    if (!this.kernel) return;
+    const { model, path } = this.panel.context;
+    this.call("connect", JSON.stringify(model.getMetadata(RECORD_KEY) ?? null), path);
   }
 
   private attachKernel(): void {
