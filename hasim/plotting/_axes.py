@@ -113,9 +113,16 @@ def select_fonts(texts: Iterable[Text]) -> None:
     """Show texts literally, in a font that has their characters."""
     for text in texts:
         text.set_parse_math(False)  # Names come from the user and may contain "$".
+        if not text.get_text().isascii():
+            text.set_fontfamily(_add_symbol_font(text.get_fontfamily()))
         if measure_width(text.get_text()) > len(text.get_text()):
             text.set_fontfamily(list(dict.fromkeys([*text.get_fontfamily(), *_load_japanese_font()])))
             text.set_fontweight("normal")  # The font has no bold face.
+
+
+def _add_symbol_font(family: Iterable[str]) -> list[str]:
+    """Fall back to matplotlib's own font, because the user's font, such as a Japanese one, may lack symbols."""
+    return list(dict.fromkeys([*family, font_manager.fontManager.defaultFamily["ttf"]]))
 
 
 def show_message(ax: Axes, title: str, message: str) -> Axes:
@@ -238,7 +245,7 @@ def _remove_shared_prefix(names: list[str]) -> list[str]:
 def _measure_character(character: str, family: tuple[str, ...], bold: bool) -> float:
     if measure_width(character) == 2:
         return 1.0
-    font = FontProperties(family=list(family), weight="bold" if bold else "normal", size=100)
+    font = FontProperties(family=_add_symbol_font(family), weight="bold" if bold else "normal", size=100)
     # Measure the text between two "|" characters so that side bearings and spaces are included.
     full, empty = (text_to_path.get_text_width_height_descent(t, font, False)[0] for t in (f"|{character}|", "||"))
     return (full - empty) / 100

@@ -6,19 +6,18 @@ from collections.abc import Iterator
 from itertools import cycle
 
 import pytest
-from matplotlib import pyplot
+from matplotlib import pyplot, rc_context
 from matplotlib.figure import Figure
 
 from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons import LESSONS
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from hasim.plotting import rendering
-from hasim.plotting._axes import _load_japanese_font
+from hasim.plotting._axes import _load_japanese_font, select_fonts
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CELL_WIDTH_PIXELS, CSS_DPI, open_figure
-from hasim.plotting.transition import STATE_STYLES
 from tests.plotting.inspection import find_defects, find_omissions
 
 BOARD_SIZE_PIXELS = (640, 245)
@@ -59,21 +58,8 @@ def test_figure_of_each_step_is_legible(lesson: str) -> None:
 @pytest.mark.slow
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("lesson", RECORDED_LESSONS)
-def test_each_plot_of_each_step_is_legible_at_default_size(lesson: str) -> None:
-    defects = []
-    for cell, session, lang in iter_steps(lesson):
-        for kind in PLOT_KINDS:
-            figure = getattr(session.plot, kind)(lang=lang).figure
-            assert isinstance(figure, Figure)
-            defects += [(cell, kind, defect) for defect in find_defects(figure)]
-            pyplot.close(figure)
-    assert defects == []
-
-
-@pytest.mark.slow
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("lesson", RECORDED_LESSONS)
-def test_each_plot_of_each_step_is_legible_on_board(lesson: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_plot_of_each_step_is_legible(lesson: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Consecutive steps draw similar plots, so each plot goes through both sizes and both languages in four steps."""
     defects = []
 
     def inspect(figure: Figure, *_: object) -> None:
@@ -81,14 +67,23 @@ def test_each_plot_of_each_step_is_legible_on_board(lesson: str, monkeypatch: py
         defects.extend((cell, kind, defect) for defect in find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS))
 
     monkeypatch.setattr(rendering, "encode_figure", inspect)
-    for cell, session, lang in iter_steps(lesson):  # noqa: B007
-        for kind in PLOT_KINDS:
-            rendering.render_plot(kind, session, lang=lang)
+    for step, (cell, session, lang) in enumerate(iter_steps(lesson)):
+        for index, kind in enumerate(PLOT_KINDS):
+            if (step // len(LANGUAGES) + index) % 2:
+                rendering.render_plot(kind, session, lang=lang)
+                continue
+            figure = getattr(session.plot, kind)(lang=lang).figure
+            assert isinstance(figure, Figure)
+            defects += [(cell, kind, "default size", defect) for defect in find_defects(figure)]
+            pyplot.close(figure)
     assert defects == []
 
 
-def test_transition_marks_exist_in_the_japanese_font() -> None:
+def test_symbols_are_drawn_if_the_only_font_is_japanese() -> None:
     """Importing matplotlib_fontja, as some lessons do, makes it the only font."""
-    figure = Figure()
-    figure.text(0.1, 0.5, "".join(mark for mark, _ in STATE_STYLES.values()), family=_load_japanese_font())
-    assert find_defects(figure) == []
+    with rc_context({"font.family": _load_japanese_font()}):
+        figure = Figure()
+        text = figure.text(0.1, 0.5, translate("plot.page.earlier", "ja"))
+        assert find_defects(figure) != []
+        select_fonts([text])
+        assert find_defects(figure) == []
