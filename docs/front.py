@@ -29,10 +29,10 @@ DESCRIPTION = {
 """The summary that search engines show."""
 
 
-def render_button(lang: str, lesson: str, root: str) -> str:
+def render_button(lang: str, lesson: str, root: str, hint: str) -> str:
     """Return a button that opens a lesson in JupyterLite. `root` is the relative URL of the site's root."""
     address = f"{root}live/lab/index.html?path={lang}/{lesson}.ipynb"
-    return f'<p class="hasim-play"><a href="{address}">{PLAY[lang]}</a> <span>{HINT[lang]}</span></p>'
+    return f'<p class="hasim-play"><a href="{address}">{PLAY[lang]}</a> <span>{hint}</span></p>'
 
 
 def render_lesson_list(lang: str, live: bool) -> str:
@@ -62,7 +62,7 @@ def render_finding(lang: str) -> str:
 def fill_page(text: str, lang: str, live: bool) -> str:
     """Return the text of a front page with each placeholder comment replaced by its generated content."""
     parts: dict[str, Callable[[], str]] = {
-        "play": lambda: render_button(lang, FIRST_LESSON, "") if live else "",
+        "play": lambda: render_button(lang, FIRST_LESSON, "", HINT[lang]) if live else "",
         "course": lambda: render_lesson_list(lang, live),
         "finding": lambda: f'<pre class="hasim-finding">{html.escape(render_finding(lang))}</pre>',
     }

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import tempfile
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -20,6 +21,7 @@ from nbclient import NotebookClient
 
 from docs import front
 from hasim.course.authoring.notebook import PREVIEW_NOTE
+from hasim.lab.lesson.project import PROJECT_FILE
 
 NOTEBOOKS = Path(__file__).resolve().parent.parent / "notebooks"
 LANGUAGES = {"en": "Lessons", "ja": "レッスン"}
@@ -33,6 +35,10 @@ LIVE = {
     "ja": "このページは閲覧専用です。ボードを操作したり、予想や演習に取り組んだりするには、"
     "[hasim をインストール](../../tutorials/getting-started-ja.md)して、"
     "`.venv/bin/hasim lab {name} --lang ja` を実行してください。",
+}
+TRANSCRIPT = {
+    "en": "This page is a read-only transcript. The button opens the interactive lesson in your browser.",
+    "ja": "このページは閲覧専用の実行記録です。ボタンを押すと、操作できるレッスンがブラウザで開きます。",
 }
 FOLD = re.compile(r'\A<details class="hasim-(?:explanation|follow-up)">.*\n\n|\n\n</details>(?=\Z|\n\n#)')
 """The markup that folds the explanation of a prediction. A page shows the answers, so it needs no folding."""
@@ -87,6 +93,7 @@ class Lesson:
         with tempfile.TemporaryDirectory() as folder:
             directory = Path(folder, self.lang)  # The folder name determines the lesson's language.
             directory.mkdir()
+            shutil.copy(NOTEBOOKS / self.lang / PROJECT_FILE, directory)  # A later lesson reports it if it is missing.
             client = NotebookClient(
                 notebook,
                 timeout=CELL_TIMEOUT_SECONDS,
@@ -99,7 +106,7 @@ class Lesson:
     def _render_cells(self, notebook: Any) -> Iterator[str]:
         live = f"```{{note}}\n{LIVE[self.lang].format(name=self.name)}\n```"
         if self.live:
-            live = _format_raw_html(front.render_button(self.lang, self.name, "../../"))
+            live = _format_raw_html(front.render_button(self.lang, self.name, "../../", TRANSCRIPT[self.lang]))
         for index, cell in enumerate(notebook.cells):
             if cell.cell_type == "markdown":
                 head, line, rest = PREVIEW_NOTE.sub("", cell.source).partition("\n")
@@ -116,6 +123,8 @@ class Lesson:
                 yield _format_fenced(output.text, "text")
             elif "application/vnd.jupyter.widget-view+json" in data:
                 continue
+            elif re.search(r"<a [^>]*\bdownload=", data.get("text/html", "")):  # The plain text is not Markdown.
+                yield _format_raw_html(data["text/html"])
             elif "hasim-markdown" in data.get("text/html", ""):
                 yield "\n".join(f"> {line}" for line in data["text/plain"].splitlines())
             elif re.search("<table|hasim-result|hasim-static-copy.*<b>", data.get("text/html", "")):

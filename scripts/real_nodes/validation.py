@@ -77,11 +77,11 @@ def check_slip(commands: str) -> None:
 def _check_header(header: Mapping[str, Any]) -> list[str]:
     """Check a header and return the names of its machines."""
     if unknown := sorted(header.keys() - HEADER_KEYS):
-        raise UnplayableSessionError(f"real nodes cannot be set up from the session's options ({', '.join(unknown)})")
+        raise UnplayableSessionError(f"real nodes cannot be started with the session's `{'`, `'.join(unknown)}` option")
     if header.get("scenario") not in SCENARIOS:
         raise UnplayableSessionError(f"real nodes support only the scenarios {', '.join(SCENARIOS)}")
     if header.get("dialect", "2.1") != "2.1":
-        raise UnplayableSessionError("real nodes support only dialect 2.1")
+        raise UnplayableSessionError("real nodes have only Pacemaker 2.1")
     if "os" in header and header["os"] not in OPERATING_SYSTEMS:
         raise UnplayableSessionError(f"real nodes support only the distributions {', '.join(OPERATING_SYSTEMS)}")
     members = list(header.get("nodes", ("node1", "node2")))

@@ -116,7 +116,7 @@ def test_compare_fails_without_recordings(tmp_path: Path) -> None:
     [
         ({"scenario": "own"}, SETTLE, "scenarios"),
         ({"os": "ubuntu"}, SETTLE, "distributions"),
-        ({"dialect": "1.1"}, SETTLE, "dialect"),
+        ({"dialect": "1.1"}, SETTLE, "only Pacemaker 2.1"),
         ({"cib": "<cib/>"}, SETTLE, "cib"),
         ({"nodes": ["a", "b"]}, SETTLE, "nodes must"),
         ({}, {"fault": "broken", "node": "node1"}, "faults"),
