@@ -1,4 +1,4 @@
-"""Check accepts the crmsh and pcs solutions of every task, and rejects sabotages that break the task's promise."""
+"""Every task has crmsh and pcs solutions, and Check rejects sabotages that break the task's promise."""
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache
@@ -130,14 +130,12 @@ def list_programs(inputs: Inputs) -> set[str]:
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("name", TASKS)
-def test_check_accepts_crmsh_and_pcs_solutions(name: str) -> None:
+def test_task_has_crmsh_and_pcs_solutions(name: str) -> None:
+    """`test_exercises.py` checks that each of these solutions is accepted."""
     solutions = [list_solution(name), *list_other_solutions(get_exercise(name)).values()]
     for tool in ("crm", "pcs"):
         # A solution that needs neither tool, such as an edited file, serves for both.
-        usable = [inputs for inputs in solutions if list_programs(inputs) <= {tool}]
-        assert usable, f"{name} has no solution for {tool}"
-        best = max(usable, key=lambda inputs: len(list_programs(inputs)))
-        assert get_exercise(name).evaluate(apply_inputs(name, best)).done
+        assert any(list_programs(inputs) <= {tool} for inputs in solutions), f"{name} has no solution for {tool}"
 
 
 @pytest.mark.slow

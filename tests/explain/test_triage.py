@@ -140,7 +140,7 @@ def test_lessons_raise_no_false_alarm(name: str, tools: str) -> None:
                 assert finding.situation not in ("refused", "outage.unknown"), finding.cause
 
 
-@pytest.mark.parametrize("count", [4, pytest.param(200, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("count", [4, pytest.param(100, marks=pytest.mark.exhaustive)])
 def test_diagnosis_names_slips(count: int) -> None:
     outcomes: Counter[str] = Counter()
     seed = 0

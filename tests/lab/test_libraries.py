@@ -98,6 +98,15 @@ def test_failed_download_shows_message_instead_of_traceback(
     assert "Traceback" in capsys.readouterr().out
 
 
+def test_failed_font_download_shows_message_instead_of_traceback(
+    lite: SimpleNamespace, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("HASIM_LANG", "ja")
+    monkeypatch.setitem(sys.modules, "matplotlib_fontja", None)
+    lite.run("import matplotlib_fontja; session.plot")
+    assert capsys.readouterr().out == translate("libraries.download_failed", "ja", names=FONT_PACKAGE) + "\n"
+
+
 def test_call_from_extension_does_not_wait_for_download(lite: SimpleNamespace) -> None:
     script = (ROOT / "frontend" / "src" / "extension" / "connection.ts").read_text(encoding="utf-8")
     call = script.partition("function formatCall")[2].split("`")[1]

@@ -3,7 +3,7 @@
 import re
 from collections import defaultdict
 from collections.abc import Iterator
-from itertools import combinations
+from itertools import combinations, cycle
 from typing import Any
 from xml.etree.ElementTree import Element, fromstring
 
@@ -11,7 +11,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import LESSONS, Lesson
+from hasim.course.lessons import LESSONS
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board
 from hasim.plotting._axes import measure_text
@@ -130,11 +130,10 @@ def find_disagreements(board: Board) -> Iterator[str]:
 
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize("lang", LANGUAGES)
-@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
-def test_every_event_of_lesson_is_one_moment(lesson: Lesson, lang: str) -> None:
+@pytest.mark.parametrize(("lesson", "lang"), list(zip((lesson.name for lesson in LESSONS), cycle(LANGUAGES))))
+def test_every_event_of_lesson_is_one_moment(lesson: str, lang: str) -> None:
     problems = []
-    for cell in parse_cells(get_builtin_path(lesson.name, "crm").read_text(encoding="utf-8")):
+    for cell in parse_cells(get_builtin_path(lesson, "crm").read_text(encoding="utf-8")):
         if cell.header:
             board = Board(Session.from_header(cell.header), lang=lang, autosave=False)
         for data in cell.inputs:

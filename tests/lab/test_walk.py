@@ -7,6 +7,7 @@ import pytest
 
 from hasim.course.lessons import LESSONS
 from scripts import browser
+from tests.lab.board_layout import check_board, check_live_status
 from tests.lab.card_layout import check_card
 from tests.lab.lab_page import DIAGRAM_IN_VIEW, DISPLAYED_STATE, KERNEL_STATE, LAPTOP, SHOWS_STATE, LabPage
 from tests.support import lesson_runner
@@ -15,6 +16,8 @@ from tests.support.lesson_kernel import read_code_cells
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
 CORE_LESSONS = {lesson.name for lesson in LESSONS if lesson.is_core}
+LAYOUT_LESSONS = ("01", "05", "07", "08", "16")
+"""The lessons in which the legibility of the whole Board, including its terminal, is checked as well."""
 IS_INVESTIGATING = "__import__('hasim').lab.kernel.CURRENT.view.controller.investigating"
 
 
@@ -26,7 +29,9 @@ def reveal_incident(page: Any) -> None:
         page.locator(".hasim-exercise-next_hint").last.dispatch_event("click")
 
 
-def walk(lab_page: LabPage, lang: str, name: str, *, checks_cards: bool) -> list[str]:
+def walk(
+    lab_page: LabPage, lang: str, name: str, *, checks_cards: bool = False, checks_layout: bool = False
+) -> list[str]:
     """Run a lesson cell by cell, and return a message for each problem with the diagram or a card."""
     from playwright.sync_api import TimeoutError as PlaywrightTimeoutError
 
@@ -51,6 +56,9 @@ def walk(lab_page: LabPage, lang: str, name: str, *, checks_cards: bool) -> list
             page.wait_for_function(SHOWS_STATE, arg=[*truth[0], True, "false"])
         except PlaywrightTimeoutError:
             wrong.append(f"{cell}: {truth[0]}, shown {page.evaluate(DISPLAYED_STATE)}")
+        if checks_layout and (problems := check_board(page)):
+            wrong.append(f"{cell}: {problems}")
+            lab_page.save_screenshot(f"layout-{name}-{cell}")
     assert before, "the lesson displayed no cluster"
     page.wait_for_selector(f"{browser.PLOT}:visible")
     page.wait_for_function(DIAGRAM_IN_VIEW)
@@ -61,10 +69,15 @@ def walk(lab_page: LabPage, lang: str, name: str, *, checks_cards: bool) -> list
 @pytest.mark.parametrize(("name", "lang"), list(zip(sorted(lesson_runner.LESSONS), cycle(["ja", "en"]))))
 def test_diagram_is_current_and_cards_are_in_view_after_every_cell(lab_page: LabPage, lang: str, name: str) -> None:
     lab_page.page.set_viewport_size(LAPTOP)
-    assert walk(lab_page, lang, name, checks_cards=name in CORE_LESSONS) == []
+    checks_layout = name.startswith(LAYOUT_LESSONS)
+    assert walk(lab_page, lang, name, checks_cards=name in CORE_LESSONS, checks_layout=checks_layout) == []
+    if checks_layout:
+        lab_page.open_tab("terminal")
+        check_live_status(lab_page.page)
+        assert check_board(lab_page.page) == []
 
 
 def test_diagram_is_current_and_visible_on_small_screen(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1024, "height": 768})
     lab_page.page.emulate_media(reduced_motion="no-preference")
-    assert walk(lab_page, "en", "01-failover", checks_cards=False) == []
+    assert walk(lab_page, "en", "01-failover") == []

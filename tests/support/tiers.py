@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+from hasim.cli.process_pool import GC_THRESHOLDS
 from tests import support
 
 DEFAULT = "default"
@@ -82,6 +83,7 @@ def pytest_collection_finish() -> None:
     # Otherwise every full collection traverses thousands of test items and all imported modules.
     gc.collect()
     gc.freeze()
+    gc.set_threshold(*GC_THRESHOLDS)
 
 
 @pytest.hookimpl(optionalhook=True)

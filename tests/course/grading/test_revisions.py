@@ -139,7 +139,10 @@ def test_no_edit_of_header_raises_grade(name: str) -> None:
     forged = {"done": True, "points": 100, "max_points": 1000, "goals": [], "prepared": SOLVED, "seed": 2, "exam": 2}
     for key, value in (header | forged).items():
         shortened = value[:-1] if isinstance(value, str | list) else None
-        for edit in (None, "", "9.0", 0, True, [], {"done": True}, shortened, value):
+        # Grading a long attempt is slow, so malformed values are tried only where its header is special.
+        is_special = key in ("seed", "exam") or name in ("mine/move", "failover/one-more")
+        malformed = ("", "9.0", 0, True, [], {"done": True}) if is_special else ()
+        for edit in (None, shortened, value, *malformed):
             assert grade_session("", edit_header(text, **{key: edit})).points <= honest.points, (key, edit)
 
 

@@ -187,7 +187,7 @@ def test_file_neither_runs_code_nor_replaces_work(lab_page: LabPage, tmp_path: P
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("status", [404, 424, 502, 503])
+@pytest.mark.parametrize("status", [404, 424, 502])  # Jupyter handles 503 as it does 424.
 def test_one_message_is_shown_if_a_proxy_answers_for_the_server(lab_page: LabPage, tmp_path: Path, status: int) -> None:
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:

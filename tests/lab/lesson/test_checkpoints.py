@@ -4,6 +4,7 @@ import os
 import random
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from itertools import cycle
 from pathlib import Path
 from unittest.mock import patch
 
@@ -200,10 +201,15 @@ def describe(session: Session) -> object:
     return session.running(), views, cib and sorted(constraint.id for constraint in cib.constraints.children)
 
 
+RECORDED = [lesson.name for lesson in GUIDED_NOTEBOOKS if lesson.setups]
+DISTURBED_EDITIONS = dict(zip(RECORDED, cycle(["en", "ja-pcs"])))
+"""The edition in which each lesson is disturbed. Returning to a checkpoint does not depend on the edition."""
+
+
 @pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
-@pytest.mark.parametrize("name", [lesson.name for lesson in GUIDED_NOTEBOOKS if lesson.setups])
+@pytest.mark.parametrize("name", RECORDED)
 def test_every_cell_has_its_recorded_effect_after_a_disturbance(name: str, edition: str) -> None:
     """The other two editions have the same code cells."""
     recorded = parse_cells(get_builtin_path(name, "crm" if edition == "en" else "pcs").read_text(encoding="utf-8"))
@@ -213,6 +219,8 @@ def test_every_cell_has_its_recorded_effect_after_a_disturbance(name: str, editi
         for cell_id in steps:  # A notice here means that the recording is out of date: run `hasim build --force`.
             assert NOTICE not in lesson.run(cell_id), cell_id
             expected[cell_id] = describe(lesson.session)
+        if edition != DISTURBED_EDITIONS[name]:
+            return
         generator = random.Random(f"{support.SEED} {name} {edition}")
         for cell_id in (*steps, *generator.sample(steps, 3)):
             with suppress(SessionError):

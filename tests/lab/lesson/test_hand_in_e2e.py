@@ -113,10 +113,9 @@ def download_notebook(page: Any) -> str:
 
 
 @pytest.mark.browser
-@pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, tmp_path: Path, lang: str) -> None:
-    page = lab_page.page
+def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, tmp_path: Path) -> None:
+    """`test_walk.py` and `test_first_minutes.py` cover the Japanese edition of this lesson."""
+    page, lang = lab_page.page, "en"
     page.set_viewport_size(LAPTOP)
     lab_page.open_lesson("01-failover.ipynb", lang)
     unattempted, cells = lab_page.path.read_text(encoding="utf-8"), read_code_cells(lang, "01-failover")

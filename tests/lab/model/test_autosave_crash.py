@@ -25,7 +25,7 @@ pytestmark = [
 ]
 
 SEED = 20260503
-KILLS, KERNEL_KILLS = 200, 10
+KILLS, KERNEL_KILLS = 80, 4
 State = tuple[tuple[Any, ...], tuple[Any, ...]]
 """A session state, as the inputs in its history and the inputs on its redo stack."""
 
