@@ -134,11 +134,11 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     assert "fail-count=" in printed["mon-both"]
     page.wait_for_selector(".hasim-diagram")
     assert "クライアント" in page.inner_text(".hasim-client")  # The language follows the folder name.
-    autosave = jupyterlite.run_cell(page, "board.controller.autosave.journal.path")["text/plain"]
-    assert "/ja/.hasim/01-failover." in autosave  # Otherwise lessons and editions would resume each other's sessions.
     assert 1 <= page.locator(".hasim-controls").count()
     check_clicks(page)
     save_screenshot(page)
+    autosave = jupyterlite.run_cell(page, "board.controller.autosave.journal.path")["text/plain"]
+    assert "/ja/.hasim/01-failover." in autosave  # Otherwise lessons and editions would resume each other's sessions.
     for source, message in [
         ("session.plot()", translate("libraries.download_failed", "ja", names=", ".join(PLOT_LIBRARIES))),
         ("session.failcounts()", translate("libraries.table_download_failed", "ja")),
