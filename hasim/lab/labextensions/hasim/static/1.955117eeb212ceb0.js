@@ -476,7 +476,7 @@
 .hasim-dock-top { border-left: 0; border-bottom: 1px solid var(--jp-border-color2); }
 .hasim-docked .jp-OutputArea .hasim-controls { display: none; }
 /* A cell keeps its figure for export, but does not repeat what the Board shows. */
-@media screen { .hasim-connected .hasim-result[data-hasim-on-board] > img { display: none; } }
+@media screen { .hasim-connected .hasim-result[data-hasim-on-board] > :is(img, small) { display: none; } }
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
 @media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
