@@ -40,6 +40,8 @@ TRANSCRIPT = {
     "en": "This page is a read-only transcript. The button opens the interactive lesson in your browser.",
     "ja": "このページは閲覧専用の実行記録です。ボタンを押すと、操作できるレッスンがブラウザで開きます。",
 }
+HIDDEN_KINDS = ("setup", "step", "exercise")
+"""The kinds of cell whose code a running lesson hides."""
 FOLD = re.compile(r'\A<details class="hasim-(?:explanation|follow-up)">.*\n\n|\n\n</details>(?=\Z|\n\n#)')
 """The markup that folds the explanation of a prediction. A page shows the answers, so it needs no folding."""
 PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコードで描画したグラフ"}
@@ -112,7 +114,7 @@ class Lesson:
                 head, line, rest = PREVIEW_NOTE.sub("", cell.source).partition("\n")
                 yield FOLD.sub("", cell.source) if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
-                if cell.metadata["hasim"]["kind"] != "setup":  # A running lesson hides this code, too.
+                if cell.metadata["hasim"]["kind"] not in HIDDEN_KINDS:
                     yield _format_code(cell.source)
                 yield from self._render_outputs(cell.outputs)
 
@@ -125,9 +127,9 @@ class Lesson:
                 continue
             elif re.search(r"<a [^>]*\bdownload=", data.get("text/html", "")):  # The plain text is not Markdown.
                 yield _format_raw_html(data["text/html"])
-            elif "hasim-markdown" in data.get("text/html", ""):
+            elif data.get("text/plain") and "hasim-markdown" in data.get("text/html", ""):
                 yield "\n".join(f"> {line}" for line in data["text/plain"].splitlines())
-            elif re.search("<table|hasim-result|hasim-static-copy.*<b>", data.get("text/html", "")):
+            elif re.search("<table|hasim-result|hasim-card", data.get("text/html", "")):
                 yield _format_raw_html(data["text/html"])
             elif "image/png" in data:
                 source = f"data:image/png;base64,{data['image/png'].strip()}"

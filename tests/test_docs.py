@@ -9,8 +9,10 @@ import tomllib
 import xml.etree.ElementTree as ET
 from importlib import import_module
 from pathlib import Path
+from unittest.mock import patch
 from urllib.parse import unquote, urlsplit
 
+import nbformat
 import pytest
 from markdown_it import MarkdownIt
 
@@ -23,6 +25,7 @@ from hasim.course.lessons import LESSONS
 from hasim.course.notebooks import resolve_lesson_language
 from hasim.course.selections import list_incident_ids
 from hasim.i18n import LANGUAGES
+from hasim.lab import export_project
 from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
@@ -228,6 +231,14 @@ def test_site_lists_lessons_in_every_language() -> None:
     assert [f"lessons/{lang}/index" for lang in languages] == re.findall(r"(?m)^lessons/\w+/index$", menu)
 
 
+def test_exported_script_is_not_rendered_as_markdown(tmp_path: Path) -> None:
+    with patch("hasim.lab.lesson.project.display_output") as display:
+        export_project(lang="en", tools="crm")
+    output = nbformat.v4.new_output("display_data", display.call_args.args[0])
+    (markdown,) = lessons.Lesson(tmp_path, "en", "", [])._render_outputs([output])
+    assert [token.type for token in MarkdownIt().parse(markdown)] == ["fence"]
+
+
 @pytest.mark.packaging
 def test_site_builds_with_lesson_in_each_language(built_site: Path) -> None:
     """Sphinx warnings, such as broken links, invalid pages, and missing API names, are treated as errors."""
@@ -248,6 +259,8 @@ def test_site_builds_with_lesson_in_each_language(built_site: Path) -> None:
         assert {ET.fromstring(each)[1].tag for each in shown} == {"img"}
         assert "[root@node1 ~]# " in text
         assert 'class="hasim-preview-note"' not in text
+        assert "your_turn" not in text
+        assert 'class="hasim-card-title"' in text  # The statement of an exercise.
 
 
 @pytest.mark.packaging
