@@ -37,6 +37,9 @@
     history.replaceState(history.state, "", address);
   }
 
+  // Jupyter adds history entries as it rewrites the address, which would keep the Back button from leaving the page.
+  history.pushState = history.replaceState;
+
   const createElement = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
   /** Fetch all files in parallel, and call `onProgress` with the size of each chunk. */

@@ -60,7 +60,8 @@ def display_markdown(text: str, **options: Any) -> None:
 def get_parent_message() -> Mapping[str, Any]:
     """Return the front-end message that the kernel is processing, or an empty mapping."""
     shell: Any = get_ipython()
-    return (shell.get_parent() if hasattr(shell, "get_parent") else None) or {}
+    source: Any = shell if hasattr(shell, "get_parent") else getattr(shell, "kernel", None)  # JupyterLite
+    return (source.get_parent() if hasattr(source, "get_parent") else None) or {}
 
 
 def wait_for_delivery() -> None:

@@ -197,9 +197,18 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
         page.wait_for_function(browser.READY, timeout=4 * MINUTE_MS)
         page.wait_for_selector(FAILED)
 
+    entries = page.evaluate("history.length")
     page.goto(f"{site.address}/lab/index.html?path=ja/01-failover.ipynb")  # Another edition has its own cluster.
     page.wait_for_selector(".hasim-diagram:visible", timeout=4 * MINUTE_MS)
     assert page.locator(FAILED).count() == 0
+    assert page.evaluate("history.length") == entries + 1  # The Back button leaves the lesson.
+
+    page.evaluate(SAVE)
+    page.reload()
+    page.wait_for_selector(RESTORE_BUTTON, timeout=4 * MINUTE_MS)
+    page.wait_for_function(browser.READY, timeout=4 * MINUTE_MS)
+    page.locator(".hasim-run:visible").first.click()  # A cell continues the lesson without that button.
+    page.wait_for_selector(FAILED)
 
 
 def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any) -> None:
