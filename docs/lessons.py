@@ -114,8 +114,10 @@ class Lesson:
                 head, line, rest = PREVIEW_NOTE.sub("", cell.source).partition("\n")
                 yield FOLD.sub("", cell.source) if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
-                if cell.metadata["hasim"]["kind"] not in HIDDEN_KINDS:
-                    yield _format_code(cell.source)
+                source = re.sub(r"\A%%predict .*\n", "", cell.source)  # The output has the question.
+                # The output of a shell cell already shows each command after its prompt.
+                if cell.metadata["hasim"]["kind"] not in HIDDEN_KINDS and not source.startswith("%%on "):
+                    yield _format_code(source)
                 yield from self._render_outputs(cell.outputs)
 
     def _render_outputs(self, outputs: Iterable[Any]) -> Iterator[str]:
