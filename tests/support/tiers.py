@@ -14,7 +14,6 @@ from typing import Any
 
 import pytest
 
-from hasim.cli.process_pool import GC_THRESHOLDS
 from tests import support
 
 DEFAULT = "default"
@@ -83,7 +82,7 @@ def pytest_collection_finish() -> None:
     # Otherwise every full collection traverses thousands of test items and all imported modules.
     gc.collect()
     gc.freeze()
-    gc.set_threshold(*GC_THRESHOLDS)
+    gc.set_threshold(20_000)  # With the default, collections take up to a tenth of the time.
 
 
 @pytest.hookimpl(optionalhook=True)
