@@ -2,12 +2,15 @@
 
 A tier groups the tests that have the same requirements. Within each tier, tests with the ``exhaustive`` marker run only
 with ``--exhaustive``. ``exhaustive(sample=N)`` exempts N evenly spaced cases of each parametrized test.
+
+A module whose ``pytestmark`` excludes it from the selected tiers is not imported.
 """
 
 from __future__ import annotations
 
 import gc
-from collections import Counter, defaultdict
+import re
+from collections import defaultdict
 from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any
@@ -22,13 +25,13 @@ TIERS = {
     "packaging": "builds wheels, the documentation and deployment files",
     "differential": "compares with real programs, such as crm_simulate, crm, pcs and bash",
     "conformance": "compares with Pacemaker's regression suite and other external recordings",
-    "slow": "runs the lessons, the guides and long randomized tests",
+    "slow": "runs the lessons, kernels, random inputs and large clusters",
 }
 """The opt-in tiers, in order of precedence. A test with several tier markers belongs to the first tier listed."""
 NOT_APPLICABLE = "not applicable:"
 """The prefix for skip reasons that do not indicate a missing requirement."""
 EXHAUSTIVE = "exhaustive"
-_DESELECTED = pytest.StashKey[dict[str, int]]()
+_MODULE_MARKERS = re.compile(r"^pytestmark = .*(?:\n +.*)*", re.MULTILINE)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -44,6 +47,7 @@ def pytest_configure(config: pytest.Config) -> None:
         config.addinivalue_line("markers", f"{name}: opt-in tier that {description}")
     config.addinivalue_line("markers", "unpublished: needs recordings that can be neither committed nor downloaded")
     config.addinivalue_line("markers", "exhaustive(sample=0): needs --exhaustive, except for this number of cases")
+    gc.set_threshold(20_000)  # With the default, collections take up to a tenth of the time.
     support.EXHAUSTIVE = config.getoption("--exhaustive")
     if config.getoption("--strict-skips"):
         config.pluginmanager.register(StrictSkips())
@@ -53,6 +57,31 @@ def get_tier(item: pytest.Item) -> str:
     """Return the tier of a test."""
     markers = {marker.name for marker in item.iter_markers()}
     return next((name for name in TIERS if name in markers), DEFAULT)
+
+
+def get_selected_tiers(config: pytest.Config) -> list[str]:
+    """Return the tiers that the command line selects."""
+    selected = config.getoption("--tier") or [DEFAULT]
+    return [DEFAULT, *TIERS] if "all" in selected else selected
+
+
+def list_possible_tiers(source: str) -> list[str]:
+    """Return the tiers to which the tests of a module can belong, given its source code."""
+    assignment = _MODULE_MARKERS.search(source)
+    markers = re.findall(r"pytest\.mark\.(\w+)", assignment[0]) if assignment else []
+    tiers = []
+    for name in TIERS:
+        tiers.append(name)  # The marker of a single test may take precedence over that of its module.
+        if name in markers:
+            return tiers
+    return [*tiers, DEFAULT]
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    if not collection_path.match("test_*.py"):
+        return None
+    possible = list_possible_tiers(collection_path.read_text(encoding="utf-8"))
+    return True if set(possible).isdisjoint(get_selected_tiers(config)) else None
 
 
 def find_exhaustive(items: list[pytest.Item]) -> Iterator[pytest.Item]:
@@ -68,26 +97,18 @@ def find_exhaustive(items: list[pytest.Item]) -> Iterator[pytest.Item]:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    selected = config.getoption("--tier") or [DEFAULT]
-    reasons = {item: tier for item in items if (tier := get_tier(item)) not in selected and "all" not in selected}
+    selected = get_selected_tiers(config)
+    deselected = {item for item in items if get_tier(item) not in selected}
     if not support.EXHAUSTIVE:
-        reasons |= {item: EXHAUSTIVE for item in find_exhaustive(items) if item not in reasons}
-    items[:] = [item for item in items if item not in reasons]
-    config.hook.pytest_deselected(items=list(reasons))
-    config.stash[_DESELECTED] = dict(Counter(reasons.values()))
-    getattr(config, "workeroutput", {})["deselected"] = config.stash[_DESELECTED]
+        deselected.update(find_exhaustive(items))
+    items[:] = [item for item in items if item not in deselected]
+    config.hook.pytest_deselected(items=list(deselected))
 
 
 def pytest_collection_finish() -> None:
     # Otherwise every full collection traverses thousands of test items and all imported modules.
     gc.collect()
     gc.freeze()
-    gc.set_threshold(20_000)  # With the default, collections take up to a tenth of the time.
-
-
-@pytest.hookimpl(optionalhook=True)
-def pytest_testnodedown(node: Any) -> None:
-    node.config.stash[_DESELECTED] = getattr(node, "workeroutput", {}).get("deselected", {})
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -108,11 +129,13 @@ def is_network_isolated() -> bool:
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    if deselected := config.stash.get(_DESELECTED, {}):
+    omitted = {f"--tier {name}": text for name, text in TIERS.items() if name not in get_selected_tiers(config)}
+    if not support.EXHAUSTIVE:
+        omitted["--exhaustive"] = "runs every case instead of a sample"
+    if omitted:
         terminalreporter.section("tests not run")
-        for name, count in sorted(deselected.items()):
-            option = "--exhaustive" if name == EXHAUSTIVE else f"--tier {name}"
-            terminalreporter.line(f"{count:>5}  {option:<20} {TIERS.get(name, '')}".rstrip())
+        for option, description in omitted.items():
+            terminalreporter.line(f"{option:<20} {description}")
         terminalreporter.line("To run them, pass these options. CONTRIBUTING.md lists the requirements of each tier.")
 
 
