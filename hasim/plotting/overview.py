@@ -22,6 +22,7 @@ from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import Moment, ResourceSelection
 
 _PADDING_EM, _TIMELINE_WIDTH_EM, _MIN_GRAPH_WIDTH_EM, _MAX_TIMELINE_HEIGHT_EM = 0.4, 38, 19.5, 60
+_NARROW_WIDTH_POINTS, _MIN_STACKED_HEIGHT_POINTS = 345, 225  # 460 and 300 CSS pixels
 _CONTROLS_WIDTH_EM: Final = 12.5
 """The space for the Board's buttons in the row of the timeline's title."""
 _GRAPH_SHARE: Final = 0.42
@@ -95,7 +96,8 @@ def _arrange(
     timeline_height = min(11 + min(3.6 * len(nodes), 8 + 1.7 * len(nodes)), _MAX_TIMELINE_HEIGHT_EM) * em + 2 * axis
     share = graph_width / (graph_width + _TIMELINE_WIDTH_EM) if not width else _GRAPH_SHARE
     width = 72 * width if width else (graph_width + _TIMELINE_WIDTH_EM) * em
-    is_stacked = bool(height and 72 * height > width)
+    is_narrow = width < _NARROW_WIDTH_POINTS
+    is_stacked = height and (72 * height > width or (is_narrow and 72 * height >= _MIN_STACKED_HEIGHT_POINTS))
     height = 72 * height - banner if height else max((graph_height + 1) * em, timeline_height) + header
     figure = figure or create_figure((width / 72, (height + banner) / 72), layout="none")
     if isinstance(figure, DescribedFigure):

@@ -4,14 +4,13 @@
 import { createBox, createButton, createElement } from "../dom";
 import type { PlotReply, PlotRequest, PlotWidgetState, TimeAxis } from "../generated/messages";
 import { MOMENT_EVENT, SEEK_EVENT, type Seek, type Stage } from "./moment";
+import { computePlotSize } from "./plot_size";
 import { findTime } from "./time_axis";
 import type { ViewContext } from "./view";
 
 const RETRY_DELAY_MS = 100; // after a resize, or while the kernel runs a cell
 const LARGE_ZOOM = 20 / 11; // makes the smallest text 20 px high in a window of LARGE_WINDOW_HEIGHT_PX
 const LARGE_WINDOW_HEIGHT_PX = 720;
-const MIN_PLOT_WIDTH_PX = 230; // a smaller box scrolls, because the text must not shrink
-const MIN_HEIGHT_PX = 150;
 const SNAP_PX = 2;
 const CLOCK_REDRAW_MS = 2000; // while the clock runs without events
 const KEYS: Record<string, Seek> = {
@@ -57,10 +56,8 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
 
   function createRequest(): PlotRequest {
     const isLarge = box.zoom > 1;
-    const columns = isLarge || box.height > box.width ? 1 : 2;
     return {
-      width: Math.max(Math.floor(box.width / box.zoom), columns * MIN_PLOT_WIDTH_PX),
-      height: Math.max(Math.floor(box.height / box.zoom), MIN_HEIGHT_PX),
+      ...computePlotSize(box),
       dark: document.body.dataset.jpThemeLight === "false",
       only: isLarge ? largeKind : "",
       version: model.get("version"),

@@ -34,7 +34,12 @@
 /* Live crm_mon needs 20 rows to reach the end of the resource list. */
 .hasim-terminal-open > :where(.hasim-pictures):has(.hasim-terminal-full) { grid-template-rows: minmax(min(338px, 65%), 55fr) minmax(0, 45fr); }
 .hasim-dock-top:not(.hasim-fullscreen) .hasim-pictures { grid-template: "diagram plots" minmax(0, 1fr) / minmax(0, 42fr) minmax(0, 58fr); }
-.hasim-dock-top:not(.hasim-fullscreen) .hasim-clock { display: none; } /* It would overlap the title of the timeline. */
+.hasim-plots-pane { container: hasim-plots / inline-size; }
+@container hasim-plots (width < 560px) {
+  .hasim-controls:not(.hasim-large) .hasim-clock { display: none; } /* It would overlap the title of the timeline. */
+  .hasim-controls:not(.hasim-large) .hasim-stepper { right: 2px; gap: 0; }
+  .hasim-controls:not(.hasim-large) .hasim-stepper button { min-width: 2em; }
+}
 /* Without the extension, the Board is below a card, and both must fit on a laptop's screen. */
 .hasim-inline-board { container: hasim-inline-board / inline-size; }
 @container hasim-inline-board (width >= 800px) {
@@ -593,8 +598,9 @@
 [data-jp-theme-light="false"] { --hasim-ok: #4cc38a; --hasim-error: #ff7b72; --hasim-warning: #e3b341; --hasim-accent: #56b4e9; --hasim-muted: #a0abb4; --hasim-border: #66727b; --hasim-text: #e8eaed; --hasim-background: #212121; --hasim-surface: #2b2e31; --hasim-divider: #4a5259; --hasim-accent-surface: #1c3345; --hasim-error-surface: #422523; --hasim-warning-surface: #453a14; --hasim-series-0: #56b4e9; --hasim-series-1: #cf9bff; --hasim-series-2: #5fd0dc; --hasim-series-3: #f08fcb; --hasim-series-4: #9aa2ff; --hasim-series-5: #c2ae9f; --hasim-series-6: #9fbad1; --hasim-series-7: #bbaedb; }
 `,""]),i.d(a,{},{A:t})},24(e,a,i){var r=i(18),o=i.n(r),s=i(19),t=(i.n(s))()(o());t.push([e.id,`/* The placement graph and the timeline; see plot_panel.ts. */
 .hasim-plots { position: relative; display: flex; flex-direction: column; color: var(--hasim-text); }
-.hasim-plot { flex: 1 1 0; min-height: 0; overflow: auto; }
-.hasim-plot-figure { position: relative; user-select: none; }
+/* If the image is too wide, the reversed row starts scrolled to the newest end of the timeline. */
+.hasim-plot { display: flex; flex-direction: row-reverse; flex: 1 1 0; min-height: 0; overflow: auto; }
+.hasim-plot-figure { position: relative; flex: none; margin-right: auto; user-select: none; }
 .hasim-plot-image, .hasim-plot-image > svg { display: block; width: 100%; height: 100%; stroke-linejoin: round; }
 .hasim-plot-image[role="status"] { display: grid; place-content: center; color: var(--hasim-muted); }
 /* matplotlib leaves room for DejaVu Sans, which is wider than the fonts of user interfaces. */

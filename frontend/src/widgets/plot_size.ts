@@ -1,0 +1,12 @@
+const MIN_WIDTH_PX = 230;
+const MIN_SIDE_BY_SIDE_WIDTH_PX = 400;
+const MIN_HEIGHT_PX = 150;
+const MIN_STACKED_HEIGHT_PX = 300; // as in plotting/overview.py, which arranges the plots
+
+/** Return the size of the image for a box. Only a very small box scrolls, because the text must not shrink. */
+export function computePlotSize(box: { width: number; height: number; zoom: number }) {
+  const width = Math.floor(box.width / box.zoom);
+  const height = Math.max(Math.floor(box.height / box.zoom), MIN_HEIGHT_PX);
+  const fitsOneColumn = box.zoom > 1 || height >= MIN_STACKED_HEIGHT_PX || height > Math.max(width, MIN_WIDTH_PX);
+  return { width: Math.max(width, fitsOneColumn ? MIN_WIDTH_PX : MIN_SIDE_BY_SIDE_WIDTH_PX), height };
+}
