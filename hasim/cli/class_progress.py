@@ -22,7 +22,7 @@ from hasim.course.grading.class_progress import (
     format_progress_table,
     summarize_progress,
 )
-from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, SessionGrader
+from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, SessionGrader
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SESSION_SUFFIX, LearnerSubmission, SubmittedSession
 from hasim.course.registry import PRACTICE_EXAM
@@ -51,7 +51,7 @@ def add_arguments(parser: CommandParser) -> None:
         "--seconds",
         type=make_number_type(int),
         default=CPU_SECONDS,
-        help="CPU time limit per session (default: %(default)s)",
+        help=f"CPU time limit per session; the timeout is {TIMEOUT_FACTOR} times as long (default: %(default)s)",
     )
     add_exercises_option(parser)
     parser.add_language_option()

@@ -21,10 +21,10 @@ from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import find_compiled_file
 from hasim.course.grading.feedback_pages import name_pages, render_feedback, translate_grades
-from hasim.course.grading.gradebook import BOM, LearnerGrades, format_gradebook, summarize_learning_gain
+from hasim.course.grading.gradebook import BOM, LearnerGrades, format_gradebook, list_warnings, summarize_learning_gain
 from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
-from hasim.course.grading.runner import CPU_SECONDS, GradingOptions, grade_class
+from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.registry import PRACTICE_EXAM
 from hasim.host_files import read_text, write_text
@@ -49,7 +49,7 @@ def add_arguments(parser: CommandParser) -> None:
         "--seconds",
         type=make_number_type(int),
         default=CPU_SECONDS,
-        help="CPU time limit per session (default: %(default)s)",
+        help=f"CPU time limit per session; the timeout is {TIMEOUT_FACTOR} times as long (default: %(default)s)",
     )
     add_exercises_option(parser)
     parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: standard output)")
@@ -60,6 +60,7 @@ def add_arguments(parser: CommandParser) -> None:
         "--feedback", metavar="FOLDER", help="one HTML page per learner (default: NAME-feedback for NAME.csv)"
     )
     parser.add_language_option()
+    parser.epilog = f"exit status: 0 all work graded, 2 some grades left blank\n\n{parser.epilog}"
 
 
 def run(args: Namespace) -> ExitStatus:
@@ -81,7 +82,7 @@ def run(args: Namespace) -> ExitStatus:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
     if roster:
-        submissions = apply_roster(submissions, roster, args.lang)
+        submissions = apply_roster(submissions, roster)
     sources = list({str(path) for submission in submissions for path in submission.files})
     sources += filter(None, (args.exercises, args.exercises and str(find_compiled_file(args.exercises)), args.roster))
     report_path = args.report or (f"{stem}.html" if suffix.lower() == ".csv" else "")
@@ -98,7 +99,10 @@ def run(args: Namespace) -> ExitStatus:
     }
     for message in sorted(errors):
         print_error(f"{args.exercises}: {message}")
-    status = ExitStatus.INVALID_DATA if errors else ExitStatus.OK
+    warnings = list_warnings(learners, args.lang)
+    for message in warnings:
+        print_error(message)
+    status = ExitStatus.INVALID_DATA if errors else ExitStatus.INCONCLUSIVE if warnings else ExitStatus.OK
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
     if not _write_gradebook(format_gradebook(learners, report.max_points, args.lang), args.output, sources):

@@ -210,14 +210,14 @@ def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.Capture
         task.setup.create_session("en", task.name).dumps(), encoding="utf-8"
     )
     (tmp_path / "class" / "taro.jsonl").write_text("nonsense")
-    assert main(["grade", str(tmp_path / "class")]) == 0
+    assert main(["grade", str(tmp_path / "class")]) == 2
     text = capsys.readouterr().out
     heading, hanako, taro = text.removeprefix("\ufeff").splitlines()
     assert heading.startswith("learner,failover/bring-back,total,")
     assert hanako.startswith("hanako,0,0,100,failover/bring-back: counted-forever")
-    assert taro.startswith("taro,,0,")
+    assert taro.startswith("taro,,,")
     assert "taro.jsonl: cannot be loaded: " in taro
-    assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv")]) == 0
+    assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv")]) == 2
     assert text == (tmp_path / "grades.csv").read_text(encoding="utf-8")
     assert main(["grade", str(tmp_path / "nowhere")]) == 66
     assert main(["grade"]) == 64

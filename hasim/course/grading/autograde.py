@@ -42,7 +42,7 @@ from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
 
 MAX_INPUTS = 5_000
-"""The maximum number of inputs. Longer sessions are rejected without being replayed."""
+"""The maximum number of inputs. Longer sessions are not replayed."""
 MAX_ID_CHARACTERS, MAX_ACTION_CHARACTERS, MAX_REMARK_CHARACTERS = 100, 200, 300
 MAX_ADVICE_CHARACTERS = 1_000
 MAX_ACTIONS, MAX_HINTS, MAX_SEED_BITS = 500, 99, 63
@@ -57,6 +57,13 @@ class GradeStatus(StrEnum):
     OTHER_VERSION = auto()
     REJECTED = auto()
     EXERCISE_ERROR = auto()
+    FAILED = auto()
+    ABORTED = auto()
+
+    @property
+    def is_inconclusive(self) -> bool:
+        """Whether the session may deserve points that could not be determined."""
+        return self not in (GradeStatus.GRADED, GradeStatus.UNANSWERED, GradeStatus.REJECTED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +97,8 @@ class SessionGrade:
         Whether the exercise is a question rather than a task.
     status : str
         ``"graded"``, ``"unanswered"``, ``"other_version"`` (made with a version that this one cannot grade),
-        ``"rejected"`` (invalid, altered, or too large), or ``"exercise_error"`` (the exercise is defined incorrectly).
+        ``"rejected"`` (altered, a practice answer, or another exam), ``"exercise_error"`` (the exercise is defined
+        incorrectly), ``"failed"`` (invalid, unknown, or too large), or ``"aborted"`` (the grading process ended early).
     is_first_answer : bool
         Whether the session holds the first answer that the learner checked. Later answers are then ignored.
     uses_solution : bool
@@ -157,7 +165,7 @@ def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
     return (text if len(text) <= limit else text[: limit - 1] + "…").encode(errors="replace").decode()
 
 
-def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeStatus.REJECTED) -> SessionGrade:
+def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeStatus.FAILED) -> SessionGrade:
     """Return a copy of `grade` that says why the session has no points."""
     return replace(grade, done=False, points=0, status=status, remark=shorten(remark, MAX_REMARK_CHARACTERS))
 
@@ -268,7 +276,7 @@ def _grade_attempt(
     is_known = claim.revision in revisions
     tables = [revisions[name] for name in names[names.index(claim.revision) if is_known else -1 :]]
     if tables[0].get("exam") and header.get("exam") != exam:
-        return mark_ungraded(claim, translate("grade.other-exam", lang, number=exam))
+        return mark_ungraded(claim, translate("grade.other-exam", lang, number=exam), GradeStatus.REJECTED)
 
     session = Session.loads(format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2])
     tools = _detect_tools(session)
@@ -276,7 +284,7 @@ def _grade_attempt(
     origin = activities[0]
     if not origin.setup.is_origin_of(session):
         if is_known and not _has_other_version(claim):
-            return mark_ungraded(claim, translate("grade.wrong-initial-state", lang))
+            return mark_ungraded(claim, translate("grade.wrong-initial-state", lang), GradeStatus.REJECTED)
         return _mark_other_version(claim, lang)
     is_foreign = bool(claim.revision) and not is_known
     if isinstance(origin, Question) and is_foreign:
@@ -336,7 +344,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         if not answer:
             return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
         if not first_answer and RESULT_KEY in session.header:
-            return mark_ungraded(grade, translate("grade.no-first-answer", lang))
+            return mark_ungraded(grade, translate("grade.no-first-answer", lang), GradeStatus.REJECTED)
         return replace(
             grade,
             question=exercise.text.render(lang),

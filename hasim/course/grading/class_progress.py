@@ -54,7 +54,7 @@ def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_t
         return LearnerProgress(learner)
     by_exercise: dict[str, SessionGrade] = {}
     for file in sorted(newest, key=lambda file: not _is_final(file.grade)):
-        if file.grade.exercise:
+        if file.grade.exercise and not file.grade.status.is_inconclusive:
             by_exercise.setdefault(file.grade.exercise, file.grade)
     grades = by_exercise.values()
     unsolved = [

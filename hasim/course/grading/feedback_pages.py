@@ -49,12 +49,15 @@ def translate_grades(
 ) -> list[tuple[LearnerGrades, str]]:
     """Return each learner's grades in their own language, and that language. The hints require another replay."""
     languages = [detect_language(submission, options.lang) for submission in submissions]
-    translated = dict(enumerate(learners))
+    translated = [(learner, options.lang) for learner in learners]
     for lang in set(languages) - {options.lang}:
         group = {index: submissions[index] for index, own in enumerate(languages) if own == lang}
         grades = grade_class(list(group.values()), replace(options, lang=lang), tasks, progress)
-        translated.update(zip(group, grades, strict=True))
-    return list(zip(translated.values(), languages, strict=True))
+        for index, learner in zip(group, grades, strict=True):
+            # Either replay can time out, and the feedback must agree with the gradebook.
+            if [each.status for each in learner.grades] == [each.status for each in learners[index].grades]:
+                translated[index] = learner, lang
+    return translated
 
 
 def render_feedback(learner: LearnerGrades, max_points: Mapping[str, int], lang: str) -> str:

@@ -21,16 +21,20 @@ BOM = "\ufeff"
 
 @dataclass(frozen=True, slots=True)
 class LearnerGrades:
-    """The grades and remarks for everything that a learner submitted."""
+    """The grades and remarks for everything that a learner submitted.
+
+    `has_unread_work` says that a file could not be read, or that no file held any saved work.
+    """
 
     name: str
     grades: tuple[SessionGrade, ...] = ()
     remarks: tuple[str, ...] = ()
     predictions: tuple[SubmittedAnswer, ...] = ()
+    has_unread_work: bool = False
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
-    """Format the gradebook as CSV, with a column for each key of `max_points`. A cell is empty without a submission."""
+    """Format the gradebook as CSV, with a column for each key of `max_points`. A cell is empty without a grade."""
     names = list(max_points)
     out = StringIO()
     writer = csv.writer(out, lineterminator="\n")
@@ -55,9 +59,32 @@ def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str,
 
 
 def format_total(learner: LearnerGrades, counted: Mapping[str, SessionGrade]) -> str:
-    """Format the sum of the points. It is "" if there is only work from another version, which may deserve some."""
-    is_known = counted or not _has_other_version(learner.grades)
-    return f"{sum(grade.points for grade in counted.values()):.10g}" if is_known else ""
+    """Format the sum of the points, or return "" if it is unknown."""
+    return f"{sum(grade.points for grade in counted.values()):.10g}" if is_total_known(learner) else ""
+
+
+def is_total_known(learner: LearnerGrades) -> bool:
+    """Return whether all the work that could change a learner's total was graded."""
+    statuses = {grade.status for grade in learner.grades}
+    # If everything was rejected, the instructor may have given the wrong exam number.
+    if learner.has_unread_work or (GradeStatus.REJECTED in statuses and GradeStatus.GRADED not in statuses):
+        return False
+    return all(select_grade(learner, grade.exercise) for grade in learner.grades if grade.status.is_inconclusive)
+
+
+def has_ungraded_work(learner: LearnerGrades, task: str) -> bool:
+    """Return whether work that could not be graded belongs to a task, or may belong to it."""
+    exercises = {grade.exercise for grade in learner.grades if grade.status.is_inconclusive}
+    return learner.has_unread_work or task in exercises or "" in exercises
+
+
+def list_warnings(learners: Iterable[LearnerGrades], lang: str) -> list[str]:
+    """Return a warning for each learner whose total is unknown."""
+    return [
+        translate("grade.incomplete", lang, learner=learner.name, remarks="; ".join(learner.remarks))
+        for learner in learners
+        if not is_total_known(learner)
+    ]
 
 
 def list_remarks(learner: LearnerGrades, counted: Mapping[str, SessionGrade], lang: str) -> list[str]:
@@ -96,21 +123,18 @@ def list_counted_grades(learner: LearnerGrades, tasks: Iterable[str]) -> dict[st
 
 
 def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
-    """Return the best attempt at a task, or the worst at a quiz, so that submitting every answer gains nothing."""
+    """Return the best attempt at a task, or the worst at a quiz, so that submitting every answer gains nothing.
+
+    Return None if there is no graded attempt, or if work that could not be graded may be better.
+    """
     if answers := _list_quiz_answers(learner, task):
-        return min(answers, key=lambda grade: grade.done)
-    attempts = [grade for grade in learner.grades if grade.exercise == task]
-    # Opening the task again after an upgrade must not turn work that cannot be graded into a 0.
-    allows_zero = not _has_other_version(attempts)
-    return max(
-        (grade for grade in attempts if not grade.remark and (grade.points or grade.done or allows_zero)),
-        key=lambda grade: (grade.points, grade.done, bool(grade.actions), not grade.uses_solution),
-        default=None,
-    )
-
-
-def _has_other_version(grades: Iterable[SessionGrade]) -> bool:
-    return any(grade.status is GradeStatus.OTHER_VERSION for grade in grades)
+        selected = min(answers, key=lambda grade: grade.done)
+    elif attempts := [grade for grade in learner.grades if grade.exercise == task and not grade.remark]:
+        selected = max(attempts, key=lambda each: (each.points, each.done, bool(each.actions), not each.uses_solution))
+    else:
+        return None
+    is_final = selected.done or selected.is_first_answer or not has_ungraded_work(learner, task)
+    return selected if is_final else None
 
 
 def _list_quiz_answers(learner: LearnerGrades, task: str) -> list[SessionGrade]:

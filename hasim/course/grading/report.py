@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from os import PathLike, fspath
@@ -9,10 +10,16 @@ from statistics import mode
 from typing import TYPE_CHECKING
 
 from hasim.course.activity import get_max_points
-from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.grading.feedback_pages import create_attempt_context
-from hasim.course.grading.gradebook import LearnerGrades, format_total, list_counted_grades, list_remarks
+from hasim.course.grading.gradebook import (
+    LearnerGrades,
+    format_total,
+    has_ungraded_work,
+    list_counted_grades,
+    list_remarks,
+    list_warnings,
+)
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submissions import find_submissions
@@ -63,7 +70,8 @@ class ClassReport:
         Returns
         -------
         pandas.DataFrame
-            One row per learner and one Float64 column per task. A value is missing if there is no gradable attempt.
+            One row per learner and one Float64 column per task. A value is missing if there is no graded attempt,
+            or if work that could not be graded may be better.
         """
         rows = [
             (learner.name, *(row[task].points if task in row else None for task in self.tasks))
@@ -181,7 +189,7 @@ class ClassReport:
                 "grades": row,
                 "total": format_total(learner, row),
                 "remarks": list_remarks(learner, row, self._lang),
-                "other_version": {each.exercise for each in learner.grades if each.status is GradeStatus.OTHER_VERSION},
+                "ungraded": {task for task in self.tasks if has_ungraded_work(learner, task)},
             }
             for learner, row in zip(self._learners, self._rows, strict=True)
         ]
@@ -241,6 +249,11 @@ def grade_submissions(
     ExerciseError
         If `exercises` is not a built lesson.
 
+    Warns
+    -----
+    UserWarning
+        For each learner whose points are incomplete because work could not be graded.
+
     Examples
     --------
     >>> from pathlib import Path
@@ -256,4 +269,7 @@ def grade_submissions(
     options = GradingOptions(exam or PRACTICE_EXAM, lang, exercise_file=fspath(exercises))
     tasks = list_exam_tasks(exam, list_graded_ids(load_exercise_file(exercises)) if exercises else ())
     submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file)
-    return ClassReport(grade_class(submissions, options, tasks, lambda done, total: None), options, tasks)
+    learners = grade_class(submissions, options, tasks, lambda done, total: None)
+    for message in list_warnings(learners, lang):
+        warnings.warn("".join(filter(str.isprintable, message)), stacklevel=2)
+    return ClassReport(learners, options, tasks)

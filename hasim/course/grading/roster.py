@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import csv
+import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from unicodedata import normalize
 
 from hasim.course.grading.submitted_files import LearnerSubmission
-from hasim.i18n import translate
 
 NAME_COLUMNS = ("learner", "name", "fullname", "student", "学習者", "氏名", "名前", "フルネーム", "受講者")
 ID_COLUMNS = ("id", "identifier", "username", "学籍番号")
 """The recognized column headings, normalized. They include those of Moodle's worksheet and Canvas's gradebook."""
 _CANVAS_SUBHEADING = "Points Possible"
+_FORMAT_ADVICE = 'list one name per line, or use a CSV file with a column "name"'
+_DELIMITERS = ",;\t|"
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,28 +29,46 @@ class RosterEntry:
 
 def parse_roster(text: str) -> list[RosterEntry]:
     """Parse a CSV file with a name column, or a list with one name per line. Raise ValueError if it is invalid."""
-    lines = [line.strip() for line in text.splitlines() if line.strip()]
+    lines = [line for line in text.splitlines() if line.strip()]
+    if lines and lines[0].startswith("sep="):  # A hint for Excel.
+        del lines[0]
     try:
-        heading, *rows = list(csv.reader(lines)) or [[]]
+        # csv.Sniffer is misled by the commas in names such as "Lee, Ann".
+        tables = [list(csv.reader(lines, delimiter=each, skipinitialspace=True)) or [[]] for each in _DELIMITERS]
     except csv.Error as error:
         raise ValueError(str(error)) from None
+    heading, *rows = max(tables, key=lambda table: _count_known_columns(table[0]))
     columns = [_normalize(cell) or "-" for cell in heading]
     name_column, id_column = (next(filter(columns.__contains__, names), "") for names in (NAME_COLUMNS, ID_COLUMNS))
-    if name_column:
+    if name_column and len(columns) > 1:
         cells = (dict(zip(columns, map(str.strip, row), strict=False)) for row in rows)
         # Moodle writes "Participant 123".
         entries = [RosterEntry(row.get(name_column, ""), row.get(id_column, "").rpartition(" ")[2]) for row in cells]
     else:
-        entries = [] if id_column or len(heading) > 2 else [RosterEntry(line) for line in lines]
+        names = lines[1:] if name_column else lines
+        entries = [] if id_column else [RosterEntry(_parse_name(line)) for line in names]
     entries = [entry for entry in dict.fromkeys(entries) if entry.name not in ("", _CANVAS_SUBHEADING)]
     if not entries:
-        raise ValueError('no learners found; list one name per line, or use a CSV file with a column "name"')
+        raise ValueError(f"no learners found; {_FORMAT_ADVICE}")
     return entries
 
 
-def apply_roster(
-    submissions: Iterable[LearnerSubmission], roster: Sequence[RosterEntry], lang: str
-) -> list[LearnerSubmission]:
+def _count_known_columns(heading: Iterable[str]) -> int:
+    return sum(_normalize(cell) in (*NAME_COLUMNS, *ID_COLUMNS) for cell in heading)
+
+
+def _parse_name(line: str) -> str:
+    """Return the name on a line of a list. Raise ValueError if the line looks like a row of a table."""
+    name = line.strip().strip(_DELIMITERS)
+    if quoted := re.fullmatch(r'"([^"]*)"', name):
+        return quoted[1]
+    is_inverted_name = re.fullmatch(rf"[^{_DELIMITERS}\d@]+, [^{_DELIMITERS}\d@]+", name)  # Lee, Ann
+    if set(name) & set(_DELIMITERS) and not is_inverted_name:
+        raise ValueError(f"{name!r} has several columns; {_FORMAT_ADVICE}")
+    return name
+
+
+def apply_roster(submissions: Iterable[LearnerSubmission], roster: Sequence[RosterEntry]) -> list[LearnerSubmission]:
     """Return one submission per roster entry, in order, followed by the submissions that match no single entry."""
     counts = Counter(entry.name for entry in roster)
     by_entry = {
@@ -65,7 +85,7 @@ def apply_roster(
         if len(matches) == 1:
             by_entry[matches[0]].extend(submission)
         else:
-            submission.remarks.insert(0, translate("grade.not-on-roster", lang))
+            submission.is_on_roster = False
             unmatched.append(submission)
     return [*by_entry.values(), *unmatched]
 

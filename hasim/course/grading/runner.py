@@ -10,7 +10,7 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
@@ -40,13 +40,13 @@ CPU_SECONDS = 10
 """The CPU time limit per session. A long real session takes one or two seconds."""
 MEMORY_LIMIT_MB = 384
 """The memory limit per session. A real session takes about 50 MB."""
-TIMEOUT_FACTOR = 20 if resource else 2
+TIMEOUT_FACTOR = 20
 """The wall-clock timeout as a multiple of the CPU time limit, which allows for a busy machine."""
 MAX_WORKERS = 8
 MAX_LISTED_FILES = 3
 MAX_REMARKS = 20
-MAX_TIMEOUTS = 3
-"""How many of a learner's sessions may exceed the time limit before the rest are skipped."""
+MAX_ABORTED_SESSIONS = 3
+"""How many of a learner's sessions may time out or crash when graded alone before the rest are skipped."""
 CHILD = (
     "import sys; sys.path.append(sys.argv.pop(1)); from hasim.course.grading.runner import main; main(*sys.argv[1:])"
 )
@@ -70,40 +70,57 @@ class SessionGrader:
         self._cache: dict[bytes, SessionGrade] = {}
 
     def grade_all(
-        self, submissions: Sequence[LearnerSubmission], tasks: Collection[str] = ()
-    ) -> Iterator[dict[SubmittedSession, SessionGrade]]:
-        """Yield each learner's grades by session, for the given exercises (all if `tasks` is empty)."""
+        self,
+        submissions: Sequence[LearnerSubmission],
+        tasks: Collection[str] = (),
+        progress: Callable[[int, int], None] = lambda done, total: None,
+    ) -> list[dict[SubmittedSession, SessionGrade]]:
+        """Return each learner's grades by session, for the given exercises (all if `tasks` is empty).
+
+        The other workers can cause a timeout or a crash, so such a session is retried after they have finished.
+        """
+        results: dict[int, dict[SubmittedSession, SessionGrade]] = {}
         pool = ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS))
         canceled = Event()
         try:
-            yield from pool.map(lambda item: self._grade_sessions(item.sessions, tasks, canceled), submissions)
+            first_pass = pool.map(lambda item: self._grade_sessions(item, tasks, canceled, is_retry=False), submissions)
+            for index, grades in enumerate(first_pass):
+                if not _count_aborted(grades):
+                    results[index] = grades
+                    progress(len(results), len(submissions))
+            for index, submission in enumerate(submissions):
+                if index not in results:
+                    results[index] = self._grade_sessions(submission, tasks, canceled, is_retry=True)
+                    progress(len(results), len(submissions))
         finally:
             canceled.set()
             pool.shutdown(cancel_futures=True)
+        return [results[index] for index in sorted(results)]
 
     def _grade_sessions(
-        self, sessions: Sequence[SubmittedSession], tasks: Collection[str], canceled: Event
+        self, submission: LearnerSubmission, tasks: Collection[str], canceled: Event, *, is_retry: bool
     ) -> dict[SubmittedSession, SessionGrade]:
-        """Grade one learner's sessions, skipping the rest after `MAX_TIMEOUTS` timeouts."""
+        """Grade one learner's sessions, skipping the rest once too many have been aborted."""
         grades: dict[SubmittedSession, SessionGrade] = {}
-        timed_out = _create_timeout_grade(self._options).remark
-        for session in sessions:
+        for session in submission.sessions:
             name = read_exercise_name(session.text)
             has_passed = any(grade.exercise == name and grade.done and not grade.is_quiz for grade in grades.values())
             if canceled.is_set() or has_passed or not _should_grade(name, tasks):
                 continue
-            if sum(grade.remark == timed_out for grade in grades.values()) >= MAX_TIMEOUTS:
-                grades[session] = _reject(translate("grade.skipped", self._options.lang))
+            if _count_aborted(grades) >= (MAX_ABORTED_SESSIONS if is_retry else 1):
+                grade = _create_aborted_grade(translate("grade.skipped", self._options.lang))
             else:
-                grades[session] = self._grade_text(session.text)
+                grade = self._grade_text(session.text, is_retry=is_retry)
+            grades[session] = replace(grade, exercise=grade.exercise or shorten(name or ""))
         return grades
 
-    def _grade_text(self, text: str) -> SessionGrade:
+    def _grade_text(self, text: str, *, is_retry: bool) -> SessionGrade:
         data = text.encode(errors="surrogatepass")
         key = sha256(data).digest()
-        if key not in self._cache:
-            self._cache[key] = _grade_in_subprocess(data, self._options)
-        return self._cache[key]
+        grade = self._cache.get(key) or _grade_in_subprocess(data, self._options)
+        if is_retry or grade.status is not GradeStatus.ABORTED:
+            self._cache[key] = grade
+        return grade
 
 
 def grade_class(
@@ -114,10 +131,12 @@ def grade_class(
 ) -> list[LearnerGrades]:
     """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each learner."""
     learners, lang = [], options.lang
-    for submission, graded in zip(submissions, SessionGrader(options).grade_all(submissions, tasks), strict=True):
+    results = SessionGrader(options).grade_all(submissions, tasks, progress)
+    for submission, graded in zip(submissions, results, strict=True):
         name = shorten(submission.learner, MAX_REMARK_CHARACTERS)  # A name in a zip archive can have 64 KiB.
         grades = tuple(replace(grade, learner=name) for grade in graded.values())
         remarks = [
+            *([] if submission.is_on_roster else [translate("grade.not-on-roster", lang)]),
             *submission.remarks,
             *(f"{item.name}: {grade.remark}" for item, grade in graded.items() if grade.remark),
         ]
@@ -128,10 +147,9 @@ def grade_class(
             remarks.append(translate("grade.no-work", lang, files=names))
         elif not grades and not remarks:
             remarks.append(translate("grade.nothing", lang))
-        learners.append(
-            LearnerGrades(name, grades, _limit_remarks(remarks, lang), tuple(submission.predictions.values()))
-        )
-        progress(len(learners), len(submissions))
+        predictions = tuple(submission.predictions.values())
+        has_unread_work = bool(submission.remarks or (submission.unused and not grades and not predictions))
+        learners.append(LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work))
     return learners
 
 
@@ -141,8 +159,8 @@ def _limit_remarks(remarks: Sequence[str], lang: str) -> tuple[str, ...]:
     return (*unique[:MAX_REMARKS], translate("explanation.more", lang, count=omitted)) if omitted > 0 else unique
 
 
-def _reject(remark: str) -> SessionGrade:
-    return mark_ungraded(SessionGrade(""), remark)
+def _create_aborted_grade(remark: str) -> SessionGrade:
+    return mark_ungraded(SessionGrade(""), remark, GradeStatus.ABORTED)
 
 
 def _parse_grade(output: bytes) -> SessionGrade:
@@ -152,8 +170,8 @@ def _parse_grade(output: bytes) -> SessionGrade:
     return replace(grade, status=GradeStatus(grade.status), unmet_goals=unmet_goals, actions=actions, advice=advice)
 
 
-def _create_timeout_grade(options: GradingOptions) -> SessionGrade:
-    return _reject(translate("grade.time-limit", options.lang, count=options.seconds))
+def _count_aborted(grades: Mapping[SubmittedSession, SessionGrade]) -> int:
+    return sum(grade.status is GradeStatus.ABORTED for grade in grades.values())
 
 
 def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
@@ -170,24 +188,21 @@ def _grade_in_subprocess(data: bytes, options: GradingOptions) -> SessionGrade:
     # -P: do not import modules from the current folder.
     root = str(Path(__file__).parents[3])
     command = [sys.executable, "-P", "-c", CHILD, root, json.dumps(asdict(options))]
-    timed_out = _create_timeout_grade(options)
+    timeout = options.seconds * TIMEOUT_FACTOR
     try:
-        process = subprocess.run(
-            command,
-            input=data,
-            capture_output=True,
-            timeout=options.seconds * TIMEOUT_FACTOR,
-            check=False,
-        )
+        process = subprocess.run(command, input=data, capture_output=True, timeout=timeout, check=False)
     except subprocess.TimeoutExpired:
-        return timed_out
+        return _create_aborted_grade(translate("grade.timeout", options.lang, seconds=timeout))
+    except OSError as error:  # A busy machine may be unable to start a process.
+        return _create_aborted_grade(translate("grade.error", options.lang, reason=error.strerror or error))
     if resource and process.returncode == -signal.SIGXCPU:
-        return timed_out
+        return _create_aborted_grade(translate("grade.time-limit", options.lang, count=options.seconds))
     try:
         return _parse_grade(process.stdout)
     except ValueError:
         last_line = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-        return _reject(translate("grade.error", options.lang, reason=last_line or f"status {process.returncode}"))
+        reason = last_line or f"status {process.returncode}"
+        return _create_aborted_grade(translate("grade.error", options.lang, reason=reason))
 
 
 def main(options_json: str) -> None:
@@ -200,7 +215,7 @@ def main(options_json: str) -> None:
     except ExerciseError as error:
         grade = mark_ungraded(SessionGrade(""), str(error), GradeStatus.EXERCISE_ERROR)
     except MemoryError:
-        grade = _reject(translate("grade.memory-limit", options.lang, megabytes=MEMORY_LIMIT_MB))
+        grade = _create_aborted_grade(translate("grade.out-of-memory", options.lang))
     print(json.dumps(asdict(grade)))
 
 

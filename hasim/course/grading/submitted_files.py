@@ -84,6 +84,7 @@ class LearnerSubmission:
     remarks: list[str] = field(default_factory=list)
     unused: list[str] = field(default_factory=list)
     predictions: dict[str, SubmittedAnswer] = field(default_factory=dict)
+    is_on_roster: bool = True
 
     def extend(self, other: LearnerSubmission) -> None:
         """Add another submission of the same learner."""

@@ -92,7 +92,7 @@ def test_unusable_files_are_reported_per_learner(
     header = get_exercise("failover/bring-back").setup.create_session("en", "failover/bring-back").dumps()
     files["cp932"].write_bytes((header + '{"at": "node1", "run": "echo こんにちは、世界"}\n').encode("cp932"))
     (tmp_path / "cp932" / "practice.jsonl").write_text("{}")
-    assert main([command, str(tmp_path)]) == 0
+    assert main([command, str(tmp_path)]) == (2 if command == "grade" else 0)
     lines = capsys.readouterr().out.splitlines()[1:]
     rows = {line.split(",")[0] if command == "grade" else line.split()[1]: line for line in lines}
     assert [] == [rows[name] for name, reason in reasons.items() if reason not in rows[name]]

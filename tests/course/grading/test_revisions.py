@@ -215,7 +215,7 @@ def test_class_is_graded_after_lesson_changes(tmp_path: Path, monkeypatch: pytes
             Path("class", learner, f"{number}.jsonl").write_text(submitted, encoding="utf-8")
 
     def check_gradebook(revised_tasks: int) -> None:
-        assert main(["grade", "class", "--exercises", "week3.md", "-o", "grades.csv"]) == 0
+        assert main(["grade", "class", "--exercises", "week3.md", "-o", "grades.csv"]) == 2
         ann, eve, kim = rows = list(csv.DictReader(Path("grades.csv").read_text(encoding="utf-8-sig").splitlines()))
         assert [[row[task.name] for task in tasks] for row in rows] == [["100", "100"], ["", ""], ["", ""]]
         assert (ann["remarks"].count("earlier revision"), kim["total"]) == (revised_tasks, "")

@@ -94,7 +94,7 @@ def test_remaining_sessions_are_skipped_after_repeated_timeouts(
     for number in range(5):
         (tmp_path / "taro" / f"{number}.jsonl").write_text(dump_session(), encoding="utf-8")
     remarks = grade_files(tmp_path)["taro"].remarks
-    assert [remark.split()[1] for remark in remarks] == ["used"] * 3 + ["not"] * 2
+    assert [remark.split()[1] for remark in remarks] == ["grading"] * 3 + ["not"] * 2
 
 
 @pytest.mark.slow

@@ -168,6 +168,13 @@ def test_link_to_work_of_classmate_is_reported(tmp_path: Path, link: str, patter
         ("Lee, Ann\n\nBo\n", [("Lee, Ann", ""), ("Bo", "")]),
         ("Identifier,Full name,Status\nParticipant 11,Ann Lee,Submitted\n", [("Ann Lee", "11")]),
         ('Student,ID,Section\n    Points Possible,,\n"Lee, Ann",11,A\n', [("Lee, Ann", "11")]),
+        ("name;id\nLee, Ann;1\n;\n", [("Lee, Ann", "1")]),
+        ('sep=;\n"name";"Points, total"\n"Bo";1,5\n', [("Bo", "")]),
+        ("id\tname\n\tLee, Ann\n2\tBo\n", [("Lee, Ann", ""), ("Bo", "2")]),
+        ('id, name\n1, "Lee, Ann"\n', [("Lee, Ann", "1")]),
+        ("name|id\nBo|2\n", [("Bo", "2")]),
+        ("name\nLee, Ann\n", [("Lee, Ann", "")]),
+        ('"Lee,Ann"\nBo;\n', [("Lee,Ann", ""), ("Bo", "")]),
         ("学籍番号,氏名\ns1,山田 花子\n", [("山田 花子", "s1")]),
     ],
 )
@@ -175,7 +182,9 @@ def test_roster_formats_are_parsed(text: str, expected: list[tuple[str, str]]) -
     assert parse_roster(text) == [RosterEntry(*entry) for entry in expected]
 
 
-@pytest.mark.parametrize("text", ["", "name\n", "first,last,email\nAnn,Lee,a\n"])
+@pytest.mark.parametrize(
+    "text", ["", "name\n", "first,last,email\nAnn,Lee,a\n", "Bo;2", "Bo\tb", "Bo, 2", "nom,code", "Class A\nname;id"]
+)
 def test_roster_without_names_is_rejected(text: str) -> None:
     with pytest.raises(ValueError, match="one name per line"):
         parse_roster(text)
@@ -185,13 +194,13 @@ def test_roster_matches_by_name_and_then_by_id() -> None:
     roster = parse_roster('name,id\n"Lee, Ann",1\nBo,2\nBo,3\nCy,s4\nDi,5\n')
     found = [("leeann", "5"), ("Bo (3)", "3"), ("s4", ""), ("Bo", "")]
     submissions = [LearnerSubmission(name, lms_id, unused=[name]) for name, lms_id in found]
-    assert [(item.learner, item.unused, item.remarks) for item in apply_roster(submissions, roster, "en")] == [
-        ("Lee, Ann", ["leeann"], []),
-        ("Bo (2)", [], []),
-        ("Bo (3)", ["Bo (3)"], []),
-        ("Cy", ["s4"], []),
-        ("Di", [], []),
-        ("Bo", ["Bo"], ["not on the roster"]),
+    assert [(item.learner, item.unused, item.is_on_roster) for item in apply_roster(submissions, roster)] == [
+        ("Lee, Ann", ["leeann"], True),
+        ("Bo (2)", [], True),
+        ("Bo (3)", ["Bo (3)"], True),
+        ("Cy", ["s4"], True),
+        ("Di", [], True),
+        ("Bo", ["Bo"], False),
     ]
 
 
@@ -213,7 +222,7 @@ def test_grade_replays_notebooks_without_executing_or_trusting_them(
     )
     (tmp_path / "roster.csv").write_text("Di\nAnn\nBo\nCy\n")
     command = ["grade", str(tmp_path / "all.zip"), "--roster", str(tmp_path / "roster.csv"), "--lang", "en"]
-    assert main(command) == 0
+    assert main(command) == 2
     _, *rows = csv.reader(capsys.readouterr().out.splitlines())
     assert [(row[0], row[1], row[-1]) for row in rows] == [
         ("Di", "", "nothing submitted"),

@@ -158,7 +158,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
         archive.writestr("Bo_2_assignsubmission_file/quiz.hasim.jsonl", answered.dumps())
         archive.writestr("Cy_3_assignsubmission_file/01-failover.ipynb", unattempted)
         archive.writestr("Di_4_assignsubmission_file/01-failover.ipynb", notebook[: len(notebook) // 2])
-    assert main(["grade", str(tmp_path / "class.zip"), "--lang", "en", "-o", str(tmp_path / "grades.csv")]) == 0
+    assert main(["grade", str(tmp_path / "class.zip"), "--lang", "en", "-o", str(tmp_path / "grades.csv")]) == 2
     rows = csv.DictReader((tmp_path / "grades.csv").read_text(encoding="utf-8-sig").splitlines())
     assert [(row["learner"], row[TASK], row[QUIZ], row["remarks"]) for row in rows] == [
         ("Ann", "100", "0", ""),
