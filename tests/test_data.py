@@ -37,6 +37,7 @@ def test_every_parameter_of_a_described_agent_has_a_description() -> None:
             assert set(table["parameters"]) <= set(described), name
 
 
+@pytest.mark.slow
 def test_placeholders_in_packaged_files_are_substituted() -> None:
     catalogs = [get_catalog(dialect, os) for dialect in Dialect for os in (DEFAULT_PROFILE, *PROFILES.values())]
     texts = {text for catalog in catalogs for package in catalog for text in package.files.values()}

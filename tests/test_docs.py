@@ -45,6 +45,7 @@ PUBLIC_MODULES = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "page", [page for page in PAGES if SECTION.search(page.read_text("utf-8"))], ids=lambda page: page.stem
 )
@@ -184,6 +185,7 @@ def list_anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(ROOT).as_posix())
 def test_relative_links_resolve(page: Path) -> None:
     tokens = [child for token in MarkdownIt().parse(page.read_text(encoding="utf-8")) for child in token.children or ()]
@@ -231,6 +233,7 @@ def test_site_lists_lessons_in_every_language() -> None:
     assert [f"lessons/{lang}/index" for lang in languages] == re.findall(r"(?m)^lessons/\w+/index$", menu)
 
 
+@pytest.mark.slow
 def test_exported_script_is_not_rendered_as_markdown(tmp_path: Path) -> None:
     with patch("hasim.lab.lesson.project.display_output") as display:
         export_project(lang="en", tools="crm")

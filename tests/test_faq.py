@@ -7,6 +7,8 @@ import pytest
 from docs.generators.questions import PAGES, QUESTIONS, FaqEntry, render_page
 from hasim.i18n import LANGUAGES
 
+pytestmark = pytest.mark.slow
+
 MAX_LINES = 5
 
 
@@ -16,7 +18,6 @@ def test_answer_starts_with_actual_cause(question: FaqEntry) -> None:
     assert question.cause in question.answer("en").splitlines()[0]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_faq_pages_are_up_to_date(lang: str) -> None:
     """If this test fails, regenerate the pages with ``python -m docs.generators.questions``."""

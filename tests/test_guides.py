@@ -13,7 +13,6 @@ from tests.support.guides import GUIDES, GuideError, parse_guide, play_guide, re
 from tests.support.snapshots import Snapshots
 
 PATHS = sorted(GUIDES.glob("*.txt"))
-IN_DEFAULT_TIER = ("clusters-from-scratch", "el7-pcs-web", "nfs-drbd", "ubuntu-nginx")
 
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
@@ -25,13 +24,8 @@ def test_guide_names_source_and_starts_from_bare_servers(path: Path) -> None:
     assert guide.arguments["os"]
 
 
-@pytest.mark.parametrize(
-    "path",
-    [
-        pytest.param(path, id=path.stem, marks=() if path.stem in IN_DEFAULT_TIER else pytest.mark.slow)
-        for path in PATHS
-    ],
-)
+@pytest.mark.slow
+@pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
 def test_guide_runs_and_matches_snapshot(path: Path, snapshots: Snapshots) -> None:
     session = play_guide(read_guide(path))
     snapshots.check(f"guides/{path.stem}", format_transcript(session))

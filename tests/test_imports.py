@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 HEAVY = ("matplotlib", "pandas", "numpy", "ipywidgets", "networkx", "IPython")
 
 

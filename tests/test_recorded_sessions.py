@@ -74,6 +74,7 @@ def check_session(path: Path, folder: Path) -> None:
             assert actual == sorted(text.rstrip(" \\") for text in normalize(line["lines"])), where
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.name.partition(".")[0])
 def test_session_matches_recording(path: Path, tmp_path: Path) -> None:
     check_session(path, tmp_path)

@@ -89,7 +89,7 @@ jobs:
         with:
           python-version: "3.15" # Measuring has almost no overhead from 3.14 on.
       - run: python -m pip install -c tests/constraints.txt -e ".[test]"
-      - run: python -m pytest -n auto --exhaustive --cov --cov-report=html
+      - run: python -m pytest -n auto --tier default --tier slow --cov --cov-report=html
       - run: python -m coverage report --format=markdown >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v5
         if: ${{ !cancelled() }}

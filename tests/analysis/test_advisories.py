@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption
 from hasim.analysis.outage_search import OutageSearch
 from hasim.importers import parse_config
 from hasim.session import Session
+
+pytestmark = pytest.mark.slow
 
 MOVED = """\
 node 1: a

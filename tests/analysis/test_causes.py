@@ -8,6 +8,8 @@ from hasim.analysis import Disturbance
 from hasim.analysis.check_command import CheckOptions, run_check
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 BASE = """\
 node 1: a
 node 2: b

@@ -19,6 +19,8 @@ from hasim.cli import main
 from hasim.importers import parse_config
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 ONE_SERVICE = """\
 node 1: a
 node 2: b
@@ -176,7 +178,6 @@ def test_inactive_service_gets_verified_remedy(tmp_path: Path, capsys: pytest.Ca
     assert "Fix (tested): colocate files with volumes" in output
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("error", [KeyboardInterrupt, TimeoutError])
 def test_findings_are_reported_when_diagnosis_times_out(error: type[BaseException]) -> None:
     """The worker never responds, and the wait is interrupted or times out."""
@@ -223,7 +224,6 @@ def test_table_aligns_wide_characters_and_prints_markup_literally() -> None:
     assert ["".join(lines).count(character) for character in "nm停"] == [90, 90, 30]
 
 
-@pytest.mark.slow
 def test_documented_report_is_current(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path = tmp_path / "cib.xml"
     path.write_text(Session("tutorial").cib().text(), encoding="utf-8")

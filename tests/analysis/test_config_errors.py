@@ -12,6 +12,8 @@ from hasim.core.scheduler import schedule
 from hasim.explain.checks import find_config_errors
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 BASE = """\
 node 1: a
 node 2: b

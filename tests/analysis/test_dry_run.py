@@ -47,6 +47,7 @@ def commit(session: Session, dry_run: DryRun) -> Session:
     return branch
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", CHANGES, ids=["threshold", "stopped", "no-clone", "no-policy", "lost-file"])
 def test_preview_matches_commit(session: Session, change: tuple[str, str]) -> None:
     dry_run = dry_run_config(session, "node1", edit_config(session, change), xml=False)
@@ -59,6 +60,7 @@ def test_preview_matches_commit(session: Session, change: tuple[str, str]) -> No
     }
 
 
+@pytest.mark.slow
 def test_resulting_config_matches_text(session: Session) -> None:
     for change in CHANGES:
         text = edit_config(session, change)
@@ -66,6 +68,7 @@ def test_resulting_config_matches_text(session: Session) -> None:
         assert dry_run.after == text, change
 
 
+@pytest.mark.slow
 def test_additive_change_uses_load_update(session: Session) -> None:
     assert dry_run_config(session, "node1", edit_config(session, THRESHOLD), xml=False).command == (
         "crm configure load update /root/cluster.crm"
@@ -74,6 +77,7 @@ def test_additive_change_uses_load_update(session: Session) -> None:
     assert line.endswith(" && cibadmin --replace --scope configuration --xml-file /root/cluster.xml")
 
 
+@pytest.mark.slow
 def test_stopped_group_has_reason(session: Session) -> None:
     dry_run = dry_run_config(session, "node1", edit_config(session, STOPPED), xml=False)
     vip = next(item for item in dry_run.impacts if item.resource == "vip")
@@ -83,6 +87,7 @@ def test_stopped_group_has_reason(session: Session) -> None:
     assert "* Stop       vip     ( node1 )  due to node availability" in dry_run.transition
 
 
+@pytest.mark.slow
 def test_start_failure_is_predicted(session: Session) -> None:
     dry_run = dry_run_config(session, "node1", edit_config(session, LOST_FILE), xml=False)
     httpd = next(impact for impact in dry_run.impacts if impact.resource == "httpd")
@@ -107,6 +112,7 @@ def test_unknown_resource_is_rejected(session: Session) -> None:
     assert "nobody" in dry_run.output
 
 
+@pytest.mark.slow
 def test_xml_is_supported(session: Session) -> None:
     dry_run = dry_run_config(
         session,

@@ -71,6 +71,7 @@ def test_service_consists_of_group_members(world: World) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_failover_downtime_matches_session_downtime(world: World) -> None:
     outcome = inject_outcome(world, Disturbance("power-off", "node1"))
     assert (outcome.verdict, outcome.nodes) == (ServiceVerdict.MOVES, ("node2",))
@@ -117,11 +118,13 @@ def test_two_promoted_instances_conflict_on_data() -> None:
     )
 
 
+@pytest.mark.slow
 def test_fence_loop_is_classified_as_flapping() -> None:
     outcome = inject_outcome(build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2"))
     assert outcome.verdict is ServiceVerdict.FLAPPING
 
 
+@pytest.mark.slow
 def test_livelock_is_detected_early_with_same_verdicts(monkeypatch: pytest.MonkeyPatch) -> None:
     world, event = build_world(FENCED_WITHOUT_QUORUM), Disturbance("cut", "node1", "node2")
     services = find_services(world)
@@ -236,6 +239,7 @@ def test_broken_node_verdict_depends_on_fence_agent(agent: str, verdict: Service
     assert [verdict] == [outcome.verdict for outcome in result.outcomes]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("home", ["node1", "node2"])
 def test_fence_race_result_is_replayable_for_either_active_node(home: str) -> None:
     session = Session.from_header(
@@ -267,6 +271,7 @@ rsc_defaults migration-threshold=1
 """
 
 
+@pytest.mark.slow
 def test_injection_waits_for_failure_timeout() -> None:
     session = Session.from_header(parse_config(EXPIRING).build_header())
     session.settle()

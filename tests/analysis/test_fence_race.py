@@ -15,6 +15,8 @@ from hasim.cli import main
 from hasim.cluster.status.service_availability import find_services
 from tests.support.corosync_conf import DEVICE, format_conf
 
+pytestmark = pytest.mark.slow
+
 CLUSTER = "node 1: a\nnode 2: b\nprimitive app Dummy op monitor interval=10\n"
 SWITCH = "primitive f stonith:fence_apc params ip=10.0.0.9"
 IPMI_DEVICES = (

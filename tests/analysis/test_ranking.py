@@ -1,9 +1,13 @@
 """Tests for the order of findings."""
 
+import pytest
+
 from hasim.analysis.outage_search import OutageSearch, rank_findings
 from hasim.importers import parse_config
 from hasim.session import Session
 from tests.analysis.configurations import SHARED_DISK_CONFIG
+
+pytestmark = pytest.mark.slow
 
 ALONE = """\
 node 1: a

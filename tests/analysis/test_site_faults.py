@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from functools import cache
 
+import pytest
+
 from hasim.analysis.diagnosis import diagnose_trace
 from hasim.analysis.fault_injection import ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, find_sites, iter_major_faults
@@ -39,6 +41,7 @@ def list_site_nodes(events: list[Disturbance], kind: str) -> list[tuple[str, ...
     return [event.site_nodes for event in events if event.kind == kind]
 
 
+@pytest.mark.slow
 def test_node_attributes_define_sites() -> None:
     known = get_current_cib(build_world())
     assert dict(find_sites(known, NODES)) == {"site=tokyo": ("t1", "t2"), "site=osaka": ("o1", "o2")}
@@ -61,6 +64,7 @@ def test_site_nodes_fail_simultaneously() -> None:
     assert len(build_inputs(start, Disturbance("site-cut", other="site=tokyo", site_nodes=("t1", "t2")))) == 4
 
 
+@pytest.mark.slow
 def test_losing_half_the_votes_suggests_quorum_device() -> None:
     state_space = StateSpace(build_world())
     for site in (("t1", "t2"), ("o1", "o2")):

@@ -19,6 +19,8 @@ from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.cluster.world import World
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 FENCED = """\
 node 1: node1
 node 2: node2
@@ -77,7 +79,6 @@ def search_exhaustively(search: TraceSearch, max_depth: int) -> Iterator[tuple[t
             yield path, worlds[path][0]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("text", "same"), [(TINY, []), (SPARES, ["b", "c"])])
 def test_search_matches_brute_force(text: str, same: list[str]) -> None:
     """Worlds that differ only by a swap of symmetric nodes count as equal."""

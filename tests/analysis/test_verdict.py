@@ -25,6 +25,8 @@ from hasim.cluster import World
 from hasim.importers import parse_config
 from hasim.importers.forecast_comparison import DifferenceReason, ForecastComparison, ForecastDifference
 
+pytestmark = pytest.mark.slow
+
 SAFE = """\
 pcs cluster setup demo a b c
 pcs stonith create power fence_apc ip=10.0.0.9 username=admin password=S3CRET pcmk_host_list="a b c"

@@ -8,6 +8,8 @@ import pytest
 import hasim
 from hasim.cib import Dialect
 
+pytestmark = pytest.mark.slow
+
 PACKAGE = Path(hasim.__file__).parent
 PROPERTIES = [name for name, member in vars(Dialect).items() if isinstance(member, property)]
 

@@ -11,6 +11,7 @@ from hasim.cib.score import INFINITY, add, format_score, parse_score
 scores = st.integers(-INFINITY, INFINITY) | st.sampled_from([-INFINITY, INFINITY])
 
 
+@pytest.mark.slow
 @given(scores, scores)
 def test_addition_is_commutative_and_bounded(left: int, right: int) -> None:
     assert add(left, right) == add(right, left)
@@ -22,6 +23,7 @@ def test_negative_infinity_absorbs_any_score(score: int) -> None:
     assert add(-INFINITY, score) == -INFINITY
 
 
+@pytest.mark.slow
 @given(st.integers(1 - INFINITY, INFINITY))
 def test_infinity_absorbs_any_score_except_negative_infinity(score: int) -> None:
     assert add(INFINITY, score) == INFINITY

@@ -47,6 +47,7 @@ def _compare_names(left: str, right: str) -> int:
     return (i < len(left)) - (j < len(right))
 
 
+@pytest.mark.slow
 @given(st.lists(st.text("aB-0129.z", min_size=1, max_size=6)))
 def test_natural_key_matches_reference_comparison(names: list[str]) -> None:
     assert sorted(names, key=natural_key) == sorted(names, key=cmp_to_key(_compare_names))

@@ -23,6 +23,7 @@ ELEMENTS = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(ELEMENTS)
 def test_write_and_parse_round_trip(element: Element) -> None:
     assert element == parse_xml(write_xml(element))

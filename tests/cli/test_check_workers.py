@@ -12,6 +12,8 @@ import pytest
 
 from hasim.cli import main
 
+pytestmark = pytest.mark.slow
+
 CLUSTER = "node a\nnode b\nprimitive app Dummy op monitor interval=10s\nproperty stonith-enabled=false\n"
 BUSY_PARENT = """\
 import time

@@ -129,6 +129,7 @@ def test_closed_pipe_exits_with_141(line: str, buffering: int, monkeypatch: pyte
         assert 141 == main(line.split())
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not os.path.exists("/dev/full"), reason="not applicable: there is no /dev/full")
 def test_c_locale_writes_utf8_and_full_disk_is_reported() -> None:
     environment = os.environ | {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}

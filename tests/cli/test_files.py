@@ -65,6 +65,7 @@ WRITERS: dict[str, Callable[[str], object]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("writer", WRITERS)
 def test_write_follows_symlinks_and_preserves_mode(writer: str) -> None:
     Path("link").symlink_to("target")
@@ -78,6 +79,7 @@ def test_write_follows_symlinks_and_preserves_mode(writer: str) -> None:
     assert 0o640 == stat.S_IMODE(Path("target").stat().st_mode)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("writer", WRITERS)
 def test_output_can_be_written_to_fifo(writer: str) -> None:
     WRITERS[writer]("file")
@@ -92,6 +94,7 @@ def test_output_can_be_written_to_fifo(writer: str) -> None:
     assert Path("pipe").is_fifo()
 
 
+@pytest.mark.slow
 def test_output_to_dev_stdout_has_no_extra_text(capfd: pytest.CaptureFixture[str]) -> None:
     assert 0 == main(["report", "s.jsonl", "-o", "/dev/stdout"])
     assert capfd.readouterr().out.rstrip().endswith("</html>")

@@ -41,6 +41,7 @@ def test_lab_opens_copy_of_first_lesson(opened: list[tuple[Path, str]], tmp_path
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["1", "01", "failover", "01-failover", "01-failover.ipynb"])
 def test_lesson_is_selected_by_number_or_name(opened: list[tuple[Path, str]], name: str) -> None:
     assert main(["lab", name, "--lang", "ja"]) == 0
@@ -53,12 +54,14 @@ def test_own_notebook_is_opened_in_its_folder(opened: list[tuple[Path, str]], tm
     assert opened == [(tmp_path, "fencing.ipynb")]
 
 
+@pytest.mark.slow
 def test_language_defaults_to_system_locale(opened: list[tuple[Path, str]], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LC_ALL", "ja_JP.UTF-8")
     assert main(["lab"]) == 0
     assert opened[0][1] == "ja/01-failover.ipynb"
 
 
+@pytest.mark.slow
 def test_existing_copy_is_not_overwritten(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     main(["lab"])
     edited = tmp_path / "mine" / "en" / "01-failover.ipynb"
@@ -155,6 +158,7 @@ def test_full_disk_changes_nothing_and_is_fatal_only_without_a_copy(
     assert list(copy.parent.iterdir()) == []
 
 
+@pytest.mark.slow
 def test_packaged_lessons_are_not_modified(opened: list[tuple[Path, str]]) -> None:
     before = {path: path.read_bytes() for path in notebooks.find_lessons_folder().rglob("*.ipynb")}
     main(["lab"])
@@ -179,6 +183,7 @@ def test_missing_notebook_is_reported(opened: list[tuple[Path, str]], capsys: py
     assert opened == []
 
 
+@pytest.mark.slow
 def test_cib_option_creates_import_notebook(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     cib = tmp_path / "shop.xml"
     cib.write_text("<cib><configuration/><status/></cib>")
@@ -198,6 +203,7 @@ SECRETS = (
 )
 
 
+@pytest.mark.slow
 def test_imported_copy_masks_secrets_and_keeps_mode(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     source = tmp_path / "shop.txt"
     source.write_text(SECRETS, encoding="utf-8")
@@ -213,6 +219,7 @@ def test_imported_copy_masks_secrets_and_keeps_mode(opened: list[tuple[Path, str
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
 
 
+@pytest.mark.slow
 def test_edited_import_copy_is_not_overwritten(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
     cib = tmp_path / "shop.xml"
     cib.write_text("<cib><configuration><resources/></configuration></cib>")
@@ -227,6 +234,7 @@ def test_edited_import_copy_is_not_overwritten(opened: list[tuple[Path, str]], t
     assert (folder / "en" / "own" / "shop-2.xml").read_text(encoding="utf-8") == cib.read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("text", "status"), [(None, 66), ("<html/>", 65)])
 def test_missing_or_invalid_cib_is_rejected(
     opened: list[tuple[Path, str]], tmp_path: Path, capsys: pytest.CaptureFixture[str], text: str | None, status: int

@@ -84,6 +84,7 @@ def test_internal_error_is_logged_with_its_traceback(
     assert "Traceback" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_terminal_shows_a_progress_bar(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -223,6 +224,7 @@ def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.Capture
     assert main(["grade"]) == 64
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no POSIX file modes")
 def test_output_files_inherit_input_permissions(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     cib, session = tmp_path / "cib.xml", tmp_path / "mine.jsonl"
@@ -261,6 +263,7 @@ def test_play_escapes_terminal_control_sequences(tmp_path: Path, capsys: pytest.
     assert "\x1b" not in done.out + done.err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [["why"], ["lab", "--cib"]])
 def test_folder_is_rejected_as_input(
     command: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]

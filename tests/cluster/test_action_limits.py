@@ -8,6 +8,8 @@ import pytest
 
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 SLOW = "".join(
     f"primitive d{number} ocf:pacemaker:Dummy params op_sleep=3 op start timeout=60\n" for number in range(8)
 )

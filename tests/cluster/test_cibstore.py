@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim.cib import Cib
 from hasim.cluster import Simulation, World, read_statuses
 from hasim.cluster.daemons.cibstore import PATH
@@ -51,6 +53,7 @@ def test_last_change_attributes_ignore_status_updates() -> None:
     assert before.stacks["node1"].cib != world.stacks["node1"].cib
 
 
+@pytest.mark.slow
 def test_saved_cib_survives_power_loss() -> None:
     world = after(tutorial(), commit("property batch-limit=10"))
     off = [fault(kind, node=node) for kind in ("power-off", "power-on") for node in ("node1", "node2")]
@@ -61,12 +64,14 @@ def test_saved_cib_survives_power_loss() -> None:
     assert read_statuses(world)["node2"].resources["vip"] == {"node1": "Started"}
 
 
+@pytest.mark.slow
 def test_node_without_cib_file_syncs_from_peer() -> None:
     world = after(tutorial(), restart("node2", meanwhile=PATH))
     assert read_statuses(world)["node2"].resources == read_statuses(world)["node1"].resources
     assert world.machines["node2"].files.read(PATH) == world.machines["node1"].files.read(PATH)
 
 
+@pytest.mark.slow
 def test_removing_all_cib_files_erases_configuration() -> None:
     def wipe(sim: Simulation) -> None:
         for node in sim.nodes:

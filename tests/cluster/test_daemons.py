@@ -10,6 +10,8 @@ from hasim.cluster import Simulation, World, find_running, read_statuses
 from hasim.cluster.daemons.pacemakerd import ROLES, daemon_name
 from tests.support.clusters import Intervention, after, fault, kill_daemon, tutorial, write
 
+pytestmark = pytest.mark.slow
+
 BOTH = {"node1": "online", "node2": "online"}
 
 

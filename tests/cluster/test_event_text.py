@@ -58,12 +58,14 @@ def test_every_record_kind_has_label() -> None:
     assert all(describe_kind(kind, "ja") and describe_kind(kind) == kind for kind in list_kinds())
 
 
+@pytest.mark.slow
 def test_failure_and_recovery_events_are_translated() -> None:
     session = create_eventful_session()
     assert_translated(session.records())
     assert len({record.kind for record in session.records()}) > 14
 
 
+@pytest.mark.slow
 def test_fencing_events_are_translated() -> None:
     world = after(servers(), commit(FENCED), fault("power-off", node="node2"))
     broken = after(world, fault("host-down", host="192.168.0.250"), fault("power-off", node="node1"))

@@ -50,6 +50,7 @@ def test_kill_is_detected_within_interval_and_recovered() -> None:
     assert get_failcounts(world) == {"httpd": {"node1": 1}}
 
 
+@pytest.mark.slow
 def test_third_failure_moves_group_and_sixth_stops_httpd() -> None:
     world = after(tutorial(), *[kill_httpd("node1")] * 3)
     assert get_locations(world) == {"vip": ["node2"], "httpd": ["node2"]}
@@ -87,6 +88,7 @@ def test_broken_config_makes_restart_time_out() -> None:
     assert "Resource agent did not complete within 20s" in [record.details.get("reason") for record in failed]
 
 
+@pytest.mark.slow
 def test_failure_expires_within_one_second_of_timeout() -> None:
     """With failure-timeout=60s, the fail count is cleared 60 to 61 s after the failure."""
     text = "primitive httpd ocf:heartbeat:apache params configfile=/etc/httpd/conf/httpd.conf \\\n"
@@ -101,6 +103,7 @@ def test_failure_expires_within_one_second_of_timeout() -> None:
     assert get_locations(world) == {"vip": ["node1"], "httpd": ["node1"]}
 
 
+@pytest.mark.slow
 def test_failures_expire_only_at_recheck_in_1_1() -> None:
     text = "rsc_defaults failure-timeout=60s"
     world = after(tutorial(Dialect.V1_1), commit(text), kill_httpd("node1"))
@@ -108,6 +111,7 @@ def test_failures_expire_only_at_recheck_in_1_1() -> None:
     assert get_failcounts(after(world, wait(1000), settled=False)) == {}
 
 
+@pytest.mark.slow
 def test_failure_is_not_detected_until_maintenance_ends() -> None:
     world = after(tutorial(), commit("property maintenance-mode=true"), kill_httpd("node1"), wait(30))
     assert get_locations(world) == {"vip": ["node1"], "httpd": []}
@@ -171,6 +175,7 @@ def test_killed_worker_is_not_counted_as_failure() -> None:
     assert get_failcounts(after(tutorial(), intervention)) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("delay_ms", range(0, 100, 20))
 def test_failure_during_monitor_is_detected_by_next_monitor(delay_ms: int) -> None:
     session = Session("tutorial")

@@ -15,6 +15,8 @@ from hasim.importers import parse_config
 from hasim.importers.import_notes import ASSUMPTION_KEYS, INCOMPLETE_KEYS
 from hasim.replay.scenarios.host_requirements import SBD_FENCE_AGENTS, SOFTWARE_FENCE_AGENTS
 
+pytestmark = pytest.mark.slow
+
 CLUSTER = "node 1: a\nnode 2: b\nprimitive app Dummy op monitor interval=10\nlocation home app 10: a\n"
 POWER = "primitive power stonith:fence_apc params ip=10.0.0.9\n"
 PING = "primitive ping stonith:fence_heuristics_ping params ping_targets=10.0.0.1\n"

@@ -55,6 +55,7 @@ def test_lost_node_is_fenced_before_recovery_and_rejoins() -> None:
     assert find_running(world) == {"d": ["node2"], "sw": ["node1"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("conf", "taken_over"), [(SWITCH, True), (BMCS, False)])
 def test_broken_machine_stays_off_and_recovery_depends_on_device(conf: str, taken_over: bool) -> None:
     broken = create_fenced_world(conf, fault("broken", node="node2"))
@@ -72,6 +73,7 @@ def test_node_is_unclean_until_fenced() -> None:
     assert find_running(world)["d"] == []
 
 
+@pytest.mark.slow
 def test_unreachable_device_blocks_recovery() -> None:
     """As on a real cluster, fencing is abandoned after ten failures."""
     world = create_fenced_world(SWITCH, SWITCH_OFF, POWER_OFF)
@@ -118,6 +120,7 @@ def test_each_device_type_fences_target(conf: str, devices: list[str]) -> None:
 LEVELS = BMCS + "primitive sw stonith:fence_apc_snmp params ip=192.168.0.250\n"
 
 
+@pytest.mark.slow
 def test_topology_levels_are_tried_in_order() -> None:
     conf = LEVELS + "fencing_topology node1: b1 sw node2: b2 sw\n"
     (operation,) = filter_records(create_fenced_world(conf, POWER_OFF), "fenced")
@@ -141,11 +144,13 @@ def test_topology_level_applies_to_targets_matching_pattern(pattern: str, device
     assert operation.details["devices"] == [device]
 
 
+@pytest.mark.slow
 def test_fencing_level_turns_all_devices_off_before_turning_any_on() -> None:
     (operation,) = filter_records(create_fenced_world(LEVELS + "fencing_topology node2: b2,sw\n", POWER_OFF), "fenced")
     assert operation.details["devices"] == ["b2", "sw", "b2", "sw"]
 
 
+@pytest.mark.slow
 def test_fence_race_never_runs_resource_twice() -> None:
     """Both nodes try to fence each other, and the delay on one device determines the winner."""
     conf = BMCS.replace("pcmk_host_list=node1", "pcmk_host_list=node1 pcmk_delay_base=10s")
@@ -191,6 +196,7 @@ def test_killed_controller_rejoins_before_fencing() -> None:
     assert find_running(world)["d"] == ["node2"]
 
 
+@pytest.mark.slow
 def test_failed_stop_fences_node_before_resource_moves() -> None:
     slow = (
         "primitive w ocf:pacemaker:Dummy params op_sleep=5 op start timeout=20s op monitor interval=30s timeout=20s "
@@ -213,6 +219,7 @@ def test_lost_dc_is_fenced_by_new_dc() -> None:
     assert read_statuses(world)["node2"].dc == "node2"
 
 
+@pytest.mark.slow
 def test_unseen_node_is_fenced_at_startup() -> None:
     """A node that boots alone fences its peer before starting any resource."""
     world = after(create_fenced_world(), fault("power-off", node="node2"), settled=True)
@@ -231,6 +238,7 @@ def test_reboot_action_off_leaves_node_off() -> None:
     assert find_running(world)["d"] == ["node1"]
 
 
+@pytest.mark.slow
 def test_slow_device_delays_recovery_or_times_out() -> None:
     quick, slow = (
         create_fenced_world(SWITCH, POWER_OFF),
@@ -243,6 +251,7 @@ def test_slow_device_delays_recovery_or_times_out() -> None:
     assert find_running(world)["d"] == []
 
 
+@pytest.mark.slow
 def test_fencer_crash_fails_pending_operations() -> None:
     sim = Simulation(create_fenced_world())
     POWER_OFF(sim)
@@ -255,6 +264,7 @@ def test_fencer_crash_fails_pending_operations() -> None:
     assert find_running(world)["d"] == ["node2"]
 
 
+@pytest.mark.slow
 def test_fencing_with_random_delay_is_deterministic() -> None:
     conf = SWITCH.replace("params", "params pcmk_delay_max=9s")
     one, other = (create_fenced_world(conf, POWER_OFF) for _ in range(2))
@@ -262,6 +272,7 @@ def test_fencing_with_random_delay_is_deterministic() -> None:
     assert one.stacks["node1"].cib == other.stacks["node1"].cib
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", list(Dialect))
 def test_fencing_works_in_every_dialect(dialect: Dialect) -> None:
     world = create_fenced_world(SWITCH, POWER_OFF, dialect=dialect)
@@ -274,6 +285,7 @@ def test_parse_host_map_returns_ports_by_node() -> None:
     assert parse_host_map("node1:1;node2:2,3") == {"node1": "1", "node2": "2,3"}
 
 
+@pytest.mark.slow
 def test_priority_fencing_delay_favors_higher_priority_node() -> None:
     """Fencing of the node with the higher-priority resource is delayed, so that node fences its peer first."""
     for node, loser in (("node1", "node2"), ("node2", "node1")):
@@ -286,6 +298,7 @@ def test_priority_fencing_delay_favors_higher_priority_node() -> None:
         assert targets[:1] == [loser]
 
 
+@pytest.mark.slow
 def test_action_limit_controls_concurrent_fencing() -> None:
     """Two of five nodes are lost at once."""
     nodes = [f"node{number}" for number in range(1, 6)]

@@ -23,6 +23,7 @@ def create_cluster(dialect: str = "2.1", policy: str = "stop") -> Session:
     return session
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("dialect", "reason", "decision"),
     [
@@ -71,6 +72,7 @@ def test_node_that_never_had_quorum_does_not_self_fence() -> None:
     assert not session.view("node1").quorate
 
 
+@pytest.mark.slow
 def test_remote_node_fencing_reason_is_logged() -> None:
     path = DATA / "remote-sessions" / "fenced-power.session.jsonl"
     head, *lines = map(json.loads, path.read_text("utf-8").splitlines())

@@ -15,6 +15,7 @@ def list_frozen(session: Session, node: str = "node1") -> list[str]:
     return [process.name for process in session.world.machines[node].processes.by_pid.values() if process.stopped]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("dialect", "command"),
     [
@@ -129,6 +130,7 @@ def test_frozen_web_server_counts_as_outage() -> None:
     assert session.downtime("httpd")["seconds"].tolist() == [5]
 
 
+@pytest.mark.slow
 def test_backlog_can_be_pickled() -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE("corosync") + "; pkill -9 httpd; sleep 20")
@@ -137,6 +139,7 @@ def test_backlog_can_be_pickled() -> None:
     assert pickle.loads(pickle.dumps(stack.backlog)) == stack.backlog
 
 
+@pytest.mark.slow
 def test_power_cycle_recovers_frozen_node() -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE("corosync"))

@@ -49,6 +49,7 @@ def test_refusal_names_the_package_of_the_fence_agent() -> None:
     assert "fence-agents-apc on every node" in result.stderr
 
 
+@pytest.mark.slow
 def test_only_a_node_with_the_agent_can_start_a_device_and_fence() -> None:
     session = build_enterprise_cluster().fork()
     session.run("node2", "dnf install -y fence-agents-apc")
@@ -110,6 +111,7 @@ def test_ignored_parameter_is_reported() -> None:
     assert "does not simulate the effect of use_ipv6 on httpd" in result.stderr
 
 
+@pytest.mark.slow
 def test_ignored_parameters_exist() -> None:
     for agent, names in load_toml("ignored_parameters").items():
         assert set(names) <= set(load_toml("agents")[agent]["parameters"]), agent
@@ -122,6 +124,7 @@ def test_unsimulated_directive_is_reported_with_the_page() -> None:
     assert "Redirect in Apache's configuration is not simulated" in session.run("node2", "curl -s localhost").stderr
 
 
+@pytest.mark.slow
 def test_start_of_a_missing_unit_is_not_executed() -> None:
     session = Session("tutorial")
     session.run("node1", "pcs resource create unit systemd:nosuch")
@@ -130,6 +133,7 @@ def test_start_of_a_missing_unit_is_not_executed() -> None:
     assert failure in session.run("node1", "crm_mon -1").stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [
@@ -147,6 +151,7 @@ def test_pacemaker_2_rejects_removed_options(command: str, dialect: str) -> None
     assert (session.run("node1", "cibadmin --query --scope configuration").stdout == before) == (dialect == "2.1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [
@@ -160,6 +165,7 @@ def test_imported_configuration_with_a_removed_option_stays_editable(text: str) 
     assert session.run(session.nodes[0], "crm_attribute --name batch-limit --update 3").exit == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "cause", ["node maintenance node1", "resource unmanage httpd", "property set maintenance-mode=true"]
 )

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim import Session
 from tests.support.client_outages import find_client_outages
+
+pytestmark = pytest.mark.slow
 
 
 def test_healthy_cluster_has_no_outage() -> None:

@@ -16,6 +16,8 @@ from hasim.tools.runtime.shell_runner import run_line
 from tests.support import generate_seeds
 from tests.support.clusters import Intervention, tutorial
 
+pytestmark = pytest.mark.slow
+
 COMMANDS = """\
 systemctl start pacemaker
 systemctl stop pacemaker
@@ -142,7 +144,6 @@ def test_invariants_hold_with_two_nodes(seed: int, dialect: Dialect) -> None:
     walk(seed, 40, tutorial(dialect))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", generate_seeds(2))
 def test_invariants_hold_with_four_nodes(seed: int) -> None:
     walk(seed, 40, tutorial(nodes=["node1", "node2", "node3", "node4"]))

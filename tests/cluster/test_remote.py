@@ -13,6 +13,8 @@ from hasim.i18n import LANGUAGES
 from hasim.importers import parse_config
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 REMOTE = """\
 property stonith-enabled=false no-quorum-policy=ignore
 primitive web1 ocf:pacemaker:remote params server=192.168.0.204 op monitor interval=10s timeout=15s

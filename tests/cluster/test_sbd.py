@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim import Session
 from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.engine import EventRecord
 from hasim.importers import parse_config
 from tests.support.commands import run_command
 from tests.support.sbd import create_sbd_cluster
+
+pytestmark = pytest.mark.slow
 
 DUMMY = "primitive d ocf:pacemaker:Dummy op monitor interval=10s"
 ON_3 = f"crm configure {DUMMY}; crm configure location l d 100: node3"

@@ -11,6 +11,8 @@ from hasim import Session
 from hasim.cib import Cib
 from hasim.replay.sandbox import Sandbox
 
+pytestmark = pytest.mark.slow
+
 FOLDER = "/var/lib/pacemaker/pengine"
 
 

@@ -100,6 +100,7 @@ def test_settings_table_includes_every_documented_name(scope: SettingScope) -> N
     assert {*DOCUMENTED[scope].split(), *METADATA[scope]} - known == set()
 
 
+@pytest.mark.slow
 @parametrize_rows(SettingSupport.RECORDED)
 def test_setting_appears_in_its_cited_recording(scope: SettingScope, setting: Setting) -> None:
     uses = [use for use in collect_uses(setting.recording) if use.scope is scope]
@@ -145,6 +146,7 @@ def test_warning_depends_on_name_and_value(name: str, value: str, is_warned: boo
     assert bool(find_unsimulated_settings(parse_config(build_cib(CLUSTER, name, value)).cib)) is is_warned
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "setting"),
     [
@@ -164,6 +166,7 @@ def test_unsupported_setting_warning_is_printed_once(command: str, setting: str)
     assert session.run("node1", "crm configure property batch-limit=5").stderr == ""
 
 
+@pytest.mark.slow
 def test_session_warns_about_initial_configuration(tmp_path: Path) -> None:
     text = "primitive app Dummy\nproperty stonith-enabled=false remove-after-stop=true"
     with pytest.warns(UserWarning, match="not simulated: remove-after-stop=true"):
@@ -176,6 +179,7 @@ def test_session_warns_about_initial_configuration(tmp_path: Path) -> None:
         Session("tutorial")
 
 
+@pytest.mark.slow
 def test_ignored_setting_is_reported_once_as_import_gap() -> None:
     typed = Session("tutorial")
     assert OutageSearch(typed).list_import_gaps() == []
@@ -187,6 +191,7 @@ def test_ignored_setting_is_reported_once_as_import_gap() -> None:
         assert "remove-after-stop=true" in gap
 
 
+@pytest.mark.slow
 def test_lessons_use_no_unsupported_settings() -> None:
     names = "|".join(setting.name for scope, setting in ROWS if setting.support in WARNED and scope is not OPERATION)
     paths = [*(ROOT / "notebooks" / "source").rglob("*.md"), *(ROOT / "hasim" / "course").rglob("*.py")]

@@ -1,6 +1,10 @@
 """Tests that settling waits for pending work and one run of each monitor, but not for the next recheck."""
 
+import pytest
+
 from hasim.session import Session
+
+pytestmark = pytest.mark.slow
 
 
 def test_settle_during_monitor_does_not_wait_for_ban_expiry() -> None:

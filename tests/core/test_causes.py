@@ -12,6 +12,8 @@ from hasim.core.scheduler import schedule
 from hasim.core.scores import sum_causes
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
 
+pytestmark = pytest.mark.slow
+
 
 @make_settings(150)
 @given(clusters())
@@ -24,14 +26,12 @@ def test_causes_sum_to_score_and_do_not_affect_decision(cib: Cib) -> None:
     assert plain.summary == explained.summary
 
 
-@pytest.mark.slow
 @make_settings(150)
 @given(clusters(ClusterFeatures(max_resources=2)))
 def test_causes_are_not_recorded_by_default(cib: Cib) -> None:
     assert not any(record.causes for record in schedule(cib, NOW).scores)
 
 
-@pytest.mark.slow
 def test_explain_overhead_is_bounded() -> None:
     """Scheduling with explanations makes fewer than three times as many function calls as scheduling without."""
     cibs: list[Cib] = []

@@ -103,6 +103,7 @@ def compare_with_session(random: Random, log: Callable[[str], None] = note) -> N
         assert cluster.running() == session.running(), (cluster.running(), session.running())
 
 
+@pytest.mark.slow
 @make_settings(40)
 @given(st.randoms(use_true_random=True))
 def test_cluster_and_session_reach_same_state(random: Random) -> None:
@@ -231,6 +232,7 @@ def test_cluster_without_power_shows_state_and_rejects_changes() -> None:
         cluster.standby("b")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("nodes", ["ab", "abc"])
 def test_session_resumes_with_node_powered_off(nodes: str) -> None:
     cluster = Cluster(list(nodes))
@@ -256,6 +258,7 @@ def test_explanation_and_table_name_what_stops_resource() -> None:
     assert re.search("Stopped: vip, web.*<td>b</td><td>no quorum</td><td></td><td>web: 1", cluster._repr_html_())
 
 
+@pytest.mark.slow
 def test_move_without_effect_says_why() -> None:
     cluster = make_example()
     cluster.standby("c")
@@ -302,6 +305,7 @@ def test_plot_kind_selects_plot(kind: str) -> None:
     assert plot(kind=kind).get_title() == getattr(plot, kind)().get_title() != ""
 
 
+@pytest.mark.slow
 def test_cluster_needs_only_standard_library() -> None:
     code = "from hasim.core.cluster import make_example; make_example().kill('web')"
     subprocess.run([sys.executable, "-S", "-c", code], cwd=Path(__file__).parents[2], check=True)

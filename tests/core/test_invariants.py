@@ -21,6 +21,8 @@ from tests.support import ROOT
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
 from tests.support.scheduler_oracle import run_simulated
 
+pytestmark = pytest.mark.slow
+
 HEALTHY = ClusterFeatures(failures=False, node_states=False, meta=False, options=False, fencing=False)
 """The generator features for a cluster without failures or manual intervention."""
 
@@ -46,7 +48,6 @@ def test_decision_is_repeatable_and_survives_serialization(cib: Cib) -> None:
     assert format_decision(schedule(Cib.parse(cib.text()), NOW)) == expected
 
 
-@pytest.mark.slow
 def test_decision_is_independent_of_hash_seed(tmp_path: Path) -> None:
     @make_settings(12)
     @given(clusters())
@@ -74,7 +75,6 @@ def test_decision_is_independent_of_hash_seed(tmp_path: Path) -> None:
     assert b"transition_graph" in output.pop()
 
 
-@pytest.mark.slow
 @make_settings(120)
 @given(clusters())
 def test_renaming_nodes_preserves_placement(cib: Cib) -> None:
@@ -94,7 +94,6 @@ def _rename_nodes(element: Element, names: dict[str, str]) -> Element:
     return element.with_attributes(changes).with_children(_rename_nodes(child, names) for child in element.children)
 
 
-@pytest.mark.slow
 @make_settings(120)
 @given(clusters(ClusterFeatures(options=False, meta=False)))
 def test_unrelated_resource_changes_no_scores(cib: Cib) -> None:
@@ -187,7 +186,6 @@ def test_clones_respect_instance_limits(cib: Cib) -> None:
                     assert here <= clone.clone_node_max, cib.text()
 
 
-@pytest.mark.slow
 @make_settings(120)
 @given(st.data())
 def test_executed_transition_leaves_no_actions(data: st.DataObject) -> None:

@@ -6,6 +6,8 @@ import pytest
 
 from hasim.course import grade_session, load_incident, load_task
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("name", "value"), [("exam/build", "ip"), ("exam/find", "peer"), ("no-failover", "banned")])
 def test_task_has_the_values_of_its_variant(name: str, value: str) -> None:

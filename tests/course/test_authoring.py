@@ -107,6 +107,7 @@ def test_demo_runs_board_action_with_its_tool() -> None:
     assert [row["run"].split()[0] for row in rows if "run" in row][1:] == ["pcs"]
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize(
     ("old", "new", "line", "cause"),

@@ -37,6 +37,7 @@ def evaluate(session: Session, lang: str = "en", **options: object) -> ExerciseR
     return build_task("test/up", table).evaluate(session, lang=lang)
 
 
+@pytest.mark.slow
 def test_fenced_cluster_passes_and_is_unchanged():
     session = build_fenced_cluster()
     world = session.world
@@ -45,6 +46,7 @@ def test_fenced_cluster_passes_and_is_unchanged():
     assert session.world is world
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(
     ("command", "observation"),
@@ -79,6 +81,7 @@ def test_hint_asks_for_a_cleanup_if_an_earlier_failure_blocks_a_node():
     assert "clean up" not in evaluate(run(build_fenced_cluster(), "crm resource ban web node2"), **FENCED).hint
 
 
+@pytest.mark.slow
 def test_trial_inputs_reproduce_the_outage():
     session = run(build_fenced_cluster(), f"{HOST_MAP} node1:1")
     for entry in evaluate(session, **FENCED).trial:
@@ -86,6 +89,7 @@ def test_trial_inputs_reproduce_the_outage():
     assert (session.view("node1").nodes["node2"], session.running()["httpd"]) == ("unclean", [])
 
 
+@pytest.mark.slow
 def test_check_simulates_each_fault_once(monkeypatch):
     events, inject = [], failover_trial.inject_disturbance
     monkeypatch.setattr(failover_trial, "inject_disturbance", lambda *args: events.append(args[1].key) or inject(*args))

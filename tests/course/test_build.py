@@ -16,6 +16,8 @@ from hasim.course.notebooks import find_lessons_folder, find_sources_folder
 from hasim.lab import demo
 from tests.support.lesson_kernel import open_kernel
 
+pytestmark = pytest.mark.slow
+
 Capture = pytest.CaptureFixture[str]
 SOURCE = Path("week-3.md")
 BILINGUAL = """\
@@ -95,7 +97,6 @@ def test_step_for_both_languages_and_tools_changes_one_handwritten_file() -> Non
         assert {"en": "Put node2", "ja": "スタンバイにして"}[edition.lang] in output
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("lang", "tools"), [("en", "crm"), ("ja", "pcs")])
 def test_template_builds_and_resumes_from_any_cell(lang: str, tools: str, capsys: Capture) -> None:
@@ -111,7 +112,6 @@ def test_template_builds_and_resumes_from_any_cell(lang: str, tools: str, capsys
             kernel.run_source(name, f"assert {kernel.cells[name]}.session.lang == {lang!r}")
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive(sample=0)
 @pytest.mark.parametrize("name", [lesson.name for lesson in GUIDED_NOTEBOOKS])
 def test_copy_of_a_lesson_builds(name: str) -> None:

@@ -7,6 +7,8 @@ import pytest
 from hasim.course import get_exercise, load_task
 from hasim.course.checks import AGENT
 
+pytestmark = pytest.mark.slow
+
 SCRIPT = get_exercise("agents/monitor").table["solution"]["text"]
 OPEN_DOOR = "firewall-cmd --permanent --add-port=1-65535/udp --add-port=1-65535/tcp; firewall-cmd --reload"
 IN_A_COMMENT = (
@@ -64,7 +66,6 @@ def test_replaced_resource_is_reported() -> None:
     assert attempt.check().hint.startswith("mail was deleted or given another agent.")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "script",
     [

@@ -219,6 +219,7 @@ def test_unwanted_constraint_is_described(condition: str, text: str) -> None:
     assert evaluate(build_session("own"), condition)[:2] == (False, text)
 
 
+@pytest.mark.slow
 def test_trial_within_a_trial_is_mentioned_once() -> None:
     finding = evaluate(build_session("web"), 'after = {inputs="true", can_be_fenced="node1"}')
     assert finding.text.count("on a copy") == 1

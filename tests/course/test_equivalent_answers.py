@@ -9,6 +9,8 @@ from hasim.course import load_task
 from hasim.course.conditions import is_met
 from hasim.views.animation import build_animation
 
+pytestmark = pytest.mark.slow
+
 COLOCATION = "crm configure colocation together {score}: {server} {address}"
 ORDER = "crm configure order in-turn {kind}: {address} {server} symmetrical={symmetrical}"
 

@@ -12,6 +12,8 @@ from hasim.course.variants import draw_option
 from hasim.session import Session, SessionError
 from tests.support.exercise_cases import Inputs, typed
 
+pytestmark = pytest.mark.slow
+
 NUMBERS = (7, 20260401)
 NAMES = [task.name for task in build_exam(PRACTICE_EXAM)]
 DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
@@ -41,7 +43,6 @@ def test_draw_option_returns_fixed_values_for_exam_numbers() -> None:
     assert [draw_option(range(100), number, "a word") for number in range(5)] == [48, 68, 15, 53, 23]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", NUMBERS)
 @pytest.mark.parametrize("name", NAMES)
 def test_each_exam_is_solvable(number: int, name: str) -> None:
@@ -108,7 +109,6 @@ def test_fake_fencing_and_service_changes_are_rejected() -> None:
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", range(2, 5))
 def test_generic_solutions_fail_fencing_and_maintenance_tasks(number: int) -> None:
     device = "crm configure primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc"

@@ -36,6 +36,7 @@ def test_solution_passes_and_initial_state_fails(task: Task) -> None:
     assert (True, "") == (verdict.done, verdict.hint)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
 def test_setup_is_hidden_from_history(exercise: Activity) -> None:
     session = exercise.setup.create_session()

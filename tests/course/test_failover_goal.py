@@ -8,6 +8,8 @@ from hasim import Session
 from hasim.course import ExerciseResult, get_exercise
 from hasim.course.registry import load_step
 
+pytestmark = pytest.mark.slow
+
 EXERCISE = "failover/bring-back"
 ROUTES = {
     "failover/cleanup": {

@@ -72,6 +72,7 @@ def play(story: str) -> tuple[Session, Session]:
     return before, simulate(before, *inputs, settle=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("story", "question", "answer", "expected"),
     [
@@ -117,6 +118,7 @@ def test_reason_addresses_the_chosen_answer(story: str, question: str, answer: s
     assert expected in explain_answer(asked, answer, *play(story), "en")
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("story", STORIES)
 def test_every_wrong_choice_has_a_short_reason(story: str) -> None:
@@ -148,6 +150,7 @@ def test_quiz_hint_starts_with_the_computed_reason() -> None:
     assert hint.startswith("node2 is ruled out: httpd reached its migration threshold on node2")
 
 
+@pytest.mark.slow
 def test_outage_that_has_not_ended_is_not_told_in_the_past_tense() -> None:
     before, question = Session("tutorial"), ClusterQuestion("downtime")
     after = simulate(before, KILL[0], {"wait": 1}, settle=False)
@@ -191,6 +194,7 @@ def test_node_that_one_member_cannot_reach_is_not_said_to_be_joining() -> None:
     assert "network partition" in reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("node", ["node1", "node2"])
 def test_role_and_fail_count_are_read_in_the_partition_of_the_node(node: str) -> None:
     after = simulate(play("split")[1], *run("pkill -9 httpd", node))
@@ -198,6 +202,7 @@ def test_role_and_fail_count_are_read_in_the_partition_of_the_node(node: str) ->
     assert ClusterQuestion("fail_count", "httpd", node).solve(after) == "1"
 
 
+@pytest.mark.slow
 def test_role_is_the_actual_one_on_a_node_without_pacemaker() -> None:
     after = simulate(play("maintenance")[0], *run("systemctl stop pacemaker"))
     assert ClusterQuestion("role", "httpd", "node1").solve(after) == "Started"
@@ -205,6 +210,7 @@ def test_role_is_the_actual_one_on_a_node_without_pacemaker() -> None:
     assert ClusterQuestion("role", "httpd", "node1").solve(after) == "Stopped"
 
 
+@pytest.mark.slow
 def test_stopped_resource_is_not_said_to_need_a_stop() -> None:
     before = simulate(start_session("fenced 2.1"), SETTLE, *run("stonith_admin --fence node1", "node3"))
     after = simulate(before, {"fault": "unplug", "node": "node2"})
@@ -212,6 +218,7 @@ def test_stopped_resource_is_not_said_to_need_a_stop() -> None:
     assert "needs to stop" not in explain_answer(ClusterQuestion("downtime", "spread"), "0", before, after, "en")
 
 
+@pytest.mark.slow
 def test_resource_that_has_never_started_is_down() -> None:
     before, _ = play("maintenance")
     after = simulate(before, *run(f"crm configure primitive extra {DUMMY}"))

@@ -14,6 +14,8 @@ from hasim.course.survey import Aspect, Survey
 from hasim.i18n import has_message, translate
 from hasim.replay.sandbox import simulate
 
+pytestmark = pytest.mark.slow
+
 ANSWERS = tomllib.loads(Path(__file__).with_name("answers.toml").read_text(encoding="utf-8"))
 RESET_SCRIPT = [
     "@all dnf install -y httpd; systemctl disable httpd; systemctl disable --now nginx",
@@ -88,7 +90,6 @@ def test_harm_is_not_reported_while_the_cause_remains() -> None:
     assert len(result.goals) == len(attempt.exercise.goals)
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("name", list_incident_ids())
 def test_resetting_everything_is_not_a_repair(name: str) -> None:
@@ -97,7 +98,6 @@ def test_resetting_everything_is_not_a_repair(name: str) -> None:
     assert bool(attempt.exercise.evaluate(session)) == (name in SOLVED_BY_RESET)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "key"),
     [("crm resource start {disabled}", "disabled"), ("crm configure delete {licensed}-license", "banned")],

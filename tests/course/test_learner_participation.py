@@ -57,6 +57,7 @@ def test_listed_lessons_are_core_lessons() -> None:
     assert {lesson.name for lesson in LESSONS if lesson.is_core} >= LESSONS_WITH_STEPS
 
 
+@pytest.mark.slow
 def test_waits_and_read_only_commands_are_not_changes() -> None:
     commands = {
         "status": "crm_mon -1",
@@ -78,6 +79,7 @@ def test_lesson_has_enough_steps(lesson: str, tools: str) -> None:
     assert sum(map(is_step, read_recording(lesson, tools))) >= MIN_STEP_COUNT
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @EACH_EDITION
 @EACH_LESSON

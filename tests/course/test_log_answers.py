@@ -23,6 +23,7 @@ def open_incident() -> tuple[TaskAttempt, Session]:
     return attempt, simulate(attempt.session, {"at": attempt.values["peer"], "run": "systemctl disable httpd"})
 
 
+@pytest.mark.slow
 def test_repair_alone_does_not_pass() -> None:
     attempt, repaired = open_incident()
     result = attempt.exercise.evaluate(repaired)
@@ -68,6 +69,7 @@ def test_post_mortem_requires_a_question() -> None:
         compile_activity("test/late", TABLE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("match", "error"), [("Result of monitor.*not running", "crm_mon also shows"), ("nosuch", "no line of the")]
 )

@@ -6,6 +6,8 @@ from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.registry import load_step
 
+pytestmark = pytest.mark.slow
+
 SAVE = "cibadmin -Q > a.xml"
 CHANGE = "crm resource param httpd set statusurl http://192.168.0.203/server-status"
 PREFER = "crm configure location near web 150: node2"

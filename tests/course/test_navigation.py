@@ -37,6 +37,7 @@ def solve(*topics: str) -> list[PracticeAttempt]:
     return [PracticeAttempt(name, date(2026, 1, 1), True) for name in names]
 
 
+@pytest.mark.slow
 @EDITIONS
 def test_index_lists_all_notebooks_and_links_are_valid(edition: str) -> None:
     names = {path.stem for path in (NOTEBOOKS / edition).glob("*.ipynb")}
@@ -143,6 +144,7 @@ def test_progress_shows_predictions_and_recommends_the_latest_unfinished_lesson(
     assert LINK.findall(text) == ["01-failover", "04-resources-and-groups", "07-quorum", "04-resources-and-groups"]
 
 
+@pytest.mark.slow
 def test_progress_counts_only_solved_exercises(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

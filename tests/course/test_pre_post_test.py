@@ -7,6 +7,7 @@ from hasim.course.selections import AFTER, BEFORE, build_test
 PAIRS = list(zip(build_test(BEFORE), build_test(AFTER), strict=True))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pair", PAIRS, ids=lambda pair: pair[0].name)
 def test_answers_differ_between_phases(pair: tuple) -> None:  # type: ignore[type-arg]
     before, after = (quiz.solve() for quiz in pair)

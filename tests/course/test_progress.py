@@ -28,6 +28,8 @@ from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import Step, run_step
 from tests.support.cib_strategies import make_settings
 
+pytestmark = pytest.mark.slow
+
 HEADER = {"hasim": 1, "scenario": "tutorial"}
 THRESHOLD = 3
 HARMLESS, NO_FAILOVER = "property batch-limit=5", "rsc_defaults migration-threshold=9"

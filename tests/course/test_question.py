@@ -51,6 +51,7 @@ def observe(before: Session, change: Callable[[Session], object]) -> Callable[..
     return ask
 
 
+@pytest.mark.slow
 def test_questions_are_answered_after_partition() -> None:
     ask = observe(create_cluster(DB), lambda session: session.fault("unplug", node="node1"))
     assert ask("quorum") == ("node2 and node3", "node2 and node3 have quorum")
@@ -59,6 +60,7 @@ def test_questions_are_answered_after_partition() -> None:
     assert ask("restarted") == ("db", "db was stopped or restarted")
 
 
+@pytest.mark.slow
 def test_large_cluster_choices_are_node_counts() -> None:
     ask = observe(create_cluster(DB, 5), lambda session: session.power("node5", False))
     assert ask("quorum")[0] == ask("online", "", "node1")[0] == "4 nodes"
@@ -93,6 +95,7 @@ def test_score_questions_return_node_and_range(scores: tuple[object, object], hi
     assert (ask("highest_score", "db")[0], ask("score", "db", "node1")[0]) == (highest, on_node1)
 
 
+@pytest.mark.slow
 def test_promotion_is_not_reported_as_restart() -> None:
     session = create_cluster(PROMOTABLE + "location first db-clone role=Promoted 100: node1", 2)
     command = "crm configure location second db-clone role=Promoted 500: node2"
@@ -102,6 +105,7 @@ def test_promotion_is_not_reported_as_restart() -> None:
     assert ask("restarted")[0] == "none"
 
 
+@pytest.mark.slow
 def test_downtime_answer_includes_seconds() -> None:
     session = Session("tutorial")
     session.kill("httpd")

@@ -172,6 +172,7 @@ def test_incident_rejects_sabotages(name: str) -> None:
                 assert not incident.exercise.evaluate(session).done, label
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("name", "command", "is_accepted"),

@@ -69,6 +69,7 @@ def test_invalid_table_is_explained(form: str, changes: str, message: str) -> No
         compile_table(form, changes)
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=6)
 @pytest.mark.parametrize(
     ("form", "changes", "message"),
@@ -124,6 +125,7 @@ def test_texts_and_commands_follow_the_language_and_the_tool() -> None:
     assert [entry["run"] for entry in task.list_solution("pcs")[::2]] == ["ls", "pcs"]
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("kind", "name", "text"), EXAMPLES, ids=[example[1] for example in EXAMPLES])
 def test_example_in_the_reference_works(kind: str, name: str, text: str) -> None:

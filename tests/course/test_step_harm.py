@@ -15,6 +15,8 @@ from hasim.course.step_harm import StepBaseline
 from hasim.i18n import has_message, translate
 from hasim.replay.sandbox import simulate
 
+pytestmark = pytest.mark.slow
+
 ANSWERS = tomllib.loads(Path(__file__).with_name("step_answers.toml").read_text(encoding="utf-8"))
 
 LOCAL_ONLY = "<Directory /var/www/html>\nRequire local\n</Directory>"

@@ -15,6 +15,8 @@ from tests.support.input_strategies import start_session
 from tests.support.verdict_evidence import VerdictEvidence
 from tests.views.animation.test_claims import WORLDS, choose_inputs
 
+pytestmark = pytest.mark.slow
+
 RANDOM_SESSIONS, CELLS_PER_SESSION = 50, 7
 
 

@@ -39,12 +39,14 @@ def test_undetected_reboot_is_not_called_powered_off() -> None:
     assert "node1 is rebooting" in describe(session, "vip")
 
 
+@pytest.mark.slow
 def test_resource_on_a_dead_node_does_not_need_to_stop() -> None:
     off = [{"fault": "power-off", "node": node} for node in ("node2", "node3")]
     session = play("fenced 2.1", *off, {"wait": 12})
     assert describe(session, "two").startswith("The cluster still counts two as active on node3")
 
 
+@pytest.mark.slow
 def test_ping_in_another_partition_is_not_called_stopped() -> None:
     cut, down = {"fault": "cut", "between": ["node1", "node2"]}, {"fault": "host-down", "host": "192.168.0.1"}
     session = play("tutorial 1.1", cut, SETTLE, down, SETTLE)
@@ -53,17 +55,20 @@ def test_ping_in_another_partition_is_not_called_stopped() -> None:
     assert "has no value of default_ping_set" in describe(session, "vip")
 
 
+@pytest.mark.slow
 def test_lost_instance_is_only_reported_as_active() -> None:
     maintenance = {"at": "node1", "run": "crm configure property maintenance-mode=true"}
     session = play("rich 2.1", maintenance, SETTLE, {"fault": "power-off", "node": "node3"})
     assert describe(session, "state").startswith("The cluster reports state as active on node2 and node3")
 
 
+@pytest.mark.slow
 def test_resource_that_is_being_probed_is_not_said_to_start() -> None:
     session = play("four 2.1", {"at": "node3", "run": "crm resource refresh"}, {"wait": 1})
     assert session.why("ping").situation == "starts.unconfirmed"
 
 
+@pytest.mark.slow
 def test_disabled_fencing_is_not_blamed_if_the_partition_could_not_fence() -> None:
     unplug = [{"fault": "unplug", "node": node} for node in ("node1", "node2")]
     session = play("rich 2.1", *unplug, SETTLE, {"at": "node1", "run": "systemctl start httpd"})
@@ -81,6 +86,7 @@ def test_clone_without_quorum_is_not_said_to_have_all_of_its_instances() -> None
     assert "limit" not in session.why("spread").cause_keys
 
 
+@pytest.mark.slow
 def test_running_instance_is_not_said_to_wait_for_fencing() -> None:
     session = play("fenced 2.1", {"fault": "power-off", "node": "node1"})
     while session.why("state").situation != "waiting":
@@ -95,6 +101,7 @@ def test_clone_does_not_move_to_a_node_on_which_it_stays() -> None:
     assert describe(session, "state").startswith("state will move from node3 to node2:")
 
 
+@pytest.mark.slow
 def test_instance_on_a_node_that_cannot_be_fenced_is_not_said_to_stop() -> None:
     freeze = {"at": "node1", "run": "crm configure property no-quorum-policy=freeze"}
     off: list[dict[str, object]] = [{"fault": "power-off", "node": node} for node in ("node2", "node3")]

@@ -9,6 +9,8 @@ from hasim.explain.live_cluster import explain_subject
 from hasim.explain.remedies import find_remedies
 from tests.explain.test_common_mistakes import APACHE, APP, DB, STATUS_CONF, UNIT, build, run
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(

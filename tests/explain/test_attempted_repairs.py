@@ -6,6 +6,8 @@ import pytest
 
 from hasim import Session
 
+pytestmark = pytest.mark.slow
+
 NO_FENCING = "property stonith-enabled=false\n"
 PDU = 'primitive pdu stonith:fence_apc params ip={ip} username=apc password=apc pcmk_host_map="{hosts}"\n'
 CLONE = "primitive app ocf:pacemaker:Dummy\nclone apps app\n"

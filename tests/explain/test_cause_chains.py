@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim import Session
+
+pytestmark = pytest.mark.slow
 
 APP = "primitive app ocf:pacemaker:Dummy\nlocation home app 100: node1\nlocation spare app 50: node2\n"
 

@@ -9,6 +9,8 @@ from hasim.course import load_task
 from hasim.explain.remedies.changes import assess_risk, remove_constraint
 from hasim.importers.cib_explainer import CibExplainer
 
+pytestmark = pytest.mark.slow
+
 NO_FENCING = "property stonith-enabled=false\n"
 VIP = "primitive {} IPaddr2 params ip=192.168.0.210 cidr_netmask=24 op monitor interval=10s\n"
 STATEFUL = "primitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true {}\n"

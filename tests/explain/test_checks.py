@@ -76,11 +76,13 @@ def start_cluster(text: str) -> Session:
     return session
 
 
+@pytest.mark.slow
 def test_deciding_mistake_comes_first() -> None:
     session = start_cluster(BASE.replace("enabled", "enabld") + APP)
     assert session.why("app").cause.startswith("stonith-enabld=false is ignored")
 
 
+@pytest.mark.slow
 def test_irrelevant_mistake_follows_the_cause() -> None:
     session = start_cluster(BASE + APP + "rsc_defaults target-role=Stopped migration-treshold=1")
     first, second, *_ = str(session.why("app")).splitlines()
@@ -114,6 +116,7 @@ def test_unmonitored_apache_stays_down_after_its_failure(monkeypatch: pytest.Mon
     assert inject_disturbance(world, event, find_services(world)) is None
 
 
+@pytest.mark.slow
 def test_address_without_its_server_is_down() -> None:
     world = start_cluster(BASE + VIP + WEB + "clone webs web\nrsc_defaults migration-threshold=1").world
     result = inject_disturbance(world, Disturbance("fails", "a", "web"), find_services(world))

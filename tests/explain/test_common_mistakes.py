@@ -31,6 +31,7 @@ def run(session: Session, line: str, *nodes: str) -> None:
     session.settle()
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(
     ("text", "line", "cause"),

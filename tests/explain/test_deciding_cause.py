@@ -6,6 +6,8 @@ import pytest
 
 from hasim import Session
 
+pytestmark = pytest.mark.slow
+
 CLUSTER = "".join(f"node {n}: n{n}\n" for n in range(1, 5)) + "property stonith-enabled=false\n"
 CHAIN = "".join(f"primitive {name} Dummy\n" for name in "abcd") + "group g a b c\ncolocation d-with-g inf: d g\n"
 

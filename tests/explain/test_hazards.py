@@ -6,6 +6,8 @@ from hasim import Session
 from hasim.course.harm import Baseline
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 DEVICE = "switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc pcmk_host_map='node1:1;node2:2'"
 
 

@@ -11,6 +11,8 @@ from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance
 from hasim.cluster.status.service_availability import find_services
 
+pytestmark = pytest.mark.slow
+
 CONF = "/etc/corosync/corosync.conf"
 NODES = "node 1: a\nnode 2: b\n"
 BASE = NODES + "property stonith-enabled=false\n"

@@ -1,6 +1,10 @@
 """Tests for explanations of why a resource was started on its current node."""
 
+import pytest
+
 from hasim.session import Session
+
+pytestmark = pytest.mark.slow
 
 
 def test_explanation_uses_decision_of_quorate_partition() -> None:

@@ -6,6 +6,8 @@ import pytest
 
 from hasim import Session
 
+pytestmark = pytest.mark.slow
+
 APP = "pcs resource create app ocf:pacemaker:Dummy"
 PING = "pcs resource create p ocf:pacemaker:ping host_list=192.168.0.1 clone"
 DB = "pcs resource create db ocf:pacemaker:Stateful promotable"

@@ -8,6 +8,8 @@ from hasim import Session
 from hasim.cli import main
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 BASE = "property stonith-enabled=false\nprimitive app Dummy\n"
 
 

@@ -6,6 +6,8 @@ import pytest
 
 from hasim import Session
 
+pytestmark = pytest.mark.slow
+
 APP = "primitive app ocf:pacemaker:Dummy op monitor interval=10s\nlocation home app 100: node1\n"
 UNFENCED = APP + "property stonith-enabled=false\n"
 PDU = 'primitive pdu stonith:fence_apc params ip=192.168.0.250 username=apc password=apc pcmk_host_map="{}"\n'

@@ -21,6 +21,7 @@ def build(configure: str) -> Session:
     return Session("two-servers", configure=configure)
 
 
+@pytest.mark.slow
 def test_invalid_parameter_is_not_called_a_wrong_login() -> None:
     cause = build(PDU.format(OUTLETS, "delay=5s")).diagnose()[0].cause
     assert "--delay is not a valid time" in cause
@@ -33,6 +34,7 @@ def test_swapped_names_are_not_called_the_same_port() -> None:
     assert "the same address or port" not in text
 
 
+@pytest.mark.slow
 def test_missing_state_directory_is_named_and_created() -> None:
     session = build(NO_FENCING + APP.format("params state=/srv/app/state"))
     first = session.diagnose()[0]

@@ -111,6 +111,7 @@ PROBLEMS = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("problem", PROBLEMS, ids=lambda problem: problem.name)
 def test_cause_and_remedy_come_first(problem: ProblemCase) -> None:
     session = problem.session()
@@ -121,6 +122,7 @@ def test_cause_and_remedy_come_first(problem: ProblemCase) -> None:
     assert not problem.remedy or problem.remedy in str(explanation.remedies[0])
 
 
+@pytest.mark.slow
 def test_unsafe_remedy_is_omitted_if_safe_one_exists() -> None:
     configure = f"primitive db Dummy meta target-role=Stopped\nprimitive app Dummy\norder o db app\n{NO_FENCING}"
     session = ProblemCase("", configure, "", "").session()
@@ -129,6 +131,7 @@ def test_unsafe_remedy_is_omitted_if_safe_one_exists() -> None:
     assert not any("remove the constraint" in text for text in offered)
 
 
+@pytest.mark.slow
 def test_why_explains_state_at_earlier_time() -> None:
     session = Session("tutorial")
     session.run("node1", "crm node standby node1")
@@ -156,6 +159,7 @@ def test_why_raises_for_unknown_name() -> None:
         session.why("nobody")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_diagnose_lists_all_problems(lang: str) -> None:
     session = Session("tutorial", lang=lang)

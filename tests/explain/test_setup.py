@@ -7,6 +7,8 @@ import pytest
 from hasim import Session
 from hasim.core.errors import SessionError
 
+pytestmark = pytest.mark.slow
+
 CONF = "/etc/corosync/corosync.conf"
 RESTART = "systemctl stop pacemaker corosync; systemctl start pacemaker"
 

@@ -12,6 +12,7 @@ from hasim.i18n.display import measure_width
 from hasim.lab.panels.explanation import render_answer
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "expected"),
     [

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from hasim import Session
 from hasim.cluster.status.cluster_status import unpack_cached
 from tests.explain.cib_builders import NOW, build_cluster, build_primitive
+
+pytestmark = pytest.mark.slow
 
 EVENING = "location l d rule -inf: date spec hours=18-20"
 

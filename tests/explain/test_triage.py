@@ -27,6 +27,7 @@ def list_refused(session: Session) -> list[str]:
     return [finding.subject for finding in session.diagnose() if finding.situation == "refused"]
 
 
+@pytest.mark.slow
 def test_client_comes_before_refusals_and_other_problems() -> None:
     session = play(CREATE, "pcs resource disable app", "pcs resource disable httpd", "pcs resource enable appp")
     outage, refusal, other = session.diagnose()
@@ -38,6 +39,7 @@ def test_client_comes_before_refusals_and_other_problems() -> None:
     assert "失敗" in session.diagnose(lang="ja")[1].cause
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("value", "is_reported"), [("old", True), ("new", False)])
 def test_edit_that_preceded_its_resource_is_reported_until_it_applies(value: str, is_reported: bool) -> None:
     edit = "crm resource param app set fake new"
@@ -45,6 +47,7 @@ def test_edit_that_preceded_its_resource_is_reported_until_it_applies(value: str
     assert list_refused(session) == [edit] * is_reported
 
 
+@pytest.mark.slow
 def test_failure_is_not_hidden_by_another_member_of_the_group() -> None:
     session = play("pcs resource update httpd configfile=/ec/httpd.conf", "pcs resource disable vip")
     assert "/ec/httpd.conf" in "".join(map(str, session.diagnose()))
@@ -55,6 +58,7 @@ def test_error_page_is_reported_although_the_monitor_succeeds() -> None:
     assert finding.cause.startswith("Clients get an error page")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -71,6 +75,7 @@ def test_refused_change_is_reported(line: str) -> None:
     assert list_refused(play(line, "pcs resource meta httpd failure-timeout=60s")) == [line]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -88,12 +93,14 @@ def test_harmless_failure_is_not_reported(lines: tuple[str, ...]) -> None:
     assert play(*lines).diagnose() == []
 
 
+@pytest.mark.slow
 def test_risky_command_and_password_are_not_repeated() -> None:
     session = play("pcs resource delete httd", "pcs stonith create s fence_acp ip=10.0.0.9 username=u password=hunter2")
     assert [finding.remedies for finding in session.diagnose()] == [(), ()]
     assert "hunter2" not in "".join(map(str, session.diagnose()))
 
 
+@pytest.mark.slow
 def test_disabling_a_safeguard_comes_with_a_warning() -> None:
     session = play("crm configure property no-quorum-policy=stop", "pcs proprety set no-quorum-policy=ignore")
     assert session.diagnose()[0].remedies[0].risk == "data"
@@ -101,6 +108,7 @@ def test_disabling_a_safeguard_comes_with_a_warning() -> None:
     assert option.remedies[0].risk == "data"
 
 
+@pytest.mark.slow
 def test_correction_does_not_overwrite_the_correct_option() -> None:
     (finding,) = play("crm_attribute -n stoith-enabled -v true").diagnose()
     assert str(finding.remedies[0]).endswith("check stonith-enabled, which is already set to a different value")
@@ -119,6 +127,7 @@ def test_step_that_one_node_lacks_is_named() -> None:
     assert "`dnf install -y pcs` ran on node1 but not on node2." in "".join(map(str, session.diagnose()))
 
 
+@pytest.mark.slow
 def test_failure_is_reported_until_it_is_cleaned_up() -> None:
     session = play("pkill -9 httpd")
     (finding,) = session.diagnose()
@@ -128,6 +137,7 @@ def test_failure_is_reported_until_it_is_cleaned_up() -> None:
     assert play("pkill -9 httpd", "pcs resource cleanup httpd").diagnose() == []
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("tools", EDITIONS)
 @pytest.mark.parametrize("name", [lesson.name for lesson in find_lessons("core")])
@@ -140,6 +150,7 @@ def test_lessons_raise_no_false_alarm(name: str, tools: str) -> None:
                 assert finding.situation not in ("refused", "outage.unknown"), finding.cause
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [4, pytest.param(100, marks=pytest.mark.exhaustive)])
 def test_diagnosis_names_slips(count: int) -> None:
     outcomes: Counter[str] = Counter()
@@ -152,6 +163,7 @@ def test_diagnosis_names_slips(count: int) -> None:
     assert outcomes["named"] >= int(0.9 * count), outcomes
 
 
+@pytest.mark.slow
 def test_a_corrected_corosync_conf_is_not_blamed_before_the_restart() -> None:
     session = Session("two-servers")
     restart = "systemctl restart corosync pacemaker"
@@ -167,6 +179,7 @@ def test_a_corrected_corosync_conf_is_not_blamed_before_the_restart() -> None:
     assert "does not list" not in causes
 
 
+@pytest.mark.slow
 def test_a_command_on_a_missing_copy_of_the_cib_names_the_omitted_step() -> None:
     session = Session("tutorial")
     session.run("node1", "CIB_file=copy.xml crm configure property maintenance-mode=true")
@@ -190,29 +203,34 @@ def test_a_misspelled_metapackage_fails_the_installation() -> None:
     assert "fence-aggents-all" in session.diagnose()[0].cause
 
 
+@pytest.mark.slow
 def test_a_command_that_was_refused_before_the_outage_comes_first() -> None:
     refusal, outage = play("pcs resource meta htpd migration-threshold=2", "pcs resource disable httpd").diagnose()
     assert refusal.situation == "refused"
     assert outage.symptom
 
 
+@pytest.mark.slow
 def test_a_misspelled_option_comes_before_a_requested_state() -> None:
     mistake, standby = play("crm node standby node2", "crm_attribute -n no-qourum-policy -v stop").diagnose()
     assert (mistake.situation, standby.subject) == ("ignored-option", "node2")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "text"), [("p", "Did you mean ip?"), ("host", "no parameter host")])
 def test_an_unknown_parameter_is_reported(name: str, text: str) -> None:
     (finding,) = play(f"crm_resource -r vip --set-parameter {name} --parameter-value 192.168.0.204").diagnose()
     assert text in finding.cause
 
 
+@pytest.mark.slow
 def test_a_dead_unmanaged_resource_is_not_called_active() -> None:
     session = play("crm configure property maintenance-mode=true", "pkill -9 httpd")
     assert "httpd is down on node1 and is not restarted because it is unmanaged" in session.diagnose()[0].cause
     assert "停止していますが" in session.why("httpd", lang="ja").cause
 
 
+@pytest.mark.slow
 def test_a_requested_state_does_not_hide_a_failure() -> None:
     assert "failed earlier" in play("pkill -9 httpd", "crm resource unmanage httpd").diagnose()[0].cause
     session = play("pcs resource update httpd configfile=/ec/httpd.conf", "pcs resource disable vip")
@@ -220,11 +238,13 @@ def test_a_requested_state_does_not_hide_a_failure() -> None:
     assert "vip is disabled" in session.diagnose()[0].cause
 
 
+@pytest.mark.slow
 def test_a_copy_that_was_started_by_hand_is_reported() -> None:
     (finding,) = play("node2# httpd -k start").diagnose()
     assert "actually running on node1 and node2" in finding.cause
 
 
+@pytest.mark.slow
 def test_a_failed_kill_is_reported_until_another_succeeds() -> None:
     line = "kill -9 $(pdiof pacemaker-schedulerd)"
     assert list_refused(play(line)) == [line]
@@ -232,6 +252,7 @@ def test_a_failed_kill_is_reported_until_another_succeeds() -> None:
     assert list_refused(play("pcs cluster stop", "kill -9 $(pidof pacemaker-schedulerd)")) == []
 
 
+@pytest.mark.slow
 def test_a_missing_ssh_key_is_named() -> None:
     assert "with ssh-keygen" in play("ssh-copy-id -i /root/.ssh/fence_key root@node2").diagnose()[0].cause
 
@@ -243,6 +264,7 @@ def test_a_wrong_address_in_the_hosts_file_is_named() -> None:
     assert str(finding.remedies[0]) == "change the address of node2 to 192.168.0.202 in /etc/hosts on node1"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("repair", ["commands", "pcs"])
 def test_a_server_that_the_group_lacks_is_added_to_it(repair: str) -> None:
     session = Session("two-servers", configure="property stonith-enabled=false")
@@ -258,6 +280,7 @@ def test_a_server_that_the_group_lacks_is_added_to_it(repair: str) -> None:
     assert session.diagnose() == []
 
 
+@pytest.mark.slow
 def test_a_refused_command_that_would_end_the_outage_explains_it() -> None:
     refusal, outage = play("pcs resource disable httpd", "pcs resource enable htpd").diagnose()
     assert refusal.cause.startswith("Clients cannot open")
@@ -265,11 +288,13 @@ def test_a_refused_command_that_would_end_the_outage_explains_it() -> None:
     assert outage.cause.startswith("httpd is not running")
 
 
+@pytest.mark.slow
 def test_a_lack_of_quorum_is_named_although_a_ping_rule_blocks_as_well() -> None:
     session = play("pcs property set no-quorum-policy=stop", "pcs cluster stop --all", "node2# pcs cluster start")
     assert "no quorum" in session.diagnose()[0].cause
 
 
+@pytest.mark.slow
 def test_a_standby_is_named_although_fencing_blocks_the_failover() -> None:
     device = "pcs stonith create s fence_apc ip=192.168.0.9 username=u password=p pcmk_host_map='node1:1;node2:2'"
     session = play("crm node standby node2", device, "pcs property set stonith-enabled=true")
@@ -278,12 +303,14 @@ def test_a_standby_is_named_although_fencing_blocks_the_failover() -> None:
     assert "vip cannot move to node2: node2 is in standby" in session.diagnose()[0].cause
 
 
+@pytest.mark.slow
 def test_an_unclean_node_whose_services_never_started_is_started_first() -> None:
     session = play("pcs property set stonith-enabled=true", "pcs cluster stop --all", "pcs cluster start")
     assert "its cluster services are not running" in session.why("node2").cause
     assert str(session.why("node2").remedies[0]) == "start the cluster services on node2"
 
 
+@pytest.mark.slow
 def test_a_failed_start_of_corosync_names_the_missing_key() -> None:
     edit = "sed -i 's/^totem {/&\\n crypto_hash: sha256/; /crypto_hash: none/d' /etc/corosync/corosync.conf"
     session = play(edit, "rm -f /etc/corosync/authkey", "systemctl restart corosync pacemaker")
@@ -292,6 +319,7 @@ def test_a_failed_start_of_corosync_names_the_missing_key() -> None:
     assert "only if no node has it" in str(refusal.remedies[0])
 
 
+@pytest.mark.slow
 def test_joining_a_group_is_not_blamed_on_stickiness() -> None:
     session = Session("two-servers", configure="property stonith-enabled=false")
     for line in ("primitive a Dummy", "primitive b Dummy", "group g a b"):
@@ -300,6 +328,7 @@ def test_joining_a_group_is_not_blamed_on_stickiness() -> None:
     assert "stickiness was too low" not in session.why("b").cause
 
 
+@pytest.mark.slow
 def test_a_trial_start_that_confirms_a_known_failure_is_not_reported() -> None:
     session = play("pcs resource update httpd configfile=/ec/httpd.conf")
     assert session.run("node1", "crm_resource --force-start -r httpd").exit

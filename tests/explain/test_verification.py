@@ -11,6 +11,8 @@ from hasim import Session
 from hasim.explain.remedies import Remedy
 from hasim.explain.trial import MAX_FAILURES, TrialStep, run_trial
 
+pytestmark = pytest.mark.slow
+
 CONF = "/etc/httpd/conf/httpd.conf"
 BREAK = [f"@all echo Lisen 81 >> {CONF}", "crm resource restart httpd"]
 LISTEN_8080 = f"@all sed -i 's/^Listen 80/Listen 8080/' {CONF}"

@@ -14,6 +14,8 @@ from hasim.export.templating import render_table
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 VOID = {"meta", "br", "link", "img", "hr", "input"}
 HOSTILE = '<script>alert(1)</script> & "quoted" 日本 \x1b[31m'
 
@@ -73,7 +75,6 @@ PREDICTIONS = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_report_contains_every_step(session: Session, lang: str) -> None:
     page = render_report(session, lang, predictions=PREDICTIONS)
@@ -87,7 +88,6 @@ def test_report_contains_every_step(session: Session, lang: str) -> None:
     assert f'<html lang="{lang}">' in page
 
 
-@pytest.mark.slow
 def test_report_is_self_contained(session: Session) -> None:
     page = render_report(session)
     outline = PageOutline(page)
@@ -97,7 +97,6 @@ def test_report_is_self_contained(session: Session) -> None:
     assert not re.search(r"url\(\s*['\"]?http|@import", page)
 
 
-@pytest.mark.slow
 def test_ids_are_unique_and_images_have_alt_text(session: Session) -> None:
     outline = PageOutline(render_report(session))
     assert len(outline.ids) == len(set(outline.ids))
@@ -105,7 +104,6 @@ def test_ids_are_unique_and_images_have_alt_text(session: Session) -> None:
     assert all(outline.pictures)
 
 
-@pytest.mark.slow
 def test_placement_is_plotted_only_after_changes(session: Session) -> None:
     page = render_report(session)
     articles = re.findall(r'<article id="step-(\d+)"( class="changed")?>(.*?)</article>', page, re.DOTALL)
@@ -145,7 +143,6 @@ def test_progress_is_reported_per_step(session: Session) -> None:
     assert seen == [(number, len(session.history)) for number in range(1, len(session.history) + 1)]
 
 
-@pytest.mark.slow
 def test_report_is_deterministic(session: Session) -> None:
     assert render_report(session) == render_report(Session.loads(session.dumps()))
 
@@ -155,7 +152,6 @@ def test_empty_session_renders_valid_html(scenario: str) -> None:
     PageOutline(render_report(Session(scenario)))
 
 
-@pytest.mark.slow
 def test_command_writes_report(session: Session, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     source, target = tmp_path / "s.jsonl", tmp_path / "o.html"
     source.write_text(session.dumps(), encoding="utf-8")

@@ -21,6 +21,8 @@ from hasim.session import Session
 from scripts.real_nodes import course
 from scripts.real_nodes.compare import read_evidence, read_recording
 
+pytestmark = pytest.mark.slow
+
 EACH_EDITION = pytest.mark.parametrize("tools", course.EDITIONS)
 SECRETS = "HACLUSTER_PASSWORD=practice SWITCH_PASSWORD=apc"
 get_sample = cache(build_sample_project)

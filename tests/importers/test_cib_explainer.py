@@ -15,6 +15,8 @@ from hasim.importers import parse_config
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.scheduler_forecast import forecast_transition
 
+pytestmark = pytest.mark.slow
+
 FAILED = "crm_resource --fail --resource httpd --node node1"
 
 

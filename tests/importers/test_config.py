@@ -56,6 +56,7 @@ def test_long_id_list_is_abbreviated() -> None:
     assert ImportNote("x", "primitive", ids).describe_elements("en") == "primitive: r0, r1, r2, r3, r4, r5 and 3 more"
 
 
+@pytest.mark.slow
 def test_passwords_are_masked() -> None:
     text = cib(primitive("f", "stonith:fence_ipmilan", ip="10.0.0.9", passwd="hunter2", passwd_script="/bin/get"))
     config = parse_config(text.replace("<constraints/>", '<constraints/><!-- not "hunter2" -->'))
@@ -99,6 +100,7 @@ def test_remote_guest_and_bundle_nodes_are_simulated(resources: str, key: str) -
     assert_notes_translate(config)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("resources", "key"),
     [
@@ -119,6 +121,7 @@ def test_too_many_instances_force_static_import(resources: str, key: str) -> Non
     assert_notes_translate(config)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("resources", "properties", "key"),
     [
@@ -146,6 +149,7 @@ def test_too_many_or_invalid_nodes_force_static_import() -> None:
         assert_notes_translate(config)
 
 
+@pytest.mark.slow
 def test_too_many_primitives_are_rejected() -> None:
     with pytest.raises(ConfigImportError, match=f"at most {MAX_PRIMITIVES}"):
         parse_config(cib(primitive("p", "ocf:pacemaker:Dummy") * (MAX_PRIMITIVES + 1)))
@@ -185,6 +189,7 @@ def test_dialect_follows_feature_set(feature_set: str, dialect: str) -> None:
     assert str(parse_config(cib("").replace("3.16.2", feature_set)).dialect) == dialect
 
 
+@pytest.mark.slow
 def test_forecast_moves_resources_off_dead_node() -> None:
     config = parse_config(cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1", "n2"], **{"no-quorum-policy": "ignore"}))
     session = Session.from_header(config.build_header())
@@ -262,6 +267,7 @@ AGENTS = [
 ]  # fmt: skip
 
 
+@pytest.mark.slow
 @settings(max_examples=25, deadline=None)
 @given(
     st.lists(st.tuples(st.sampled_from(AGENTS), st.booleans()), max_size=6),
@@ -328,6 +334,7 @@ def test_disabled_schema_validation_stays_disabled() -> None:
     assert session.run("node1", "crm_simulate -L").exit == 0
 
 
+@pytest.mark.slow
 def test_tickets_survive_import_and_dc_election() -> None:
     source = Session("tutorial")
     source.run("node1", "crm_ticket --ticket site --grant --force")

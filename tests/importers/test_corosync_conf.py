@@ -14,6 +14,8 @@ from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.import_notes import INCOMPLETE_KEYS
 from tests.support.corosync_conf import DEVICE, format_conf
 
+pytestmark = pytest.mark.slow
+
 NODES = "node 1: a\nnode 2: b\n"
 APP = "primitive app Dummy op monitor interval=10\nproperty stonith-enabled=false\n"
 PCS_APP = "pcs property set stonith-enabled=false\npcs resource create app ocf:pacemaker:Dummy\n"

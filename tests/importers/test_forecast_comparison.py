@@ -110,6 +110,7 @@ FENCED_NODE = format_cib(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("granted", "nodes"), [("true", ["a"]), ("false", [])])
 def test_ticket_state_is_preserved(granted: str, nodes: list[str]) -> None:
     tickets = f'<tickets><ticket_state id="site" granted="{granted}"/></tickets>'
@@ -118,6 +119,7 @@ def test_ticket_state_is_preserved(granted: str, nodes: list[str]) -> None:
     assert session.running()["app"] == nodes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("agent", ["pacemaker:Stateful", "linbit:drbd", "pacemaker:Dummy"])
 def test_promoted_instance_with_numbered_scores_stays_promoted(agent: str) -> None:
     """The promoted instance also has a monitor entry from before its promotion."""
@@ -131,6 +133,7 @@ def test_promoted_instance_with_numbered_scores_stays_promoted(agent: str) -> No
     assert get_roles(session, "db") == {"a": "Promoted"}
 
 
+@pytest.mark.slow
 def test_outdated_digest_causes_only_one_restart() -> None:
     history = format_history("db", *STARTED, agent="pacemaker:Stateful").replace(DIGESTS[0], "0" * 32)
     state = format_state("a", history, attributes={"master-db": "5"})
@@ -151,6 +154,7 @@ def test_monitors_do_not_add_promotion_scores() -> None:
     assert get_roles(session, "db") == {"a": "Unpromoted", "b": "Unpromoted"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("target", ["host", "container"])
 def test_stub_agent_in_bundle_is_promoted(target: str) -> None:
     meta = format_pairs("meta_attributes", "box", {"container-attribute-target": target})
@@ -191,17 +195,20 @@ def test_pending_node_stays_pending() -> None:
     assert session.running()["app"] == ["a"]
 
 
+@pytest.mark.slow
 def test_node_id_rule_applies_after_import() -> None:
     rule = '<rule id="r" score="50"><expression id="e" attribute="#id" operation="eq" value="id-b"/></rule>'
     location = f'<rsc_location id="prefer" rsc="app">{rule}</rsc_location>'
     assert resume(format_cib(APP, format_state("a"), format_state("b"), constraints=location)).running()["app"] == ["b"]
 
 
+@pytest.mark.slow
 def test_disconnected_remote_node_connects_after_import() -> None:
     session = resume(format_cib(format_primitive("far", "pacemaker:remote"), format_state("a"), format_state("b")))
     assert list(get_roles(session, "far").values()) == ["Started"]
 
 
+@pytest.mark.slow
 def test_deleted_remote_node_is_disconnected_without_fencing() -> None:
     remote = format_state("far", RUNNING, 'remote_node="true" in_ccm="true"').replace("id-far", "far")
     host = format_state("a", format_history("far", *STARTED, agent="pacemaker:remote"))
@@ -209,6 +216,7 @@ def test_deleted_remote_node_is_disconnected_without_fencing() -> None:
     assert session.running()["app"] == ["a"]
 
 
+@pytest.mark.slow
 def test_virtual_ip_starts_on_imported_guest_node() -> None:
     guest = format_primitive("vm", body=format_pairs("meta_attributes", "vm", {"remote-node": "guest"}))
     address = format_primitive(
@@ -235,6 +243,7 @@ def test_idle_cluster_with_an_hourly_monitor_settles() -> None:
     resume(format_cib(format_primitive("app", interval="1h"), format_state("a"), format_state("b")))
 
 
+@pytest.mark.slow
 def test_rejoined_node_is_reported_in_all_outputs(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     config = parse_config(FENCED_NODE)
     difference = next(item for item in config.differences if item.name == "app")

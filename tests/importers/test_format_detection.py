@@ -136,6 +136,7 @@ def test_unsupported_formats_are_identified(data: str | bytes, key: str) -> None
         assert error.value.describe(lang)
 
 
+@pytest.mark.slow
 def test_oversized_input_is_rejected() -> None:
     with pytest.raises(ConfigImportError, match=r"too large \(50\.0 MiB"):
         parse_config(b"<cib>" + b" " * (50 * 2**20 - 5))
@@ -146,12 +147,14 @@ def test_deep_nesting_is_rejected() -> None:
         parse_config("<cib>" + "<a>" * 5000)
 
 
+@pytest.mark.slow
 @given(st.one_of(st.text(max_size=300), st.binary(max_size=300)))
 def test_random_input_does_not_crash(data: str | bytes) -> None:
     with suppress(ConfigImportError):
         parse_config(data)
 
 
+@pytest.mark.slow
 @given(st.integers(min_value=0, max_value=len(XML)), st.text(max_size=5))
 def test_corrupted_input_does_not_crash(place: int, inserted: str) -> None:
     for text in (XML[:place] + inserted + XML[place:], XML[:place] + inserted, CRM[:place] + inserted + CRM[place:]):
@@ -201,6 +204,7 @@ def test_scripts_and_emails_are_imported(text: str, nodes: tuple[str, ...]) -> N
     assert "s3cret" not in (config.dump_sanitized() or "")
 
 
+@pytest.mark.slow
 def test_compressed_input_is_size_limited() -> None:
     for pack in (bz2.compress, gzip.compress):
         assert parse_config(pack(XML.encode())).cib == parse_config(XML).cib

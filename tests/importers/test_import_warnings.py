@@ -11,6 +11,8 @@ import pytest
 from hasim.cli import main
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 SCRIPT = "pcs property set stonith-enabled=false\npcs resource create db ocf:acme:database\n"
 MISSING = "pcs resource enable"
 
@@ -48,7 +50,6 @@ def test_complete_config_has_no_warnings() -> None:
     )
 
 
-@pytest.mark.slow
 def test_json_and_junit_include_warnings(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     old, new = tmp_path / "old.sh", tmp_path / "new.sh"
     old.write_text(SCRIPT, encoding="utf-8")

@@ -9,10 +9,11 @@ from hasim.importers import parse_config
 from hasim.session import Session
 from tests.support.cib_xml import cib, primitive
 
+pytestmark = pytest.mark.slow
+
 LENGTH = 100_000
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("unit", ["a", "1", " ", "A1"])
 def test_long_description_and_parameter_are_imported(unit: str) -> None:
     text = f"x{unit * (LENGTH // len(unit))}x"
@@ -27,7 +28,6 @@ def test_long_whitespace_in_pcs_output_is_parsed(unit: str) -> None:
     assert 1 == parse_config(text).resource_count
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("unit", [";", "a=", "a:", "a/", "://a:", 'pw="', "-p '", "echo ", "-n a ", "sqlplus "])
 def test_masking_handles_repeated_secret_prefixes(unit: str) -> None:
     assert mask_text(unit * (LENGTH // len(unit)) + "\n\npassword=x").endswith(MASK)

@@ -32,6 +32,7 @@ def statuses(request: pytest.FixtureRequest) -> list[str]:
     return [f"[root@ash ~]# {command}\n{session.run('ash', command).stdout}" for command in commands]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [CRM, PCS])
 @pytest.mark.parametrize("layout", ["{status}{text}", "{text}\n{status}", "```\n{status}```\n```\n{text}```"])
 def test_status_output_supplies_only_node_names(statuses: list[str], text: str, layout: str) -> None:

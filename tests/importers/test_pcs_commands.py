@@ -21,6 +21,7 @@ def find_element(cib: Cib, id: str) -> Element:
     return next(element for element in cib.configuration.walk() if element.id == id)
 
 
+@pytest.mark.slow
 def test_unknown_agents_and_options_are_accepted() -> None:
     cib = build_cib(
         "pcs stonith create f fence_of_tomorrow ip=10.0.0.1 plug=3\n"
@@ -46,6 +47,7 @@ def test_interactive_pcs_rejects_unknown_agent() -> None:
     assert "Agent 'ocf:acme:database' is not installed" in stderr
 
 
+@pytest.mark.slow
 def test_remote_and_guest_nodes_are_imported() -> None:
     config = parse_config(
         "pcs host auth a b far -u hacluster -p x\n"
@@ -63,6 +65,7 @@ def test_remote_and_guest_nodes_are_imported() -> None:
     assert Session.from_header(config.build_header()).running()["job"] == ["far"]
 
 
+@pytest.mark.slow
 def test_syntax_before_pcs_0_10_is_translated() -> None:
     cib = build_cib(
         "pcs resource create data ocf:linbit:drbd drbd_resource=r0 \\\n  op monitor interval=60s --master notify=true\n"
@@ -80,6 +83,7 @@ def test_syntax_before_pcs_0_10_is_translated() -> None:
     assert cib.constraints.children[0].get("rsc-role") in ("Master", "Promoted")
 
 
+@pytest.mark.slow
 def test_script_continues_after_unrelated_failures() -> None:
     config = parse_config(
         "set -euo pipefail\n"
@@ -100,6 +104,7 @@ def test_script_continues_after_unrelated_failures() -> None:
     assert "failed" not in {note.key for note in config.notes}
 
 
+@pytest.mark.slow
 def test_failed_commands_are_reported_without_passwords() -> None:
     script = "pcs resource create a ocf:pacemaker:Dummy\npcs resource clone b passwd=hunter2\npcs resource enable c\n"
     _, failed = run_script(script)

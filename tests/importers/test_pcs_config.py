@@ -257,6 +257,7 @@ def test_pcs_0_11_7_output_is_parsed() -> None:
     assert "stonith-enabled" in {element.get("name") for element in cib.crm_config.walk()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [PCS_0_9, PCS_0_11_7])
 def test_pasted_output_is_imported(text: str) -> None:
     pasted = f"[root@a ~]# pcs config\n{text}[root@a ~]# \n"
@@ -287,6 +288,7 @@ def test_dialect_follows_dc_version() -> None:
     assert str(parse_config(PCS_0_9).dialect) == "1.1"
 
 
+@pytest.mark.slow
 @given(
     st.sampled_from([PCS_0_9, PCS_0_11_7]), st.integers(0, 2000), st.integers(0, 40), st.text(" :=()ab\n'", max_size=5)
 )

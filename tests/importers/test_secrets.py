@@ -90,12 +90,14 @@ def test_dump_sanitized_returns_none_for_clean_input() -> None:
     assert parse_config(cib("")).dump_sanitized() is None
 
 
+@pytest.mark.slow
 def test_session_file_contains_no_secrets() -> None:
     session = Session("own", cib=STORED, configure="primitive x Dummy params passwd=S3CRET")
     assert "S3CRET" not in session.dumps()
     assert "S3CRET" not in Session.loads(session.dumps()).dumps()
 
 
+@pytest.mark.slow
 def test_pasted_text_is_sanitized() -> None:
     box = ConfigUpload("en", lambda config: None)
     box._text.value = STATEMENTS

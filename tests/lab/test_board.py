@@ -11,6 +11,7 @@ from hasim.lab.magics import shell
 from hasim.lab.widgets.html_fragments import render_log
 from hasim.session import Session
 from tests.lab.board_inspection import get_items, get_restrictions
+from tests.support.plot_oracle import assert_plots_match
 
 
 def where(board: Board, resource: str) -> list[str]:
@@ -35,6 +36,21 @@ def test_three_kills_fail_over_and_undo_reverts_each(board: Board) -> None:
     assert where(board, "httpd") == ["node2"]
 
 
+def test_kill_clean_up_and_move_buttons_change_cluster_and_both_plots(board: Board) -> None:
+    toolbar, session = board.view.toolbar, board.session
+    for button, node, count in [
+        (toolbar._kill, "node1", 1),
+        (toolbar._kill, "node1", 2),
+        (toolbar._kill, "node2", 3),
+        (toolbar._cleanup, "node2", 0),
+        (toolbar._move, "node1", 0),
+    ]:
+        button.click()
+        assert where(board, "httpd") == [node]
+        assert session.to_dataframe()["fail_count"].sum() == count
+        assert_plots_match(session)
+
+
 def test_every_click_shows_its_command(board: Board) -> None:
     board.kill("httpd", "node1")
     assert board.controller.outcome.lines == ["[root@node1 ~]# pkill -9 -x httpd"]
@@ -44,6 +60,7 @@ def test_every_click_shows_its_command(board: Board) -> None:
     assert board.session.view().failcounts == {}  # type: ignore[union-attr]
 
 
+@pytest.mark.slow
 def test_resources_do_not_fail_back_after_standby(board: Board) -> None:
     board.standby("node1")
     assert where(board, "httpd") == ["node2"]
@@ -51,6 +68,7 @@ def test_resources_do_not_fail_back_after_standby(board: Board) -> None:
     assert where(board, "httpd") == ["node2"]
 
 
+@pytest.mark.slow
 def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
     board.power("node1", on=False)
     view = board.session.view()
@@ -61,6 +79,7 @@ def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
     assert board.session.view("node2").nodes["node1"] == "online"  # type: ignore[union-attr]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("resource", ["web", "httpd"])
 def test_ban_is_drawn_and_is_cleared_from_its_menu(board: Board, resource: str) -> None:
     board.move(resource, "node2", force=True)
@@ -70,6 +89,7 @@ def test_ban_is_drawn_and_is_cleared_from_its_menu(board: Board, resource: str) 
     assert "cli-" not in board.session.run("node1", "cibadmin -Q").stdout
 
 
+@pytest.mark.slow
 def test_ban_of_a_fence_device_is_not_drawn() -> None:
     text = "primitive st stonith:fence_ipmilan params ip=10.0.0.9 pcmk_host_list=a\nlocation not-a st -inf: a"
     assert get_restrictions(Board(Session.from_config(text, nodes=["a", "b"]))) == {}
@@ -101,6 +121,7 @@ def test_move_button_is_disabled_for_a_clone_that_runs_on_every_node(board: Boar
     assert not button.disabled
 
 
+@pytest.mark.slow
 def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
     board.auto = False
     board.kill("httpd", "node1")
@@ -116,6 +137,7 @@ def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
     assert where(board, "httpd") == ["node1"]
 
 
+@pytest.mark.slow
 def test_overflow_menu_offers_redo_only_after_undo(board: Board) -> None:
     board.standby("node1")
     assert "redo" not in [item.key for item in board.view._list_items("overflow")]
@@ -132,6 +154,7 @@ def test_toolbar_and_controller_share_the_selected_resource(board: Board) -> Non
     assert dropdown.value == "web"
 
 
+@pytest.mark.slow
 def test_failed_command_is_marked_in_the_status_bar(board: Board) -> None:
     board.kill("httpd")
     assert "hasim-failed" not in board.view._log.value
@@ -152,6 +175,7 @@ def test_error_is_shown_and_traceback_is_logged(
     assert "in broken" in caplog.text
 
 
+@pytest.mark.slow
 def test_opening_another_cluster_replaces_the_controls(board: Board) -> None:
     old_panel = board.view.panels.open("logs")
     board.open(Session.from_config("primitive app Dummy\nproperty cluster-name=c", nodes=["a", "b"]))
@@ -184,6 +208,7 @@ def test_action_without_cluster_raises() -> None:
     assert get_items(board) == {"node1": {}, "node2": {}}
 
 
+@pytest.mark.slow
 def test_board_refreshes_after_cell_changes_session(board: Board) -> None:
     board.session.run("node1", "crm node standby node1")
     board.session.settle()
@@ -222,11 +247,13 @@ def test_rejected_action_raises_in_python_and_is_logged_on_click(board: Board) -
     assert board.session.history == ()
 
 
+@pytest.mark.slow
 def test_power_off_fault_causes_failover(board: Board) -> None:
     board.fault("power-off", node="node1")
     assert (board.controller.outcome.error, where(board, "httpd")) == ("", ["node2"])
 
 
+@pytest.mark.slow
 def test_first_frame_is_shown_before_settling(board: Board) -> None:
     frames: list[list[str]] = []
     board.controller.observe(lambda _: frames.append(where(board, "httpd")), "progress")
@@ -235,6 +262,7 @@ def test_first_frame_is_shown_before_settling(board: Board) -> None:
     assert (frames, where(board, "httpd")) == ([[]], ["node1"])
 
 
+@pytest.mark.slow
 def test_toolbar_does_not_default_to_a_fence_device() -> None:
     text = "primitive fence stonith:fence_ipmilan params ip=10.0.0.1\nprimitive app Dummy op monitor interval=5"
     actions = Board(Session.from_config(text)).view.toolbar
@@ -257,6 +285,7 @@ def test_move_button_adds_ban_only_when_needed(board: Board, command: str, node:
     assert ("cli-ban" in board.session.run("node1", "cibadmin -Q").stdout) == is_forced
 
 
+@pytest.mark.slow
 def test_undo_button_is_enabled_only_after_a_step(board: Board) -> None:
     button = board.view.toolbar._undo
     assert button.disabled

@@ -11,6 +11,8 @@ from hasim.lab import Board, exercise, kernel
 from hasim.lab.dock import DOCK
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def _no_others(monkeypatch: pytest.MonkeyPatch) -> None:

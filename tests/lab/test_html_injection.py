@@ -22,6 +22,8 @@ from tests.support import ROOT
 from tests.support.exercise_cases import define_activity
 from tests.support.lesson_kernel import open_kernel, read_code_cells
 
+pytestmark = pytest.mark.slow
+
 TAG = '"><img src=//planted onerror=planted()>'
 PAYLOAD = f"{TAG} [a](javascript:planted()) ![b](//remote/b.png)\n```\n\n<script src=//planted></script>\n"
 

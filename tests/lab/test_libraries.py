@@ -80,6 +80,7 @@ def test_cell_downloads_only_what_it_needs(
     assert set(lite.requested) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_failed_download_shows_message_instead_of_traceback(
     lite: SimpleNamespace, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], lang: str

@@ -11,6 +11,8 @@ from hasim.cib.identity_cache import clear_identity_caches
 from hasim.lab import Board, kernel, use
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 
 def create_boards(sessions: list[Session]) -> tuple[list[Board], list[int]]:
     """Create a Board for each session. Return the Boards and a list that records the index of each refreshed Board."""
@@ -48,7 +50,6 @@ def test_boards_sharing_session_refresh_only_when_visible(start: Session) -> Non
     assert set(changed) == {0, 1, 2}
 
 
-@pytest.mark.slow
 def test_unreferenced_board_is_garbage_collected(start: Session) -> None:
     gc.collect()
     before = len(kernel.VIEWS)
@@ -62,7 +63,6 @@ def test_unreferenced_board_is_garbage_collected(start: Session) -> None:
     assert len(kernel.VIEWS) <= before + 1
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive
 def test_repeated_actions_do_not_leak_objects(board: Board) -> None:
     """Count objects instead of bytes, because object counts are more reproducible."""

@@ -20,6 +20,8 @@ from hasim.views.labels import format_fail_count
 from hasim.views.service import format_seconds, list_service_spans
 from tests.lab.board_inspection import iter_visible, request_plot
 
+pytestmark = pytest.mark.slow
+
 MIN_TEXT_POINTS = 8.25  # 11 px
 INSTANCE = re.compile(r"(?:running|reported|promoted|duplicate|untracked|pending|dead|failed|blocked):(.*)")
 ABSENT = ["offline", "stopped", "booting", "pending", "unclean"]
@@ -128,7 +130,6 @@ def find_disagreements(board: Board) -> Iterator[str]:
             yield f"{data['summary']}: the plot shows {labels}"
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("lesson", "lang"), list(zip((lesson.name for lesson in LESSONS), cycle(LANGUAGES))))
 def test_every_event_of_lesson_is_one_moment(lesson: str, lang: str) -> None:
@@ -144,7 +145,6 @@ def test_every_event_of_lesson_is_one_moment(lesson: str, lang: str) -> None:
     assert not problems, "\n".join(problems)
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_five_nodes_and_twelve_resources_are_shown_in_full(lang: str) -> None:

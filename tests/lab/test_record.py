@@ -44,6 +44,7 @@ def test_connecting_adopts_saved_answers_and_sends_earlier_ones(sent: list[Noteb
     assert [change.answers for change in sent] == [{"a": "first", "b": "only"}, {"c": "new"}]
 
 
+@pytest.mark.slow
 def test_board_resumes_from_notebook_on_another_computer(sent: list[NotebookRecord], tmp_path: Path) -> None:
     def open_board(folder: Path, saved: NotebookRecord) -> Board:
         folder.mkdir()

@@ -30,6 +30,7 @@ def test_syntax_error_includes_line_number(text: str) -> None:
         parse_config(f"# a comment with {{ and ;\n{text}", "r0.res")
 
 
+@pytest.mark.slow
 def test_second_primary_requires_allow_two_primaries_on_both_nodes() -> None:
     play(f"""{START}
         {TWO_PRIMARIES}
@@ -42,6 +43,7 @@ def test_second_primary_requires_allow_two_primaries_on_both_nodes() -> None:
         = Primary""")
 
 
+@pytest.mark.slow
 def test_agent_rejects_dual_promotion_without_allow_two_primaries() -> None:
     play(f"""{START}
         a$ pcs property set stonith-enabled=false
@@ -58,6 +60,7 @@ def test_agent_rejects_dual_promotion_without_allow_two_primaries() -> None:
         = role=Unpromoted""")
 
 
+@pytest.mark.slow
 def test_agent_starts_but_does_not_promote_without_initial_sync() -> None:
     play("""a$ pcs property set stonith-enabled=false; drbdadm create-md r0
         a$ pcs resource create copy ocf:linbit:drbd drbd_resource=r0 promotable notify=true
@@ -90,6 +93,7 @@ def test_replication_is_blocked_until_one_firewall_opens_port() -> None:
     play(steps, scenario="bare")
 
 
+@pytest.mark.slow
 def test_volumes_are_independent_and_mount_promotes_automatically() -> None:
     steps = f"""{START}
         a$ mkfs.xfs /dev/drbd4; mkfs.ext4 /dev/drbd/by-res/r0/1; mount /dev/drbd5 /mnt; touch /mnt/kept
@@ -102,6 +106,7 @@ def test_volumes_are_independent_and_mount_promotes_automatically() -> None:
     play(steps, "volume 0 { device minor 4; disk /dev/sdc; } volume 1 { device /dev/drbd5; disk /dev/sdd; }")
 
 
+@pytest.mark.slow
 def test_volume_group_is_available_only_on_primary() -> None:
     play(f"""{START}
         a$ vgcreate vg /dev/drbd0; lvcreate -n x -L 1G vg; mkfs.xfs /dev/vg/x
@@ -123,6 +128,7 @@ def test_missing_backing_device_is_an_error() -> None:
     play("a?$ drbdadm create-md r0\n= open(/dev/vg/none) failed", "device minor 0; disk /dev/vg/none;", scenario="bare")
 
 
+@pytest.mark.slow
 def test_pushing_old_status_section_does_not_change_primary() -> None:
     play(f"""{START}
         a$ drbdadm secondary r0; mkfs.xfs /dev/drbd0; pcs property set stonith-enabled=false; pcs cluster cib old
@@ -136,6 +142,7 @@ def test_pushing_old_status_section_does_not_change_primary() -> None:
         runs files b""")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("os", ["el7", "el9"])
 def test_vendor_mysql_supports_symlinked_data_directory(os: str) -> None:
     steps = f"""{START}
@@ -150,6 +157,7 @@ def test_vendor_mysql_supports_symlinked_data_directory(os: str) -> None:
     play(steps, os=os)
 
 
+@pytest.mark.slow
 def test_gfs2_mount_requires_matching_cluster_name() -> None:
     play(f"""{START}
         all$ dnf install -y dlm gfs2-utils

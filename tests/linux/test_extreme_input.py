@@ -6,6 +6,8 @@ import pytest
 
 from hasim import Session
 
+pytestmark = pytest.mark.slow
+
 HUGE = "9" * 5000
 ARCHIVE = """printf 'hasim tar archive\\n["a","file","",%s,"root","root",%s,""]\\n' {} {} | tar tv"""
 CASES = {

@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from hasim.linux.filesystem import FileContent, FileEntry, FileSystem, FileType
 
 
+@pytest.mark.slow
 @given(st.lists(st.text(max_size=20), max_size=60))
 def test_appended_content_equals_joined_text(pieces: list[str]) -> None:
     content = FileContent()

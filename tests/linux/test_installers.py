@@ -184,6 +184,7 @@ def install_on_ubuntu() -> Session:
     return session
 
 
+@pytest.mark.slow
 def test_pcs_setup_requires_destroying_default_apt_cluster() -> None:
     session = install_on_ubuntu()
     assert "Online: [ node2 ]" in run_for_stdout(session, "crm_mon -1", "node2")
@@ -198,6 +199,7 @@ def test_pcs_setup_requires_destroying_default_apt_cluster() -> None:
     run_for_stdout(session, "pcs cluster setup web node1 node2")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ids", [(1, 2), (2, 1), (11, 12)])
 def test_default_cluster_adopts_node_ids_from_new_nodelist(ids: tuple[int, int]) -> None:
     session = install_on_ubuntu()
@@ -211,6 +213,7 @@ def test_default_cluster_adopts_node_ids_from_new_nodelist(ids: tuple[int, int])
     assert found == [("node1", ids[0]), ("node2", ids[1])]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("os", "process"), [("el7", "httpd"), ("sles15", "httpd"), ("ubuntu", "apache2")])
 def test_apache_agent_works_on_each_distribution(os: str, process: str) -> None:
     session = Session("two-servers", os=os)

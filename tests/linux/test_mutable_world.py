@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
+import pytest
+
 from hasim.cluster import Simulation
 from hasim.engine import ScheduledEvent, on
 from tests.support.clusters import fault, servers, tutorial
@@ -88,6 +90,7 @@ def test_change_on_other_node_wakes_only_cluster_wide_events() -> None:
     assert [word for _, word in seen] == ["wide"]
 
 
+@pytest.mark.slow
 def test_dormant_monitors_give_same_state_as_active_monitors() -> None:
     """Compare ten idle minutes with dormant monitors and with monitors that are woken every second."""
     dormant, active = Simulation(tutorial()), Simulation(tutorial())

@@ -34,6 +34,7 @@ def query(session: Session, node: str, command: str = STANDBYS) -> list[str]:
     return session.run(node, command).stdout.split()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("os", "other"), [("el7", "potential"), pytest.param("el9", "async", marks=pytest.mark.exhaustive)]
 )

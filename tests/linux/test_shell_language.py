@@ -192,6 +192,7 @@ def test_background_command_is_reported_as_unsupported() -> None:
     assert "background" in result.stderr
 
 
+@pytest.mark.slow
 def test_infinite_loop_is_interrupted() -> None:
     assert 130 == run_shell(create_simulation(), "while true; do :; done").exit
 

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.linux.programs import registry
 from tests.support.machines import in_folder, run_shell
+
+pytestmark = pytest.mark.slow
 
 WORDS = st.sampled_from(
     [

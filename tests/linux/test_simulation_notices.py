@@ -31,6 +31,7 @@ def pcs_cluster(servers: Session) -> Session:
     return servers
 
 
+@pytest.mark.slow
 def test_host_auth_warns_about_unconfigured_firewall(servers: Session) -> None:
     (notice,) = (line for line in run_for_stderr(servers, AUTH).splitlines() if line.startswith("hasim:"))
     assert re.search(f"node2.*real server would block 2224/tcp.*{ALLOW}", notice)
@@ -41,6 +42,7 @@ def test_host_auth_warns_about_unconfigured_firewall(servers: Session) -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "is_blocked"),
     [
@@ -65,16 +67,19 @@ def test_why_reports_peer_firewall_in_japanese() -> None:
     assert "node1 のファイアウォールが Corosync（5405/udp）を遮断" in str(session.why("node2"))
 
 
+@pytest.mark.slow
 def test_crm_cluster_init_reports_unconfigured_firewall(servers: Session) -> None:
     assert "firewalld on node1 was not filtering traffic" in run_for_stderr(servers, "crm cluster init -y")
     assert "would block" not in run_for_stderr(servers, "crm cluster join -y -c node1", "node2")
 
 
+@pytest.mark.slow
 def test_crm_cluster_join_warns_about_blocked_port(servers: Session) -> None:
     run_for_stderr(servers, f"{AUTH} && pcs cluster setup demo node1 --start && sleep 30")
     assert re.search("node1.*would block 5405/udp", run_for_stderr(servers, "crm cluster join -y -c node1", "node2"))
 
 
+@pytest.mark.slow
 def test_placeholder_daemon_prints_notice(pcs_cluster: Session) -> None:
     run_for_stderr(pcs_cluster, "dnf install -y squid nginx")
     assert "squid.service is a placeholder that listens on port 3128" in run_for_stderr(
@@ -95,6 +100,7 @@ def test_config_check_prints_notice_about_limited_validation() -> None:
         assert "only the syntax and the directives that hasim simulates" in run_for_stderr(session, line)
 
 
+@pytest.mark.slow
 def test_pcs_deduplicates_default_nginx_monitor_intervals(pcs_cluster: Session) -> None:
     # pcs 0.11.5 prints the same warning, because the agent declares two monitors with an interval of 60s.
     warning = "Warning: changing a monitor operation interval from 60s to 61 to make the operation unique\n"

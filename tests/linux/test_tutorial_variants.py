@@ -41,6 +41,7 @@ def test_unconfigured_firewalld_stays_open_after_reboot() -> None:
         = Connection refused""")
 
 
+@pytest.mark.slow
 def test_cluster_setup_warns_about_unknown_name_and_address() -> None:
     play(f"""{PCSD}
         all$ echo 192.168.0.202 b-ring >> /etc/hosts
@@ -73,6 +74,7 @@ def test_postgresql_installs_from_upstream_repository() -> None:
         = server started server signaled""")
 
 
+@pytest.mark.slow
 def test_postgresql_runs_after_installation_on_debian() -> None:
     steps = """all$ apt install -y postgresql-14; sudo -u postgres psql -t -c 'select pg_is_in_recovery()'
         all$ systemctl disable --now postgresql; ls /etc/postgresql/14/main/pg_hba.conf
@@ -84,6 +86,7 @@ def test_postgresql_runs_after_installation_on_debian() -> None:
     play(steps, os="ubuntu", scenario="two-servers")
 
 
+@pytest.mark.slow
 def test_debian_services_have_init_scripts() -> None:
     steps = """all$ apt install -y apache2; /etc/init.d/apache2 stop
         wait
@@ -143,6 +146,7 @@ def test_fence_device_accepts_ssh_key_but_rejects_login() -> None:
     assert session.run("a", "ssh-copy-id 192.168.0.78").exit == 255
 
 
+@pytest.mark.slow
 def test_missing_sbd_device_prints_symlink_hint() -> None:
     disk = "/dev/disk/by-id/scsi-1234"
     steps = f"""all$ dnf install -y sbd
@@ -154,6 +158,7 @@ def test_missing_sbd_device_prints_symlink_hint() -> None:
     play(steps, scenario="two-servers")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["pcs resource create z systemd:graylog", "crm configure primitive z systemd:graylog"])
 def test_service_resource_error_names_skipped_package(line: str) -> None:
     session = Session(scenario="two-servers", os="el9", nodes=["a", "b"])
@@ -163,6 +168,7 @@ def test_service_resource_error_names_skipped_package(line: str) -> None:
     assert "package graylog-server" in str(session.why("z"))
 
 
+@pytest.mark.slow
 def test_package_outside_catalog_has_stub_unit() -> None:
     steps = """all$ dnf install -y mysql-router; systemctl disable mysqlrouter
         a$ pcs property set stonith-enabled=false; pcs resource create relay systemd:mysqlrouter
@@ -215,6 +221,7 @@ def test_login_shell_changes_directory_until_exit(line: str) -> None:
         = /tmp /root""")
 
 
+@pytest.mark.slow
 def test_paf_fails_over_with_recovery_template() -> None:
     data = "/var/lib/pgsql/9.6/data"
     steps = f"""all$ yum install -y postgresql96-server resource-agents-paf
@@ -235,6 +242,7 @@ def test_paf_fails_over_with_recovery_template() -> None:
     play(steps, os="el7", scenario="two-servers")
 
 
+@pytest.mark.slow
 def test_pcs_0_9_authenticates_in_both_directions() -> None:
     steps = f"""{PCSD}
         a$ pcs cluster auth a b --local

@@ -9,6 +9,7 @@ from tests.support.plot_oracle import read_current
 from tests.support.sample_sessions import get_sample_session
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", PLOT_KINDS)
 def test_common_keywords_are_applied(kind: str) -> None:
     ax = getattr(get_sample_session("failover").plot, kind)(figsize=(7, 4), title="Mine", legend=False)
@@ -17,6 +18,7 @@ def test_common_keywords_are_applied(kind: str) -> None:
     assert ax.get_legend() is None
 
 
+@pytest.mark.slow
 def test_overview_accepts_size_and_title() -> None:
     figure = get_sample_session("failover").plot(figsize=(7, 3), title="障害", legend=False)
     assert tuple(figure.get_size_inches()) == pytest.approx((7, 3))
@@ -38,6 +40,7 @@ def test_resource_filter_expands_group(kind: str) -> None:
     assert "ping" not in description
 
 
+@pytest.mark.slow
 def test_timeline_follows_given_resource_and_names_other_failures() -> None:
     plot = get_sample_session("failover").plot
     ax = plot.failcounts(resource="vip")
@@ -57,6 +60,7 @@ def test_invalid_keyword_leaves_no_figure() -> None:
     assert plt.get_fignums() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["failcounts", "history"])
 def test_labels_follow_new_limits(kind: str) -> None:
     session = get_sample_session("failover")

@@ -86,6 +86,7 @@ def create_view(nodes: int, resources: int) -> ClusterView:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SAMPLE_NAMES)
 def test_plot_matches_running_resources(name: str) -> None:
     running = get_sample_session(name).running()
@@ -96,6 +97,7 @@ def test_plot_matches_running_resources(name: str) -> None:
     assert find_defects(plot_small(get_sample_session(name), "ja")) == []
 
 
+@pytest.mark.slow
 def test_plot_shows_manually_started_and_crashed_instances() -> None:
     session = get_sample_session("settled").fork("manual")
     session.run("node2", "systemctl start httpd")
@@ -106,6 +108,7 @@ def test_plot_shows_manually_started_and_crashed_instances() -> None:
     assert "httpd runs on node2; the cluster has not detected" in str(ax.get_label())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lang", "labels"),
     [
@@ -131,6 +134,7 @@ def test_alt_text_describes_cluster_state() -> None:
     )
 
 
+@pytest.mark.slow
 def test_vertices_stay_in_place_after_failover() -> None:
     before, after = (
         {text.get_text(): text.get_position() for text in plot_small(get_sample_session(name)).axes[0].texts}
@@ -139,6 +143,7 @@ def test_vertices_stay_in_place_after_failover() -> None:
     assert all(before[name] == after[name] for name in ("node1", "node2", "vip", "httpd", "ping"))
 
 
+@pytest.mark.slow
 def test_constraints_are_edges_of_group_members() -> None:
     session = get_sample_session("settled").fork()
     for line in ("location home web 50: node1", "location never web -inf: node2", "colocation near 10: web clone_ping"):
@@ -162,6 +167,7 @@ def test_networkx_draws_each_edge_of_public_graph_once() -> None:
     assert all(nx.utils.graphs_equal(call.args[0], graph) for call in draw.call_args_list)
 
 
+@pytest.mark.slow
 def test_three_nodes_stand_on_one_side_with_notes_that_name_resources() -> None:
     ax = plot_small(create_constrained_cluster()).axes[0]
     assert len({text.get_position()[0] for text in ax.texts if text.get_text().startswith("node")}) == 1
@@ -170,6 +176,7 @@ def test_three_nodes_stand_on_one_side_with_notes_that_name_resources() -> None:
     assert {"with, after", "not with"} <= set(read_texts(ax.figure))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [(2.4, 2.1), (3, 2.9), (5, 4)])
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_label_on_edge_touches_no_other_edge(size: tuple[float, float], lang: str) -> None:
@@ -189,6 +196,7 @@ def test_label_on_edge_touches_no_other_edge(size: tuple[float, float], lang: st
         assert touched == [words[label.get_text()]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_crowded_plot_keeps_node_states_bans_and_thresholds(lang: str) -> None:
     view = create_view(5, 12)
@@ -216,6 +224,7 @@ def test_stopped_cluster_services_differ_from_power_failure() -> None:
     assert len({box.get_linestyle() for box in ax.patches if box.get_gid().startswith("node:")}) == 2
 
 
+@pytest.mark.slow
 def test_plot_of_cluster_shows_every_partition() -> None:
     cluster = Cluster(["a", "b"])
     cluster.add_resource("web")
@@ -227,6 +236,7 @@ def test_plot_of_cluster_shows_every_partition() -> None:
     assert read_notes(plot_placement(cluster), "a") == "no quorum"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("nodes", [1, 2, 5, 16])
 def test_small_plot_shows_number_of_omitted_resources(nodes: int) -> None:
     figure = plot_small(create_view(nodes, 100))
@@ -234,11 +244,13 @@ def test_small_plot_shows_number_of_omitted_resources(nodes: int) -> None:
     assert find_defects(figure) == []
 
 
+@pytest.mark.slow
 def test_small_plot_shows_number_of_omitted_nodes() -> None:
     figure = plot_small(create_view(32, 100))
     assert f"nodes: {32 - len(read_gids(figure.axes[0], 'node'))}" in "".join(read_texts(figure))
 
 
+@pytest.mark.slow
 def test_default_size_shows_entire_large_cluster() -> None:
     ax = plot_placement(create_view(16, 100))
     assert len(read_gids(ax)) == 100
@@ -253,6 +265,7 @@ def test_recorded_configurations_fit_in_figure(case: str) -> None:
     assert find_defects(plot_small(load_recorded_cib(case))) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("names", [[], ["a" * 90], [f"resource-number-{n}" for n in range(30)]])
 def test_stopped_resources_fit_in_figure(lang: str, names: list[str]) -> None:

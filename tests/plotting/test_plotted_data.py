@@ -15,13 +15,12 @@ from tests import support
 from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match
 
-SAMPLE, *OTHERS = product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.generate_seeds(2))
+CASES = list(product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.generate_seeds(2)))
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
-@pytest.mark.parametrize(
-    ("cluster", "seed"), [SAMPLE, *(pytest.param(*case, marks=pytest.mark.slow) for case in OTHERS)]
-)
+@pytest.mark.parametrize(("cluster", "seed"), CASES)
 def test_plots_match_tools_after_every_step(cluster: str, seed: int) -> None:
     session, rng = start_session(cluster), random.Random(f"{cluster} {seed}")
     for kind in rng.sample(["fence", "reboot", "split", "cleanup", "power"], 5):

@@ -19,6 +19,8 @@ from tests.plotting.inspection import find_defects, read_texts
 from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case
 from tests.support.sample_sessions import RECORDED, build_large_cib, get_sample_session
 
+pytestmark = pytest.mark.slow
+
 Plot = Callable[..., Axes]
 each_plot = pytest.mark.parametrize("plot", [plot_constraints, plot_transition, plot_scores])
 

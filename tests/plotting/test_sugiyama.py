@@ -11,6 +11,8 @@ from hypothesis import strategies as st
 
 from hasim.plotting._sugiyama import compute_layout
 
+pytestmark = pytest.mark.slow
+
 EPSILON = 1e-9
 
 

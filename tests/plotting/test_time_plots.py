@@ -64,6 +64,7 @@ def test_bars_match_tables() -> None:
     assert {"Simulated time (s)", "Fail count timeline: httpd", "threshold 3"} <= set(read_texts(timeline.figure))
 
 
+@pytest.mark.slow
 def test_infinite_fail_count_is_plotted_without_threshold_line() -> None:
     session = Session("tutorial")
     session.wait(20)
@@ -78,6 +79,7 @@ def test_infinite_fail_count_is_plotted_without_threshold_line() -> None:
     assert "threshold ∞" in read_texts(ax.figure)
 
 
+@pytest.mark.slow
 def test_open_outage_has_reason_and_no_duration() -> None:
     session = Session("tutorial")
     session.kill("httpd")
@@ -90,6 +92,7 @@ def test_open_outage_has_reason_and_no_duration() -> None:
     assert "still down, connection refused" in ax.get_label()
 
 
+@pytest.mark.slow
 def test_site_without_page_shows_reason_and_moves() -> None:
     session = Session("tutorial")
     for node in session.nodes:
@@ -101,6 +104,7 @@ def test_site_without_page_shows_reason_and_moves() -> None:
     assert len(read_extents(ax, "role:node1=running")) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "fault", [{"fault": "cut", "between": ["node1", "node2"]}, {"fault": "unplug", "node": "node2"}]
 )
@@ -117,6 +121,7 @@ def test_split_brain_is_bar_in_two_lanes(fault: dict[str, object]) -> None:
     assert "still down" not in ax.get_label()
 
 
+@pytest.mark.slow
 def test_second_promoted_instance_is_marked() -> None:
     session = Session.from_config(
         "property stonith-enabled=false\nprimitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true"
@@ -136,6 +141,7 @@ def test_new_threshold_does_not_recolor_past() -> None:
     assert before.get_facecolor() != after.get_facecolor()
 
 
+@pytest.mark.slow
 def test_effect_of_first_action_is_not_part_of_initial_state() -> None:
     session = Session("tutorial")
     session.run("node2", "systemctl start httpd")
@@ -143,6 +149,7 @@ def test_effect_of_first_action_is_not_part_of_initial_state() -> None:
     assert "placement of httpd: node1 → node1 and node2" in plot_board(session).get_label()
 
 
+@pytest.mark.slow
 def test_renamed_resource_has_no_earlier_history() -> None:
     session = Session("tutorial")
     for line in ("resource stop web", "configure rename httpd www", "resource start web"):
@@ -152,6 +159,7 @@ def test_renamed_resource_has_no_earlier_history() -> None:
     assert [bar.get_gid().partition(":")[0] for bar in ax.patches if "role:" in bar.get_gid()] == ["current-role"]
 
 
+@pytest.mark.slow
 def test_longer_outage_is_wider_on_board() -> None:
     session = Session("tutorial")
     for seconds in (0, 9, 2):
@@ -161,6 +169,7 @@ def test_longer_outage_is_wider_on_board() -> None:
     assert numpy.argsort(widths).tolist() == session.downtime()["seconds"].argsort().tolist()
 
 
+@pytest.mark.slow
 def test_shared_axis_does_not_extend_shorter_session() -> None:
     short, long = Session("tutorial"), Session("tutorial")
     short.kill("httpd", settle=False)
@@ -172,6 +181,7 @@ def test_shared_axis_does_not_extend_shorter_session() -> None:
     assert read_extents(axes[0], "client:down")[0][1] < 250
 
 
+@pytest.mark.slow
 def test_maintenance_mode_shades_every_lane() -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure property maintenance-mode=true")
@@ -179,6 +189,7 @@ def test_maintenance_mode_shades_every_lane() -> None:
     assert read_current(plot_board(session), "state") == dict.fromkeys(session.nodes, "maintenance")
 
 
+@pytest.mark.slow
 def test_lanes_show_states_of_nodes() -> None:
     session = Session("tutorial", nodes=[f"node{number}" for number in range(1, 6)])
     session.standby("node2")
@@ -189,6 +200,7 @@ def test_lanes_show_states_of_nodes() -> None:
     assert "node3: online → off" in ax.get_label()
 
 
+@pytest.mark.slow
 def test_fenced_node_is_labeled_after_it_has_rejoined() -> None:
     session = start_session("fenced 2.1")
     session.run("node1", "stonith_admin --reboot node2")
@@ -198,12 +210,14 @@ def test_fenced_node_is_labeled_after_it_has_rejoined() -> None:
     assert "fenced" in read_labels(ax, "state")
 
 
+@pytest.mark.slow
 def test_workers_explain_why_killed_server_still_answers() -> None:
     session = Session("tutorial")
     session.run("node1", KILL)
     assert read_current(plot_board(session), "role") == {"node1": "workers"}
 
 
+@pytest.mark.slow
 def test_long_names_differ_in_lanes_and_actions() -> None:
     session = Session("tutorial", nodes=["server1.example.com", "server2.example.com"])
     session.standby("server2.example.com")
@@ -212,6 +226,7 @@ def test_long_names_differ_in_lanes_and_actions() -> None:
     assert read_labels(ax, "last-action")[:2] == ["standby", "server2"]
 
 
+@pytest.mark.slow
 def test_large_cluster_keeps_lanes_of_failover() -> None:
     with open_figure() as figure:
         plot_recent(get_sample_session("sixteen"), figure, (640 / CSS_DPI, 245 / CSS_DPI), "en")
@@ -222,6 +237,7 @@ def test_large_cluster_keeps_lanes_of_failover() -> None:
     assert read_labels(ax, "omitted") == [f"more nodes: {17 - len(read_labels(ax, 'name'))}"]
 
 
+@pytest.mark.slow
 def test_instance_started_outside_cluster_is_plotted() -> None:
     session = Session("tutorial")
     session.run("node2", "systemctl start httpd")
@@ -229,6 +245,7 @@ def test_instance_started_outside_cluster_is_plotted() -> None:
     assert_plots_match(session)
 
 
+@pytest.mark.slow
 def test_recent_view_keeps_earlier_fail_counts_and_whole_length_of_outage() -> None:
     session = get_sample_session("failover").fork()
     session.run("node1", "crm resource stop httpd")
@@ -242,6 +259,7 @@ def test_recent_view_keeps_earlier_fail_counts_and_whole_length_of_outage() -> N
     assert read_labels(ax, "duration") == [f"{format_seconds(session.downtime()['seconds'].iloc[-1])} s"]
 
 
+@pytest.mark.slow
 def test_events_without_action_do_not_crowd_board() -> None:
     session = Session("tutorial")
     session.run("node1", "crm resource meta httpd set migration-threshold 100")
@@ -259,6 +277,7 @@ def test_figures_have_no_layout_defects(name: str, lang: str) -> None:
     assert find_defects(get_sample_session(name).plot(figsize=(5, 8), lang=lang)) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", PLOT_KINDS)
 def test_plots_use_given_axes_and_style(kind: str) -> None:
     with plt.rc_context({"text.color": "#123456"}):
@@ -270,6 +289,7 @@ def test_plots_use_given_axes_and_style(kind: str) -> None:
     assert "#123456" in file.getvalue()
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("error::UserWarning")
 @pytest.mark.parametrize(("extension", "magic"), [("pdf", b"%PDF"), ("eps", b"%!PS"), ("jpg", b"\xff\xd8")])
 def test_japanese_figures_can_be_saved_in_any_format(extension: str, magic: bytes) -> None:
@@ -293,6 +313,7 @@ def test_invalid_arguments_leave_no_figure(kind: str) -> None:
     assert plt.get_fignums() == before
 
 
+@pytest.mark.slow
 def test_promotable_clone_uses_color_of_promoted_node() -> None:
     session = Session.from_config(
         "property stonith-enabled=false\n"
@@ -307,6 +328,7 @@ def test_promotable_clone_uses_color_of_promoted_node() -> None:
     assert sorted(read_current(session.plot.failcounts(resource="db"), "role").values()) == ["promoted", "unpromoted"]
 
 
+@pytest.mark.slow
 def test_small_figure_shows_changed_and_failed_resources() -> None:
     lines = [f"primitive {name} ocf:pacemaker:Dummy op monitor interval=10s" for name in "abcd"]
     session = Session.from_config("\n".join([*lines, "property stonith-enabled=false"]))
@@ -318,6 +340,7 @@ def test_small_figure_shows_changed_and_failed_resources() -> None:
     assert sorted(read_labels(session.plot.history(figsize=(6, 1.1)), "name")) == ["a", "d"]
 
 
+@pytest.mark.slow
 def test_close_actions_have_their_own_labels() -> None:
     commands = [ActionMarker(time, "cleanup") for time in (300, 301)]
     actions = (*commands, ActionMarker(500, "cut"), ActionMarker(503, "standby", ("node1",)))
@@ -326,6 +349,7 @@ def test_close_actions_have_their_own_labels() -> None:
     assert find_defects(figure) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_crowded_history_labels_last_action(lang: str) -> None:
     actions = [ActionMarker(10 * index, ("move", "cleanup", "ban")[index % 3]) for index in range(50)]
@@ -343,6 +367,7 @@ def test_history_and_timeline_describe_service_alike() -> None:
     assert read_labels(history, "downtime") == [f"all outages: {session.downtime()['seconds'].sum():.1f} s"]
 
 
+@pytest.mark.slow
 def test_reused_figure_keeps_nothing_of_earlier_session() -> None:
     def render(name: str, lang: str = "en") -> object:
         session = get_sample_session(name)

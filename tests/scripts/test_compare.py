@@ -132,6 +132,7 @@ def test_unplayable_input_is_rejected(header: dict[str, Any], line: dict[str, An
         check_playable(HEADER | header, [line])
 
 
+@pytest.mark.slow
 def test_play_fails_without_writing_recording(tmp_path: Path) -> None:
     session = write_session(tmp_path, {"fault": "broken", "node": "node1"}, SETTLE)
     assert main(["play", str(tmp_path / "out"), "--files", session]) == UNPLAYABLE

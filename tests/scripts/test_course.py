@@ -44,6 +44,7 @@ def test_course_differs_from_real_nodes_only_where_reported(path: Path) -> None:
     assert [(number, field) for number, field, _, _ in find_differences(path)] == reported
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("delay", "winner"), [("", "node2"), ("pcmk_delay_base=node1:15s", "node1")])
 def test_only_undelayed_fence_race_follows_recording(tmp_path: Path, delay: str, winner: str) -> None:
     device = f'primitive switch stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2" {delay}'

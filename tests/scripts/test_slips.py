@@ -12,6 +12,7 @@ def slips() -> list[Slip]:
     return [generate_slip(seed) for seed in range(300)]
 
 
+@pytest.mark.slow
 def test_slips_are_repeatable_and_cover_every_kind_and_edition(slips: list[Slip]) -> None:
     assert generate_slip(7) == slips[7]
     assert {slip.kind for slip in slips} == set(KIND_WEIGHTS)

@@ -20,6 +20,7 @@ def _fence(**given: object) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, str(AGENT)], input=output, capture_output=True, text=True, timeout=30)
 
 
+@pytest.mark.slow
 def test_agent_switches_named_outlet() -> None:
     power = dict.fromkeys(("node1", "node2"), "on")
     with socket.create_server(("127.0.0.1", 0)) as listener:

@@ -175,6 +175,7 @@ def test_has_same_start_ignores_language() -> None:
     assert not autosave_journal.has_same_start(header, {**header, "scenario": "tutorial"})
 
 
+@pytest.mark.slow
 @settings(max_examples=40, deadline=None)
 @given(st.lists(st.sampled_from(["wait", "wait", "undo", "redo", "reset", "seek"]), max_size=12), st.integers(0, 9))
 def test_file_matches_session_after_any_navigation(walk: list[str], moment: int) -> None:

@@ -1,5 +1,7 @@
 """Tests that DataFrames have the same columns and dtypes with and without rows."""
 
+import pytest
+
 from hasim.replay.dataframes import build_frame
 from hasim.session import Session
 
@@ -17,6 +19,7 @@ def test_none_becomes_nan_in_float_column() -> None:
     assert build_frame([(None,), (1,)], {"end": float})["end"].isna().tolist() == [True, False]
 
 
+@pytest.mark.slow
 def test_events_and_scores_keep_dtypes_without_cluster() -> None:
     bare, running = Session("bare"), Session("tutorial")
     running.run("node1", "crm node standby node1")

@@ -11,6 +11,7 @@ from hasim.linux.os_profile import PROFILES
 ADDRESSES = ["10.4.2.1/20", "10.4.3.9/20"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("os", PROFILES)
 def test_web_cluster_fails_over_on_every_os(os: str) -> None:
     session = Session("tutorial", os=os, nodes=["a", "b"], addresses=ADDRESSES, interface="enp7s0", links=2)

@@ -4,8 +4,12 @@ import re
 import subprocess
 import sys
 
+import pytest
+
 from hasim.replay.handlers import HANDLER_MODULES
 from tests.support import ROOT
+
+pytestmark = pytest.mark.slow
 
 PRINT_HANDLERS = """
 from hasim.engine.event_loop import _handlers

@@ -31,6 +31,7 @@ def get_failcounts(session: Session) -> dict[str, dict[str, int]]:
     return view.failcounts
 
 
+@pytest.mark.slow
 def test_machines_use_configured_names() -> None:
     assert import_session("").nodes == ("db-1.example.com", "db_2", "db3")
 
@@ -73,6 +74,7 @@ def test_interface_is_created_from_nic_parameter() -> None:
     assert get_failcounts(session) == {}
 
 
+@pytest.mark.slow
 def test_virtual_ip_is_not_assigned_to_any_machine() -> None:
     session = import_session(primitive("vip", "ocf:heartbeat:IPaddr2", ip="192.168.0.201"))
     assert "192.168.0.201" not in session.world.network.addresses.values()
@@ -112,6 +114,7 @@ def test_ping_targets_exist_and_can_fail() -> None:
     assert {values["pingd"] for values in view.attributes.values()} == {"1"}
 
 
+@pytest.mark.slow
 def test_stub_fence_device_fences_unless_unreachable() -> None:
     device = primitive(
         "f", "stonith:fence_vmware_soap", ip="10.9.9.9", pcmk_host_map="db-1.example.com:vm1;db_2:vm2;db3:vm3"
@@ -142,6 +145,7 @@ def test_import_replaces_dc_managed_properties() -> None:
     assert "cluster-infrastructure=corosync" in shown
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("properties", [{"cluster-name": "shop"}, {}])
 def test_cluster_name_survives_dc_change(properties: dict[str, str]) -> None:
     session = import_session("", **properties)
@@ -157,6 +161,7 @@ def test_imported_scenario_requires_cib() -> None:
         Session("own")
 
 
+@pytest.mark.slow
 def test_session_round_trip() -> None:
     session = import_session(promotable(primitive("pg", "ocf:heartbeat:pgsql"), "pg-clone"))
     session.fault("power-off", node="db3")
@@ -164,6 +169,7 @@ def test_session_round_trip() -> None:
     assert Session.loads(session.dumps()).world == session.world
 
 
+@pytest.mark.slow
 def test_agent_packages_are_installed() -> None:
     drbd = primitive("data", "ocf:linbit:drbd", drbd_resource="r0", ignore_missing_notifications="true")
     session = import_session(promotable(drbd, "ms"), ("a", "b"))
@@ -171,6 +177,7 @@ def test_agent_packages_are_installed() -> None:
     assert "drbd-utils" in session.run("a", "rpm -qa").stdout
 
 
+@pytest.mark.slow
 def test_unfencing_repeats_only_when_device_changes() -> None:
     devices = "".join(
         f'<primitive id="f{i}" class="stonith" type="fence_scsi">'
@@ -210,6 +217,7 @@ def test_remote_shutdown_causes_failures_depending_on_release(version: str, wait
     assert (get_failcounts(session) == {}) is waits
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::UserWarning")
 @pytest.mark.parametrize(
     ("rest", "reason"),

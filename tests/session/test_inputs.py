@@ -85,6 +85,7 @@ def test_invalid_file_raises(text: str, reason: str) -> None:
         parse_session_file(text)
 
 
+@pytest.mark.slow
 @given(st.lists(st.builds(lambda node, line: {"at": node, "run": line}, st.sampled_from(NODES), st.text())))
 def test_file_round_trip(rows: list[dict[str, str]]) -> None:
     head = {"hasim": 1, "scenario": "bare", "lang": "ja"}

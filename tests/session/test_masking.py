@@ -117,6 +117,7 @@ def list_leaks(texts: dict[str, str]) -> list[tuple[str, str]]:
     return [(name, leak) for name, text in texts.items() for leak in re.findall(".{0,40}CANARY", text)]
 
 
+@pytest.mark.slow
 def test_exports_contain_no_cib_secrets(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     text = build_cib()
     session = Session.from_config(text)
@@ -130,6 +131,7 @@ def test_exports_contain_no_cib_secrets(tmp_path: Path, capsys: pytest.CaptureFi
     assert [] == list_leaks(texts)
 
 
+@pytest.mark.slow
 def test_check_output_contains_no_secrets(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     source, saved = tmp_path / "one.crm", tmp_path / "findings"
     statement = 'primitive db ocf:acme:db description=CANARY params login=CANARY options="-pCANARY"'
@@ -140,6 +142,7 @@ def test_check_output_contains_no_secrets(tmp_path: Path, capsys: pytest.Capture
     assert [] == list_leaks(files | {"output": "".join(capsys.readouterr())})
 
 
+@pytest.mark.slow
 def test_exports_contain_no_typed_secrets(tmp_path: Path) -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure primitive db ocf:pacemaker:Dummy params passwd=CANARY1")
@@ -214,6 +217,7 @@ def test_cluster_property_is_not_masked(name: str) -> None:
     assert (given, ()) == strip_cib(given)
 
 
+@pytest.mark.slow
 def test_allow_list_covers_all_simulated_parameters() -> None:
     # These parameters often hold command lines, and are only displayed or checked for being empty.
     withheld = {"cmdline_options", "args", "options", "run_opts", "subject", "testregex", "user"}
@@ -302,6 +306,7 @@ def test_account_command_without_password_has_no_secrets(line: str) -> None:
     assert [] == find_secrets(line)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("source", ["prompt", "shadow"])
 def test_masked_password_still_matches_stored_hash(source: str, tmp_path: Path) -> None:
     session = Session("bare", os="el9")

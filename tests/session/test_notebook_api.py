@@ -13,6 +13,8 @@ from hasim import Session
 from hasim.importers import ConfigImportError
 from hasim.session import SessionError
 
+pytestmark = pytest.mark.slow
+
 CRM = "primitive app ocf:pacemaker:Dummy\nlocation pin app 100: c\nproperty stonith-enabled=false\n"
 PCS = """pcs property set stonith-enabled=false
 pcs resource create app ocf:pacemaker:Dummy

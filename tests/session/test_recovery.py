@@ -34,6 +34,7 @@ def test_masked_unit_is_not_restarted() -> None:
     assert "Failed to schedule restart job" in session.run("node1", "journalctl -u pacemaker").stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["/run", "/var/lib/pacemaker", "/var/log/pacemaker/pacemaker.log"])
 def test_cluster_keeps_running_with_unwritable_path(path: str) -> None:
     session = Session("tutorial")
@@ -42,6 +43,7 @@ def test_cluster_keeps_running_with_unwritable_path(path: str) -> None:
     assert session.wait(60).settled
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command", ["crm_attribute -n batch-limit -v many", "mkdir -p /etc/modules-load.d/softdog.conf"]
 )
@@ -67,6 +69,7 @@ def test_ifup_keeps_addresses_of_active_interface(options: dict[str, str]) -> No
     assert session.run("node1", "ifup ens33 && ip -br address").stdout == before
 
 
+@pytest.mark.slow
 def test_repeated_cib_push_is_rejected_and_keeps_status() -> None:
     session = Session("tutorial")
     session.run("node1", "pcs cluster cib draft; pcs -f draft resource create extra ocf:pacemaker:Dummy")
@@ -107,6 +110,7 @@ def test_wrong_password_fails_on_command_line() -> None:
     assert result.stderr.endswith(" ERROR: Unable to connect/login to fencing device\n\n\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("password", ["password=abc", ""])
 def test_fencing_exercise_requires_correct_password(password: str) -> None:
     session = Session("tutorial")

@@ -7,6 +7,8 @@ import pytest
 from hasim.importers import parse_config
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 CONFIGURATION = """\
 node 1: alpha
 node 2: beta

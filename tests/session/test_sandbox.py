@@ -1,8 +1,12 @@
 """Tests for trying inputs on a copy of a cluster."""
 
+import pytest
+
 from hasim import Session
 from hasim.analysis import OutageSearch
 from hasim.replay.sandbox import Sandbox, simulate
+
+pytestmark = pytest.mark.slow
 
 
 def test_apply_stops_at_failed_command() -> None:

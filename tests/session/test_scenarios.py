@@ -16,6 +16,7 @@ OWN = """<cib validate-with="pacemaker-3.9" epoch="7" num_updates="0" admin_epoc
 <constraints><rsc_location id="l" rsc="d" node="bert" score="100"/></constraints></configuration><status/></cib>"""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", list(Dialect))
 def test_tutorial_starts_settled_at_given_time(dialect: Dialect) -> None:
     world = tutorial(dialect, start="2020-05-03T09:00:00+09:00", timezone="Asia/Tokyo")
@@ -40,6 +41,7 @@ def test_bare_scenario_has_no_cluster() -> None:
     assert (read_statuses(world), find_running(world)) == ({}, {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [1, 3, 16])
 def test_tutorial_supports_up_to_sixteen_nodes(count: int) -> None:
     names = [f"n{number}" for number in range(1, count + 1)]

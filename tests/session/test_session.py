@@ -28,6 +28,7 @@ def killed() -> Session:
     return session
 
 
+@pytest.mark.slow
 def test_kill_is_counted_and_recovered(killed: Session) -> None:
     view = killed.view()
     assert view is not None
@@ -125,6 +126,7 @@ def test_seek_preserves_redo_stack(killed: Session) -> None:
     assert killed.history == session.redo_stack
 
 
+@pytest.mark.slow
 def test_replay_mismatch_is_reported(killed: Session) -> None:
     """An upgrade can change the outcome of a saved session."""
     assert Session.loads(killed.dumps()).replay_mismatch is None

@@ -17,6 +17,7 @@ def reload(session: Session) -> Session:
     return Session.loads(session.dumps())
 
 
+@pytest.mark.slow
 def test_setup_cannot_be_undone() -> None:
     for session in (
         Session.from_header(BROKEN),
@@ -31,6 +32,7 @@ def test_setup_cannot_be_undone() -> None:
         assert (session.history, session.running()["httpd"]) == ((), ["node2"])
 
 
+@pytest.mark.slow
 def test_shell_history_is_cleared() -> None:
     session = reload(Session.from_header(BROKEN))
     assert session.run("node1", "history").stdout.split() == ["1", "history"]

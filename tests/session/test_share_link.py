@@ -24,12 +24,14 @@ def build_session() -> Session:
     return session
 
 
+@pytest.mark.slow
 def test_session_round_trip() -> None:
     session = build_session()
     assert Session.from_link(session.to_link()).world == session.world
     assert Session.from_link(session.to_link()).dumps() == session.dumps()
 
 
+@pytest.mark.slow
 def test_link_is_short_and_url_safe() -> None:
     assert re.fullmatch(r"hasim1\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]{6}", build_session().to_link())
     assert len(build_session().to_link()) < 160
@@ -46,6 +48,7 @@ KNOWN_FILE = (
 KNOWN = "hasim1.IxR8eLSipHXcTocEvzEw-AE.8_Fx9A"
 
 
+@pytest.mark.slow
 @given(st.text(max_size=60), st.integers(min_value=0, max_value=10_000))
 def test_arbitrary_text_round_trip(text: str, seconds: int) -> None:
     session = '{"hasim":1,"scenario":"bare","remark":' + f'"{text.encode("unicode_escape").hex()}"' + "}\n"
@@ -53,6 +56,7 @@ def test_arbitrary_text_round_trip(text: str, seconds: int) -> None:
     assert decode_link(encode_link(session)) == session
 
 
+@pytest.mark.slow
 @given(st.data())
 def test_modified_or_truncated_link_raises(data: st.DataObject) -> None:
     link = KNOWN
@@ -114,6 +118,7 @@ def test_corrupt_payload_with_valid_checksum_raises(data: bytes) -> None:
         decode_link(forge_link(data) if data else "hasim1..AAAAAA")
 
 
+@pytest.mark.slow
 def test_oversized_session_reports_length() -> None:
     session = Session("bare")
     for number in range(200):

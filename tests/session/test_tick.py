@@ -9,6 +9,7 @@ from hasim.replay import steps
 from hasim.session import Session
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "cause",
     [

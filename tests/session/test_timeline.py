@@ -8,6 +8,8 @@ from hasim.lab.model.kill_and_move_targets import list_killable
 from tests.support.client_outages import find_client_outages
 from tests.support.input_strategies import start_session
 
+pytestmark = pytest.mark.slow
+
 NO_FENCING = "property stonith-enabled=false no-quorum-policy=ignore\n"
 
 

@@ -2,12 +2,14 @@
 
 from typing import Any
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim.session import Session
 
 
+@pytest.mark.slow
 @settings(deadline=None)
 @given(st.lists(st.one_of(st.integers(1, 3), st.sampled_from(["undo", "redo", "kept"])), max_size=30))
 def test_undo_and_redo_move_by_groups(script: list[Any]) -> None:

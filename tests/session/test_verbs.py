@@ -11,6 +11,8 @@ from hasim.replay.admin_node import read_resources
 from hasim.session import SessionError, VerbError
 from tests.support.client_outages import find_client_outages
 
+pytestmark = pytest.mark.slow
+
 CONFIG = """
 primitive app ocf:pacemaker:Dummy op monitor interval=5
 primitive unit systemd:chronyd op monitor interval=5
@@ -69,7 +71,6 @@ def test_kill_in_bundle_affects_one_replica(name: str) -> None:
     assert (len(session.running()["app"]), get_failcounts(session)) == (2, {})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("demo", DEMOS)
 def test_kill_stops_every_demo_resource(demo: str) -> None:
     session, rows = build_demo(DEMOS[demo], "en", "crm")

@@ -27,6 +27,7 @@ def session() -> Session:
     return split("a", "bc")
 
 
+@pytest.mark.slow
 def test_default_is_quorate_partition(session):
     assert session.running()["app"] == ["b"]
     assert session.view().resources["app"] == {"b": "Started"}
@@ -36,11 +37,13 @@ def test_default_is_quorate_partition(session):
     assert get_node_state(session, "a") == "offline"
 
 
+@pytest.mark.slow
 def test_default_without_quorum_is_largest_partition():
     view = split("a", "bc", "d").view()
     assert (view.seen_from, view.quorate) == ("b", False)
 
 
+@pytest.mark.slow
 def test_tie_prefers_node_that_is_plugged_in():
     session = Session("tutorial")
     session.fault("unplug", node="node1")
@@ -71,6 +74,7 @@ def test_transition_belongs_to_partition(session, seen_from, node, operation):
     assert (actions, graph.graph["seen_from"]) == ({(operation, node)}, node)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seen_from", "node"), [(None, "b"), ("c", "c")])
 def test_output_names_viewpoint(session, seen_from, node):
     assert f"seen_from='{node}'" in str(session.view(seen_from))
@@ -103,6 +107,7 @@ def test_configuration_change_in_majority_is_visible(session):
     assert "extra" not in branch.constraint_graph(seen_from="a")
 
 
+@pytest.mark.slow
 def test_whole_cluster_names_no_viewpoint():
     session = Session("tutorial")
     session.power("node1", on=False)

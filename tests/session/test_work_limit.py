@@ -9,6 +9,8 @@ from hasim.export.report import render_report
 from hasim.replay.scenarios.running_cluster import _start_cluster_cached
 from hasim.session import ReplayError, SessionError
 
+pytestmark = pytest.mark.slow
+
 SETTLE = {"settle": True}
 POWER_CYCLE = [{"fault": "power-off", "node": "n0"}, SETTLE, {"fault": "power-on", "node": "n0"}, SETTLE]
 

@@ -68,6 +68,7 @@ def test_translated_commands_apply_change_in_simulated_tools(seed: int) -> None:
             assert is_equivalent_config(apply_simulated(BASE, lines), after), (language, lines)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", [Dialect.V1_1, Dialect.V3_0])
 @pytest.mark.parametrize("seed", generate_seeds(60))
 def test_pcs_commands_use_syntax_of_release(seed: int, dialect: Dialect) -> None:

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
 HOST_MODULES = {
     *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
@@ -64,7 +66,6 @@ def find_host_access(path: Path) -> list[str]:
     return violations
 
 
-@pytest.mark.slow
 def test_isolated_modules_have_no_host_access() -> None:
     assert {path: violations for path in list_isolated_modules() if (violations := find_host_access(path))} == {}
 

@@ -7,6 +7,7 @@ import pytest
 from hasim import Session
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("page", "present", "absent"),
     [

@@ -185,6 +185,7 @@ def test_option_has_effect(spec: OptionSummary, option: str) -> None:
     assert has_effect(spec, option)
 
 
+@pytest.mark.slow
 def test_pcs_reads_every_accepted_option() -> None:
     assert find_unread_pcs_options() <= set(IGNORED_PCS_OPTIONS)
 

@@ -9,6 +9,8 @@ from hasim.replay.share_link import encode_link
 from hasim.session import Session
 from tests.support.machines import in_folder, run_shell
 
+pytestmark = pytest.mark.slow
+
 ENDLESS = [
     "while true; do :; done",
     "until false; do sleep 1; done",
@@ -56,7 +58,6 @@ SLOW_PATTERNS = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ENDLESS)
 def test_runaway_command_is_interrupted(line: str) -> None:
     sim = in_folder({})

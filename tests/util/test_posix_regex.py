@@ -37,6 +37,7 @@ def find_longest_match(pattern: str, text: str) -> tuple[int, int] | None:
     raise AssertionError("a match without an end")
 
 
+@pytest.mark.slow
 @settings(max_examples=300)
 @given(PIECES, st.text("abx.", max_size=8))
 def test_search_returns_leftmost_longest_match(pattern: str, text: str) -> None:

@@ -203,6 +203,7 @@ def test_services_are_untracked_after_corosync_crash(session: Session) -> None:
     assert "httpd runs on node1" in describe_placement(view, "en")
 
 
+@pytest.mark.slow
 def test_cloned_address_is_not_marked_duplicate(session: Session) -> None:
     session.run("node1", "crm configure primitive shared IPaddr2 params ip=192.168.0.210")
     session.run("node1", "crm configure clone all shared")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from itertools import combinations, pairwise
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -13,6 +14,7 @@ NAMES = [f"node{number}" for number in range(1, 8)]
 PAIRS = [frozenset(pair) for pair in combinations(NAMES, 2)]
 
 
+@pytest.mark.slow
 @given(st.sets(st.sampled_from(PAIRS)))
 def test_every_cut_link_separates_partitions_or_is_marked_broken(
     cut: set[frozenset[str]],

@@ -45,6 +45,7 @@ def test_order_set_options_are_copied_to_edges() -> None:
     assert actual == {(a, b, "promote", "start", False) for a, b in product("ab", "gk")}
 
 
+@pytest.mark.slow
 def test_rule_has_edge_only_when_it_matches() -> None:
     session = Session("tutorial")
     assert list(session.constraint_graph().edges(data="kind")) == [

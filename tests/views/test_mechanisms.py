@@ -106,6 +106,7 @@ def test_node_of_another_cluster_is_shown_as_unclean() -> None:
     assert list_facts(session, "node2") == ["node1 sees node2 as UNCLEAN: it may still be running"]
 
 
+@pytest.mark.slow
 def test_unmanaged_resource_keeps_its_label_after_a_failure() -> None:
     session = Session("tutorial")
     session.kill("httpd")
@@ -123,6 +124,7 @@ def test_cut_link_is_shown_while_a_node_is_off() -> None:
     assert draw(session)["links"] == [[["node1", "node2"]]]
 
 
+@pytest.mark.slow
 def test_losing_one_of_two_links_does_not_split_cluster() -> None:
     session = start("property stonith-enabled=false", links=2)
     session.fault("cut", between=["node1", "node2"])
@@ -158,6 +160,7 @@ def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
     assert not draw(session)["fencing"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("fault", "reason"), [("unplug", "quorum"), ("freeze", "killed")])
 def test_watchdog_countdown_ends_at_reset(fault: str, reason: str) -> None:
     session = start("property stonith-enabled=true", nodes=THREE)
@@ -223,6 +226,7 @@ def test_overlay_shows_scores() -> None:
     assert build_score_overlay(world, "unknown", "en") is None
 
 
+@pytest.mark.slow
 def test_group_member_has_negative_score_only_where_it_cannot_run() -> None:
     session = Session("tutorial")
     healthy = build_score_overlay(session.world, "httpd", "en")["nodes"]["node2"]
@@ -233,6 +237,7 @@ def test_group_member_has_negative_score_only_where_it_cannot_run() -> None:
     assert "cli-ban-web-on-node1" in banned["terms"][0][1]
 
 
+@pytest.mark.slow
 def test_earlier_fencing_does_not_hide_a_request_in_a_fence_race() -> None:
     session = Session("tutorial")
     for node, command in (("node1", FENCE_RACE_SETUP), ("node2", "stonith_admin --reboot node1")):

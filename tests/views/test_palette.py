@@ -2,8 +2,12 @@
 
 import re
 
+import pytest
+
 from hasim.views.palette import PALETTE_CSS
 from tests.support import ROOT
+
+pytestmark = pytest.mark.slow
 
 
 def test_renderers_use_only_palette_colors() -> None:

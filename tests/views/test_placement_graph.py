@@ -5,6 +5,8 @@ import pytest
 from hasim import Session
 from tests.support.sample_sessions import SAMPLE_NAMES, get_sample_session
 
+pytestmark = pytest.mark.slow
+
 CONFIG = """
 primitive db ocf:pacemaker:Dummy op monitor interval=10s meta migration-threshold=1
 primitive app ocf:pacemaker:Dummy

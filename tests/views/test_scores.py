@@ -21,6 +21,7 @@ def test_matrix_contains_final_scores(case: str) -> None:
         assert row.chosen == assigned[row.resource]
 
 
+@pytest.mark.slow
 def test_scores_match_explanation_breakdown() -> None:
     session = get_sample_session("failover")
     matrix = build_score_matrix(session)

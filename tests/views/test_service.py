@@ -15,6 +15,8 @@ from tests.support.caption_oracle import check_narration
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import create_session
 
+pytestmark = pytest.mark.slow
+
 ADDRESS_ONLY = "property stonith-enabled=false\nprimitive vip IPaddr2 params ip=192.168.0.203 cidr_netmask=24"
 KILL_MAIN_PROCESS = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 

@@ -45,6 +45,7 @@ def test_settled_session_defaults_to_last_transition_with_actions() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_new_session_defaults_to_startup_transition() -> None:
     assert read_states(Session("tutorial").transition_graph())["httpd_start_0"] == "completed"
     imported = Session.from_config("primitive a Dummy\nproperty stonith-enabled=false")
@@ -58,6 +59,7 @@ def test_running_transition_shows_progress() -> None:
     assert read_states(get_sample_session("halfway").transition_graph(graph.graph["number"])) == states
 
 
+@pytest.mark.slow
 def test_actions_after_failure_are_skipped() -> None:
     session = Session("tutorial")
     session.run("node2", "rm /etc/httpd/conf/httpd.conf")

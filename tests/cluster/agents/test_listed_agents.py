@@ -10,6 +10,8 @@ from hasim.cluster.fencing.stubs import find_fence_agent
 from hasim.cluster.support.unsupported import get_agent_path
 from hasim.tools.crm.language.agents import get_agent, list_agent_names
 
+pytestmark = pytest.mark.slow
+
 LISTED = [name for name in list_agent_names() if not name.startswith("ocf:lesson:")]
 
 

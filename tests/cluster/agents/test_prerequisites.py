@@ -7,6 +7,8 @@ import pytest
 from hasim.importers import parse_config
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 NODES = "node 1: a\nnode 2: b\nproperty stonith-enabled=false no-quorum-policy=ignore\n"
 DATABASE = """\
 primitive lvm LVM-activate params vgname=vg-pg vg_access_mode=system_id op monitor interval=30s

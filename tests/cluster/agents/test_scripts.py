@@ -10,6 +10,8 @@ from hasim import Session
 from hasim.analysis import OutageSearch
 from hasim.cluster.status.cluster_status import find_running
 
+pytestmark = pytest.mark.slow
+
 DIRECTORY = "/usr/lib/ocf/resource.d"
 AGENT = f"{DIRECTORY}/local/Mine"
 TEMPLATE = """\

@@ -54,6 +54,7 @@ def add_group(session: Session, agent: str) -> None:
     session.settle()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("os", "agent"),
     [("el7", "ocf:heartbeat:nginx"), ("sles15", "systemd:nginx"), ("el10", "service:nginx"), ("ubuntu", "lsb:nginx")],
@@ -90,6 +91,7 @@ def test_nginx_reads_configuration() -> None:
     assert "502" in run_failing(session, "curl -f node1/far/")
 
 
+@pytest.mark.slow
 def test_nginx_status_page_is_checked_at_depth_10() -> None:
     session = install("nginx")
     run_for_stdout(session, "crm configure primitive app nginx op monitor interval=10s OCF_CHECK_LEVEL=10")
@@ -110,6 +112,7 @@ def test_server_fails_to_bind_used_port_or_missing_address() -> None:
     run_for_stdout(session, "sysctl -w net.ipv4.ip_nonlocal_bind=1 && haproxy -f h.cfg")
 
 
+@pytest.mark.slow
 def test_haproxy_balances_between_reachable_backends() -> None:
     session = install("nginx haproxy mariadb-server")
     url = "https://raw.githubusercontent.com/someone/cluster-agents/master/haproxy"
@@ -132,6 +135,7 @@ def test_haproxy_balances_between_reachable_backends() -> None:
     assert "unable to find required default_backend" in run_failing(session, "haproxy -c -f /tmp/h.cfg")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("os", "agent"), [("el7", "ocf:heartbeat:mysql"), ("el9", "systemd:mysql")])
 def test_database_moves_with_filesystem(os: str, agent: str) -> None:
     session = install("mariadb-server", os)
@@ -160,6 +164,7 @@ def test_database_moves_with_filesystem(os: str, agent: str) -> None:
     assert (result.exit, "not simulated by hasim" in result.stderr) == (3, True)
 
 
+@pytest.mark.slow
 def test_mysql_agent_requires_server_and_data_directory() -> None:
     session = install("haproxy")
     run_for_stdout(session, "yum install -y mariadb-server", "node2")
@@ -226,6 +231,7 @@ def test_apache_without_statusurl_accepts_any_response() -> None:
     assert session.running()["web"] == ["node1"]
 
 
+@pytest.mark.slow
 def test_unique_clone_shares_address_between_nodes() -> None:
     session = Session("two-servers")
     run_for_stdout(session, "pcs property set stonith-enabled=false; pcs resource create web systemd:httpd clone")
@@ -254,6 +260,7 @@ def test_ipaddr2_applies_netmask_and_label(mask: str, shown: str | None) -> None
     assert line is None if shown is None else f"{VIP}{shown}" in line and line.endswith("ens33:0")
 
 
+@pytest.mark.slow
 def test_fence_agents_run_from_shell() -> None:
     session = Session("two-servers", os="el9", power_switch="10.0.0.1")
     run_for_stdout(session, "dnf install -y fence-agents-all")

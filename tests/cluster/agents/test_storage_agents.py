@@ -58,6 +58,7 @@ def test_split_brain_causes_double_mount() -> None:
     assert [record.kind for record in world.records].count("double-mount") == 1
 
 
+@pytest.mark.slow
 def test_crashed_postgres_primary_fails_to_restart() -> None:
     world = after(servers(), create_data_directories, commit(BASE + PG), wait(30))
     assert sorted(get_roles(world, "pg").values()) == ["Promoted", "Unpromoted"]
@@ -77,6 +78,7 @@ def test_killed_postgres_standby_is_restarted() -> None:
     assert get_roles(world, "pg")[standby] == "Unpromoted"
 
 
+@pytest.mark.slow
 def test_drbd_secondary_is_promoted_after_primary_loss() -> None:
     world = after(servers(), create_drbd_files, commit(BASE + DRBD), wait(30))
     assert sorted(get_roles(world, "drbd").values()) == ["Promoted", "Unpromoted"]

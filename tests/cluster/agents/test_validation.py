@@ -17,6 +17,7 @@ def test_rules_refer_to_existing_methods_and_handlers() -> None:
             assert rule.handler in load_toml("agent_checks")["handlers"]
 
 
+@pytest.mark.slow
 def test_malformed_address_is_reported_by_status_log_and_tools() -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure primitive bad IPaddr2 params ip=192.168.0.300")

@@ -54,6 +54,7 @@ def create_stopped_cluster(dialect: Dialect, edit: str, node: str = "node2") -> 
     return session
 
 
+@pytest.mark.slow
 def test_unsupported_setting_is_rejected_before_startup() -> None:
     session = create_stopped_cluster(Dialect.V1_1, r"s/version: 2/version: 2\nheartbeat_failures_allowed: 3/")
     before = session.world

@@ -12,6 +12,7 @@ def count_members(session: Session) -> int:
     return len(run_command(session, "crm_node -p").split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
 def test_membership_survives_loss_of_one_link(dialect: str) -> None:
     session = Session("two-servers", dialect=dialect, links=2)

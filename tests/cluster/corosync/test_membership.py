@@ -33,6 +33,7 @@ def stop_cluster(node: str) -> object:
     return intervention
 
 
+@pytest.mark.slow
 def test_power_loss_is_detected_after_token_and_consensus_timeouts() -> None:
     world = after(tutorial(), fault("power-off", node="node1"))
     assert 2.0 <= get_elapsed_seconds(world, "membership", "node2") <= 2.3
@@ -42,6 +43,7 @@ def test_power_loss_is_detected_after_token_and_consensus_timeouts() -> None:
     assert list(read_statuses(world)) == ["node2"]
 
 
+@pytest.mark.slow
 def test_third_node_delays_failure_detection() -> None:
     world = after(servers(nodes=["n1", "n2", "n3"]), fault("power-off", node="n3"))
     assert 3.4 <= get_elapsed_seconds(world, "membership", "n1") <= 3.7
@@ -59,12 +61,14 @@ def test_first_dc_election_takes_twenty_seconds() -> None:
     assert read_statuses(sim.freeze())["node1"].dc == "node1"
 
 
+@pytest.mark.slow
 def test_dc_is_unchanged_when_former_dc_rejoins() -> None:
     world = after(tutorial(), fault("power-off", node="node1"), fault("power-on", node="node1"))
     assert read_statuses(world)["node1"].dc == read_statuses(world)["node2"].dc == "node2"
     assert find_running(world)["vip"] == ["node2"]
 
 
+@pytest.mark.slow
 def test_clean_shutdown_moves_resources_before_leaving() -> None:
     world = after(tutorial(), stop_cluster("node1"))
     kinds = [record.kind for record in world.records if record.kind in ("operation-begin", "dc", "membership")]
@@ -75,6 +79,7 @@ def test_clean_shutdown_moves_resources_before_leaving() -> None:
     assert gone - elected < 500
 
 
+@pytest.mark.slow
 def test_killed_corosync_leaves_resources_running() -> None:
     """Without fencing, the address is active on both nodes until the node rejoins and is probed."""
     world = after(tutorial(), kill_daemon("node1", "corosync"))
@@ -85,6 +90,7 @@ def test_killed_corosync_leaves_resources_running() -> None:
     assert read_statuses(world)["node1"].nodes == {"node1": "online", "node2": "online"}
 
 
+@pytest.mark.slow
 def test_partition_duplicates_resources_and_merge_restarts_them() -> None:
     world = after(tutorial(), fault("cut", between=["node1", "node2"]))
     assert {name: (view.dc, view.quorate) for name, view in read_statuses(world).items()} == {
@@ -98,6 +104,7 @@ def test_partition_duplicates_resources_and_merge_restarts_them() -> None:
     assert sum(r.kind == "operation-begin" and r.details["operation"] == "stop" for r in world.records) == 4
 
 
+@pytest.mark.slow
 def test_newer_cib_replaces_older_after_partition_heals() -> None:
     split = after(tutorial(), fault("cut", between=["node1", "node2"]))
     split = after(split, commit("property note1=a"), commit("property note2=b", "node2"))
@@ -121,6 +128,7 @@ def test_brief_link_loss_does_not_change_membership() -> None:
     assert [record.kind for record in world.records] == ["fault", "fault"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", list(Dialect))
 def test_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
     """two_node implies wait_for_all, so nothing starts with no-quorum-policy=stop."""
@@ -135,6 +143,7 @@ def test_node_booted_alone_has_no_quorum(dialect: Dialect) -> None:
     assert read_statuses(world)["node2"].quorate
 
 
+@pytest.mark.slow
 def test_partition_stops_both_sides_without_two_node() -> None:
     no_two = [write(node, CONF, lambda text: text.replace("two_node: 1", "two_node: 0")) for node in ("node1", "node2")]
     restart = [stop_cluster("node1"), stop_cluster("node2"), start_pacemaker("node1"), start_pacemaker("node2")]

@@ -82,6 +82,7 @@ def test_device_vote_is_lost_while_qnetd_is_down() -> None:
     assert get_vote_counts(world, "node1") == (3, 2, 2, True)
 
 
+@pytest.mark.slow
 def test_lms_keeps_last_node_quorate() -> None:
     world = with_device(servers(nodes=["n1", "n2", "n3", "n4"]), format_device("", "lms"))
     assert get_vote_counts(world, "n1") == (7, 7, 4, True)
@@ -90,6 +91,7 @@ def test_lms_keeps_last_node_quorate() -> None:
         assert get_vote_counts(world, "n1") == (7, total, 4, True)
 
 
+@pytest.mark.slow
 def test_quorumtool_shows_device() -> None:
     world = with_device(servers(), format_device(" votes: 1\n", "ffsplit"))
     text = run_line(Simulation(world), "node1", "corosync-quorumtool -s").stdout

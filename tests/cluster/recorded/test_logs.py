@@ -11,6 +11,8 @@ from docs.generators.timelines import SETTLE, TIMELINES, IncidentTimeline
 from hasim.session import Session
 from tests.support import DATA
 
+pytestmark = pytest.mark.slow
+
 LOGS = ("/var/log/pacemaker/pacemaker.log", "/var/log/cluster/corosync.log")
 LINE = re.compile(r"\[ *\d+\] \((?P<function>\w+)\) \t(?P<text>.*)|corosync (?P<corosync>notice .*)")
 COMPARED_FUNCTIONS = {

@@ -56,6 +56,7 @@ def test_parameter_change_reloads_or_restarts_resource() -> None:
     assert done == {"fake": ["d reload-agent"], "passwd": ["d reload-agent"], "state": ["d stop", "d start"]}
 
 
+@pytest.mark.slow
 def test_cleanup_clears_clone_instance_failure() -> None:
     session = create_unfenced_cluster(f"crm configure primitive w {DUMMY}", "crm configure clone ws w")
     session.run("node2", "rm -f /run/Dummy-w.state")
@@ -97,6 +98,7 @@ def test_interrupted_dummy_sleep_makes_next_probe_fail() -> None:
     assert session.running()["slow"] == ["node2"]
 
 
+@pytest.mark.slow
 def test_missing_apache_config_fails_start_and_leaves_server_running() -> None:
     session = create_tutorial()
     session.run("node1", "mv /etc/httpd/conf/httpd.conf /root/")
@@ -106,6 +108,7 @@ def test_missing_apache_config_fails_start_and_leaves_server_running() -> None:
     assert session.running()["httpd"] == ["node1", "node2"]
 
 
+@pytest.mark.slow
 def test_missing_interface_is_fatal_configuration_error() -> None:
     session = create_tutorial()
     session.run("node1", "crm resource param vip set nic eth9")
@@ -135,6 +138,7 @@ Waiting for 2 resources to start again:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["ws", "w"])
 def test_restart_output_lists_clone_and_dependents(name: str) -> None:
     session = create_unfenced_cluster(
@@ -169,6 +173,7 @@ def test_restart_timeout_reports_remaining_resources() -> None:
 AGENT = "/usr/lib/ocf/resource.d/heartbeat/apache"
 
 
+@pytest.mark.slow
 def test_non_executable_agent_fails_with_insufficient_privileges() -> None:
     session = create_tutorial()
     session.run("node1", f"chmod 644 {AGENT}")
@@ -181,6 +186,7 @@ def test_non_executable_agent_fails_with_insufficient_privileges() -> None:
     assert (list_failures(session), session.view("node1").resources["httpd"]) == ([], {"node1": "Started"})
 
 
+@pytest.mark.slow
 def test_missing_agent_is_reported_and_probed_as_stopped() -> None:
     session = create_tutorial()
     session.run("node1", f"mv {AGENT} /root/")
@@ -301,6 +307,7 @@ def test_unreachable_ping_target_delays_attribute_update() -> None:
     assert 0 <= phase <= 12.5
 
 
+@pytest.mark.slow
 def test_dc_loses_resources_when_cib_manager_is_killed() -> None:
     """In both real runs, the peer started the resources before a probe found them still active on the old DC."""
     session = create_tutorial()

@@ -81,6 +81,7 @@ def test_move_after_dc_controller_kill_matches_recording() -> None:
     assert our_seconds == pytest.approx(real_seconds, abs=1.6)
 
 
+@pytest.mark.slow
 def test_stops_after_quorum_loss_match_recording() -> None:
     """The partitions act independently, so the operations are compared per resource."""
     real, _ = read_recorded_operations("l1-split-with-stop-policy")
@@ -93,6 +94,7 @@ def test_stops_after_quorum_loss_match_recording() -> None:
         assert [o for o in ours if o[1] == resource] == [o for o in real if o[1] == resource]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("timeline", TIMELINES, ids=lambda timeline: timeline.step)
 def test_visible_events_occur_in_order_and_within_time_ranges(timeline: IncidentTimeline) -> None:
     found = timelines.simulate(timeline)

@@ -8,6 +8,8 @@ from hasim.cib import Cib
 from hasim.course import get_exercise, grade_session
 from tests.support.exercise_cases import define_activity, list_solution
 
+pytestmark = pytest.mark.slow
+
 NAME = "failover/bring-back"
 
 

@@ -69,6 +69,7 @@ def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> N
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_submission_cannot_inject_into_or_inflate_page(tmp_path: Path, lang: str) -> None:
     attack = "<script>\ud800" * 100

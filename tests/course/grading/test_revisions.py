@@ -61,6 +61,7 @@ def test_every_revision_has_saved_attempt() -> None:
     assert not find_missing(), "run: python -m scripts.save_attempts"
 
 
+@pytest.mark.slow
 def test_saved_attempts_still_have_their_setups() -> None:
     for key, text in SAVED.items():
         name, revision = key.split("@")
@@ -69,6 +70,7 @@ def test_saved_attempts_still_have_their_setups() -> None:
         assert (activity.setup.revision, activity.setup.matches_header(header, name)) == (revision, True), key
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("key", SAVED)
 @pytest.mark.exhaustive(sample=3)
 def test_saved_attempt_keeps_its_points(key: str) -> None:
@@ -98,6 +100,7 @@ def test_only_released_revisions_of_builtin_activity_are_kept() -> None:
     assert list(read_revisions(compiled, "mine/move").values()) == [tables[1], tables[3]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", [{"setup": {"inputs": "touch /tmp/a"}}, {"goals": {"not": {"runs": "httpd"}}}])
 def test_passed_attempt_survives_change(change: dict[str, Any]) -> None:
     name = define_activity("mine/move", **MOVE)
@@ -122,6 +125,7 @@ def play_for_part_of_points(name: str) -> str:
     return session.dumps()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [
@@ -146,6 +150,7 @@ def test_no_edit_of_header_raises_grade(name: str) -> None:
             assert grade_session("", edit_header(text, **{key: edit})).points <= honest.points, (key, edit)
 
 
+@pytest.mark.slow
 def test_earlier_revision_is_remarked_on_in_every_output(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     earlier = compile_activity("mine/move", MOVE)
     current = {"mine/move": earlier | {"points": 5, "goals": [MOVE["goals"], {"not": {"runs": "httpd"}}]}}
@@ -166,6 +171,7 @@ def test_earlier_revision_is_remarked_on_in_every_output(tmp_path: Path, capsys:
     assert [remark in text for text in outputs] == [True] * 5
 
 
+@pytest.mark.slow
 def test_corrected_goal_applies_to_earlier_attempt() -> None:
     name = define_activity("mine/move", **MOVE | {"goals": {"not": {"runs": "httpd"}}})
     text = solve_activity(get_exercise(name))

@@ -204,6 +204,7 @@ def test_roster_matches_by_name_and_then_by_id() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_grade_replays_notebooks_without_executing_or_trusting_them(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

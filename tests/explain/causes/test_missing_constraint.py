@@ -7,6 +7,8 @@ import pytest
 from hasim import Session
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 DATABASE = """\
 node 1: db1
 node 2: db2

@@ -9,6 +9,8 @@ import pytest
 from hasim import Session
 from hasim.importers import parse_config
 
+pytestmark = pytest.mark.slow
+
 CYCLE_CONFIG = """\
 node 1: node1
 node 2: node2

@@ -131,6 +131,7 @@ def test_commands_place_resource_on_node(states: dict[str, Session], state: str,
                         assert done.running()[effect.resource] == ([effect.after] if effect.after else []), effect
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("state", sorted(STATES.keys() - {"healthy"}))
 def test_remedy_is_found_for_every_sample_state(states: dict[str, Session], state: str) -> None:
     results = [
@@ -139,6 +140,7 @@ def test_remedy_is_found_for_every_sample_state(states: dict[str, Session], stat
     assert any(result.remedies for result in results)
 
 
+@pytest.mark.slow
 def test_remedies_are_sorted_by_cost(states: dict[str, Session]) -> None:
     for session in states.values():
         remedies = search(session, "httpd", "node2").remedies
@@ -166,6 +168,7 @@ def test_unknown_resource_or_node_raises(start: Session) -> None:
         search(start, "vip", "nowhere")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_all_texts_are_translated(states: dict[str, Session], lang: str) -> None:
     for session, node in product(states.values(), ["node1", "node2"]):

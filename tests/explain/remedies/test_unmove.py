@@ -6,6 +6,8 @@ import pytest
 
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
 @pytest.mark.parametrize("made", ["crm resource ban web node2", "crm resource move web node1 force"])

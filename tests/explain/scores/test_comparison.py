@@ -8,6 +8,8 @@ from hasim import Session
 from hasim.cib import INFINITY
 from hasim.explain.scores import ResourceScores, compare_scores, list_primitives
 
+pytestmark = pytest.mark.slow
+
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 
 

@@ -19,6 +19,8 @@ from hasim.session import Session, SessionError
 from tests import support
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
+pytestmark = pytest.mark.slow
+
 NOTICE, KEPT = "reset for this cell", "Your experiment was kept"
 FAILURES = read_code_cells("en", "06-failure-handling")
 FAILOVER = read_code_cells("en", "01-failover")
@@ -206,7 +208,6 @@ DISTURBED_EDITIONS = dict(zip(RECORDED, cycle(["en", "ja-pcs"])))
 """The edition in which each lesson is disturbed. Returning to a checkpoint does not depend on the edition."""
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 @pytest.mark.parametrize("name", RECORDED)

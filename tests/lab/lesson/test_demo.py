@@ -106,6 +106,7 @@ def test_notes_have_duration_and_answers(lang: str) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_reference_lists_every_key_and_has_working_example() -> None:
     text = (ROOT / "docs/reference/activities.md").read_text("utf-8").partition("\n## Demos\n")[2].partition("\n## ")[0]
     keys = describe_demo()["properties"]
@@ -150,6 +151,7 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
     assert checked or not session.running()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_demo_uses_requested_language(lang: str) -> None:
     board = demo("05-scores-and-constraints", lang=lang)
@@ -158,6 +160,7 @@ def test_demo_uses_requested_language(lang: str) -> None:
     assert board.session.lang == lang
 
 
+@pytest.mark.slow
 def test_demo_notebook_starts_first_demo_and_offers_all(monkeypatch: pytest.MonkeyPatch) -> None:
     assert find_lesson("demo", "ja") == "27-demo"
     shown: list[Any] = []

@@ -20,6 +20,8 @@ from hasim.lab.record import RECORD
 from hasim.lab.widgets.equivalent_commands import find_last_equivalents
 from tests.support.exercise_cases import list_solution, revise_activity, typed
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
 def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:

@@ -183,6 +183,7 @@ class NotebookLearner(RuleBasedStateMachine):
 LATER_LESSONS = ["04-resources-and-groups", "06-failure-handling", "09-maintenance", "12-clones"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["01-failover", *(pytest.param(name, marks=pytest.mark.exhaustive) for name in LATER_LESSONS)]
 )
@@ -191,6 +192,7 @@ def test_notebook_keeps_its_promises(name: str) -> None:
     run_state_machine_as_test(lambda: NotebookLearner(name), settings=options)
 
 
+@pytest.mark.slow
 def test_scrolling_after_a_kernel_restart_keeps_the_cluster() -> None:
     learner = NotebookLearner("01-failover")
     try:

@@ -26,6 +26,8 @@ from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import PaneDriver
 from tests.support.exercise_cases import define_activity, revise_activity
 
+pytestmark = pytest.mark.slow
+
 NAME = "incidents/no-failover"
 
 

@@ -10,6 +10,8 @@ from hasim.lab.autosave_folder import ENV_VARIABLE
 from hasim.session import Session, SessionError
 from tests.support.exercise_cases import define_activity
 
+pytestmark = pytest.mark.slow
+
 
 def test_work_is_saved_and_restored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(ENV_VARIABLE, str(tmp_path))

@@ -56,6 +56,7 @@ def test_corrupt_log_lines_are_skipped(folder: Path) -> None:
     assert [attempt.solved for attempt in read_attempts(folder)] == [True, False]
 
 
+@pytest.mark.slow
 def test_feedback_decreases_after_consecutive_successes(folder: Path) -> None:
     for day, feedback in ((0, FeedbackLevel.GOALS), (1, FeedbackLevel.NONE)):
         record_attempt(folder, PracticeAttempt(NAME, after(day), True))
@@ -69,6 +70,7 @@ def run_again(day: date) -> ExercisePanel:
     return practice(lang="en", today=day)
 
 
+@pytest.mark.slow
 def test_later_review_starts_new_session(folder: Path) -> None:
     today = date.today()
     record_attempt(folder, PracticeAttempt(NAME, MONDAY, True))
@@ -83,6 +85,7 @@ def test_later_review_starts_new_session(folder: Path) -> None:
     assert (later.session.history, later.session.redo_stack) == ((), ())
 
 
+@pytest.mark.slow
 def test_new_task_is_logged_when_nothing_is_due(folder: Path) -> None:
     panel = practice(lang="en", today=MONDAY)
     assert panel.feedback is FeedbackLevel.ALL
@@ -117,6 +120,7 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
     ] in summary
 
 
+@pytest.mark.slow
 def test_short_test_continues_after_restart() -> None:
     short_test(BEFORE, lang="en").answer("node2")
     RECORD.reset()

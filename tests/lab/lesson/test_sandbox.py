@@ -43,6 +43,7 @@ def test_invalid_form_preserves_session_and_field_values() -> None:
     assert (panel.fields["nodes"].value, panel.fields["addresses"].value) == ("a b", "10.0.0.5")
 
 
+@pytest.mark.slow
 def test_documented_environments_are_valid() -> None:
     calls = re.findall(
         r"(?ms)^open_sandbox\((.+?)\)$", (ROOT / "docs" / "how-to/follow-a-tutorial.md").read_text(encoding="utf-8")

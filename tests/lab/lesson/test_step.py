@@ -58,7 +58,8 @@ OWN_SOLUTIONS: dict[str, Callable[[Board], object]] = {
 }
 
 
-@pytest.mark.parametrize("lesson", ["en", pytest.param("en-pcs", marks=pytest.mark.slow)], indirect=True)
+@pytest.mark.slow
+@pytest.mark.parametrize("lesson", ["en", "en-pcs"], indirect=True)
 def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) -> None:
     cell_ids = list(lesson.cells)
     assert [name for name in cell_ids if lesson.cells[name].startswith("your_turn")] == list(OWN_SOLUTIONS)
@@ -74,6 +75,7 @@ def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) 
     assert NOTICE not in lesson.run_source("plot-history", lesson.cells["plot-history"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("setting", "is_solved", "is_kept"),
     [
@@ -92,6 +94,7 @@ def test_correct_solution_is_kept_if_lesson_works_on_it(
     assert ("Your solution was correct" in output) == (is_solved and not is_kept)
 
 
+@pytest.mark.slow
 def test_cluster_is_switched_before_question_is_asked(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-2")
     type_commands(
@@ -104,6 +107,7 @@ def test_cluster_is_switched_before_question_is_asked(lesson: LessonKernel) -> N
     assert lesson.session.running()["httpd"] == ["node2"]
 
 
+@pytest.mark.slow
 def test_extra_failure_is_kept_until_lesson_needs_the_fail_count(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "move-force")
     lesson.board.kill("httpd")
@@ -112,6 +116,7 @@ def test_extra_failure_is_kept_until_lesson_needs_the_fail_count(lesson: LessonK
     assert "fail count of httpd on node2 to be 0, and yours was 1" in open_step(lesson, "trap-1")[1]
 
 
+@pytest.mark.slow
 def test_extra_failure_before_correct_answer_keeps_cluster() -> None:
     with open_kernel(read_code_cells("en", "04-resources-and-groups")) as lesson:
         lesson.run("start")
@@ -122,6 +127,7 @@ def test_extra_failure_before_correct_answer_keeps_cluster() -> None:
         assert lesson.board.controller.branches.names == ("main",)
 
 
+@pytest.mark.slow
 def test_step_stays_open_when_previous_cell_runs_again(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.run("kill-1")
@@ -130,6 +136,7 @@ def test_step_stays_open_when_previous_cell_runs_again(lesson: LessonKernel) -> 
     assert "Done" in panel.card.html
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("earlier", ["kill-1", "kill-2", "kill-3"])
 def test_earlier_cell_pauses_step_and_keeps_attempt(lesson: LessonKernel, earlier: str) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
@@ -143,6 +150,7 @@ def test_earlier_cell_pauses_step_and_keeps_attempt(lesson: LessonKernel, earlie
     assert "Done" in panel.card.html
 
 
+@pytest.mark.slow
 def test_new_attempt_resumes_paused_step(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.board.power("node1", False)
@@ -154,6 +162,7 @@ def test_new_attempt_resumes_paused_step(lesson: LessonKernel) -> None:
     assert NOTICE not in lesson.run("kill-3")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cell_id", "act", "is_stuck"),
     [
@@ -181,6 +190,7 @@ def test_step_suggests_start_over_if_solution_no_longer_works(
     assert "Correct it, or start over" not in panel.card.html
 
 
+@pytest.mark.slow
 def test_lookup_is_not_a_failed_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     type_commands(lesson.board, "node2", "crm ra info apache", "crm_mon -1")
@@ -190,6 +200,7 @@ def test_lookup_is_not_a_failed_attempt(lesson: LessonKernel) -> None:
     assert "✘" not in panel.card.html
 
 
+@pytest.mark.slow
 def test_command_without_effect_is_a_failed_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     type_commands(lesson.board, "node2", "crm node online node2")
@@ -197,12 +208,14 @@ def test_command_without_effect_is_a_failed_attempt(lesson: LessonKernel) -> Non
     assert "✘" not in panel.card.html
 
 
+@pytest.mark.slow
 def test_terminal_opens_on_the_node_of_the_step(lesson: LessonKernel) -> None:
     solution = [{"at": "node2", "run": "touch x"}]
     step = define_activity("mine/where", text="Find.", node="node1", goals={"probe": "ls x"}, solution=solution)
     assert StepPanel(load_step(step), lesson.board.view, kernel.CURRENT.lesson).card._node == "node1"
 
 
+@pytest.mark.slow
 def test_lookup_is_an_attempt_if_step_asks_for_one(lesson: LessonKernel) -> None:
     goals = {"ran": "crm_mon"}
     lesson.shell.user_ns["step"] = define_activity("mine/status", text="Look.", goals=goals, solution="crm_mon -1")
@@ -213,12 +226,14 @@ def test_lookup_is_an_attempt_if_step_asks_for_one(lesson: LessonKernel) -> None
     assert "✘" not in panel.card.html
 
 
+@pytest.mark.slow
 def test_later_cell_closes_paused_step(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     lesson.run("kill-1", "kill-node2-3")
     assert panel.status == "skipped"
 
 
+@pytest.mark.slow
 def test_unfinished_step_continues_in_new_kernel(tmp_path: Path) -> None:
     for expected in ("open", "done"):  # The step needs two failures.
         with open_kernel(read_code_cells("en", "01-failover"), autosave=tmp_path) as lesson:
@@ -228,6 +243,7 @@ def test_unfinished_step_continues_in_new_kernel(tmp_path: Path) -> None:
             assert panel.status == expected
 
 
+@pytest.mark.slow
 def test_correct_solution_is_kept_in_new_kernel(tmp_path: Path) -> None:
     cells = read_code_cells("en", "01-failover")
     with open_kernel(cells, autosave=tmp_path) as lesson:
@@ -239,6 +255,7 @@ def test_correct_solution_is_kept_in_new_kernel(tmp_path: Path) -> None:
         assert "batch-limit=5" in lesson.session.dumps()
 
 
+@pytest.mark.slow
 def test_undone_solution_is_not_called_correct(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-2")
     lesson.board.kill("httpd")
@@ -246,6 +263,7 @@ def test_undone_solution_is_not_called_correct(lesson: LessonKernel) -> None:
     assert "was correct" not in lesson.run("kill-3")
 
 
+@pytest.mark.slow
 def test_skip_applies_solution_without_notice(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     lesson.board.kill("httpd")
@@ -256,6 +274,7 @@ def test_skip_applies_solution_without_notice(lesson: LessonKernel) -> None:
     assert "Skipped" not in panel.card.html
 
 
+@pytest.mark.slow
 def test_skip_of_step_is_not_undone_by_earlier_question(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-node2-2")
     with patch.dict(os.environ, HASIM_PREDICT="on"):
@@ -264,6 +283,7 @@ def test_skip_of_step_is_not_undone_by_earlier_question(lesson: LessonKernel) ->
     assert lesson.session.view().failcounts["httpd"] == {"node1": 3, "node2": 2}
 
 
+@pytest.mark.slow
 def test_question_stays_open_until_later_cell_runs(lesson: LessonKernel) -> None:
     with patch.dict(os.environ, HASIM_PREDICT="on"):
         lesson.run("kill-3", "kill-1")
@@ -315,12 +335,14 @@ def test_cluster_with_own_ssh_key_is_kept() -> None:
         assert NOTICE not in lesson.run("freeze")
 
 
+@pytest.mark.slow
 def test_added_cell_can_complete_step(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.run_source("added", "session.kill('httpd')")
     assert "Done" in panel.card.html
 
 
+@pytest.mark.slow
 def test_hints_appear_one_at_a_time(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     for count in (1, 2):
@@ -329,6 +351,7 @@ def test_hints_appear_one_at_a_time(lesson: LessonKernel) -> None:
     assert not panel.card.actions["hint"].callback
 
 
+@pytest.mark.slow
 def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.board.standby("node1")
@@ -338,6 +361,7 @@ def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None
     assert NOTICE not in lesson.run("kill-3")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "output"), [("crm_mon -Af", "Migration Summary"), ("uname", "Linux"), ("journalctl -f", "pacemaker")]
 )
@@ -352,6 +376,7 @@ def test_finished_card_keeps_last_output(lesson: LessonKernel, line: str, output
         assert output in panel.card.html.partition("<details open>")[2]
 
 
+@pytest.mark.slow
 def test_finished_card_shows_reply_only_after_its_question(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     type_commands(lesson.board, "node1", "read -p 'Sure? ' reply", "certainly", "pkill -9 httpd")
@@ -359,12 +384,14 @@ def test_finished_card_shows_reply_only_after_its_question(lesson: LessonKernel)
     assert panel.card.html.count("certainly") == 1
 
 
+@pytest.mark.slow
 def test_failed_command_after_harmless_change_does_not_suggest_start_over(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     type_commands(lesson.board, "node1", "crm configure property batch-limit=5", "false")
     assert "start over" not in panel.card.html.lower()
 
 
+@pytest.mark.slow
 def test_step_counts_as_done_unless_it_is_skipped(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-2")
     skip_card()
@@ -374,6 +401,7 @@ def test_step_counts_as_done_unless_it_is_skipped(lesson: LessonKernel) -> None:
     assert RECORD.get_answer(f"{STEP_PREFIX}failover/kill")
 
 
+@pytest.mark.slow
 def test_command_on_wrong_node_is_reported(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     type_commands(lesson.board, "node1", "pkill -9 httpd")
@@ -382,6 +410,7 @@ def test_command_on_wrong_node_is_reported(lesson: LessonKernel) -> None:
     assert "The fail count of httpd on node2 is 1." in panel.card.html
 
 
+@pytest.mark.slow
 def test_start_over_reverts_an_overshoot_and_keeps_it(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     assert not panel.card.actions["restart"].callback
@@ -393,11 +422,13 @@ def test_start_over_reverts_an_overshoot_and_keeps_it(lesson: LessonKernel) -> N
     assert "Done" in panel.card.html
 
 
+@pytest.mark.slow
 def test_saved_copy_of_open_step_is_marked_as_open(lesson: LessonKernel) -> None:
     _, output = open_step(lesson, "kill-2")
     assert 'data-hasim-card="open"' in output
 
 
+@pytest.mark.slow
 def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     assert NOTICE in lesson.run("kill-3")
@@ -408,12 +439,14 @@ def test_skipped_step_is_not_completed_by_later_cells(lesson: LessonKernel) -> N
     assert panel.status == "done"
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("lesson")
 def test_unattended_step_rejects_solution_that_misses_its_goal() -> None:
     with pytest.raises(ExerciseError, match="does not meet the goals"):
         your_turn(define_activity("mine/never", text="Do it.", goals={"fenced": "node2"}, solution="true"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("uses_button", [False, True])
 def test_website_is_mostly_up_until_first_failover(lesson: LessonKernel, uses_button: bool) -> None:
     for cell_id in ("kill-2", "kill-3"):
@@ -426,6 +459,7 @@ def test_website_is_mostly_up_until_first_failover(lesson: LessonKernel, uses_bu
     assert outages.sum() < lesson.session.time / 3
 
 
+@pytest.mark.slow
 def test_click_pauses_but_session_method_does_not(lesson: LessonKernel) -> None:
     start = len(lesson.session.history)
     lesson.board.kill("httpd")
@@ -436,6 +470,7 @@ def test_click_pauses_but_session_method_does_not(lesson: LessonKernel) -> None:
     assert not any(step.input.is_pause for step in lesson.session.history[start:])
 
 
+@pytest.mark.slow
 def test_cell_after_undo_keeps_its_recorded_timing(lesson: LessonKernel) -> None:
     start = len(lesson.session.history)
     lesson.board.kill("httpd")
@@ -444,6 +479,7 @@ def test_cell_after_undo_keeps_its_recorded_timing(lesson: LessonKernel) -> None
     assert lesson.session.history[start].input.is_pause
 
 
+@pytest.mark.slow
 def test_solution_can_write_files_inject_faults_and_wait(
     lesson: LessonKernel, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -465,6 +501,7 @@ def open_question(lesson: LessonKernel, cell_id: str) -> tuple[predict.Predictio
     return display.call_args.args[0], output
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kills", [3, 4])
 def test_kills_before_first_cell_are_credited(kills: int) -> None:
     with open_kernel(read_code_cells("en", "01-failover")) as lesson, patch.dict(os.environ, HASIM_PREDICT="on"):
@@ -486,6 +523,7 @@ def test_kills_before_first_cell_are_credited(kills: int) -> None:
         assert lesson.board.controller.branches.names == ("main",)
 
 
+@pytest.mark.slow
 def test_open_question_becomes_observation_when_learner_does_it(lesson: LessonKernel) -> None:
     lesson.run("kill-2")
     question, _ = open_question(lesson, "kill-3")
@@ -495,6 +533,7 @@ def test_open_question_becomes_observation_when_learner_does_it(lesson: LessonKe
     assert NOTICE not in open_step(lesson, "kill-node2-2")[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("answer", "verdict"), [("node2", "Correct"), ("node1", "answer again")])
 def test_correct_answer_survives_experiment(lesson: LessonKernel, answer: str, verdict: str) -> None:
     lesson.run("kill-2")
@@ -506,6 +545,7 @@ def test_correct_answer_survives_experiment(lesson: LessonKernel, answer: str, v
     predict._pending.clear()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cell_id", ["kill-2", "kill-3"])
 def test_card_that_opens_by_itself_leaves_experiment_alone(lesson: LessonKernel, cell_id: str) -> None:
     lesson.board.standby("node1")
@@ -517,6 +557,7 @@ def test_card_that_opens_by_itself_leaves_experiment_alone(lesson: LessonKernel,
     assert NOTICE in lesson.run(cell_id)
 
 
+@pytest.mark.slow
 def test_shown_solution_is_recorded_only_after_own_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     with patch.object(type(RECORD), "keep_answer") as keep_answer:
@@ -528,6 +569,7 @@ def test_shown_solution_is_recorded_only_after_own_attempt(lesson: LessonKernel)
     keep_answer.assert_called_once_with(f"{STEP_PREFIX}failover/kill", True)
 
 
+@pytest.mark.slow
 def test_failed_command_marks_goal(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     type_commands(lesson.board, "node1", "pkill -9 htpd")

@@ -9,6 +9,8 @@ import nbclient
 import nbformat
 import pytest
 
+pytestmark = pytest.mark.slow
+
 BOARD = "from hasim import Session\nfrom hasim.lab import Board, use\nsession = Session('tutorial')\n"
 CELLS = {
     "one command": "%%on node1\npkill -9 httpd",
@@ -51,7 +53,6 @@ def find_results(cell: nbformat.NotebookNode) -> list[str]:
     return [each for each in found if '<figure class="hasim-result"' in each]
 
 
-@pytest.mark.slow
 def test_only_cells_that_change_cluster_display_result(notebook: nbformat.NotebookNode) -> None:
     results = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
     assert {name: len(found) for name, found in results.items()} == {name: int(name in CAPTIONS) for name in CELLS}

@@ -35,6 +35,7 @@ def complete(shell: Any, cell: str) -> list[str]:
         return [each.text for each in shell.Completer.completions(text, cursor)]
 
 
+@pytest.mark.slow
 def test_commands_options_names_and_paths_are_completed(shell: InteractiveShell) -> None:
     assert complete(shell, "%%on node1\ncrm_mo|") == ["crm_mon"]
     assert "--show-node-attributes" in complete(shell, "%%on node1\ncrm_mon -1 --show|")
@@ -49,6 +50,7 @@ def test_magic_line_completes_node_names(shell: InteractiveShell) -> None:
     assert complete(shell, "%%on no|\ncrm_mon -1") == ["node1", "node2"]
 
 
+@pytest.mark.slow
 def test_python_completion_is_unaffected(shell: InteractiveShell) -> None:
     assert "print" in complete(shell, "prin|")
     assert "httpd" not in complete(shell, "ht|")

@@ -14,6 +14,7 @@ from hasim.session import Session
 from scripts import browser
 
 
+@pytest.mark.slow
 def test_online_question_uses_view_of_given_node(start: Session) -> None:
     session = start.fork("")
     one, two = (ClusterQuestion("online", node=node) for node in session.nodes)
@@ -49,6 +50,7 @@ def test_non_interactive_mode_prints_answer(
     assert capsys.readouterr().out.splitlines()[0].endswith(ends[lang])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("nodes", [["node1", "node2"], ["node1", "node2", "node3"]])
 def test_where_question_offers_split_brain_choice(nodes: list[str]) -> None:
     configuration = "property stonith-enabled=false no-quorum-policy=ignore\nprimitive db ocf:pacemaker:Dummy"
@@ -105,6 +107,7 @@ def test_shift_enter_advances_without_lab_extension(lab_page: Any) -> None:
     assert question.count() == 0
 
 
+@pytest.mark.slow
 def test_node_with_an_equal_score_is_a_correct_answer() -> None:
     configuration = "property stonith-enabled=false\nprimitive db ocf:pacemaker:Dummy\nlocation home db 100: node3"
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=configuration)
@@ -147,6 +150,7 @@ def test_question_can_refer_to_resource_created_by_cell(start: Session) -> None:
     assert ClusterQuestion("role", "db", "node1").solve(start) == "Stopped"
 
 
+@pytest.mark.slow
 def test_prediction_ignores_events_from_earlier_cells(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     board = Board(start.fork(""))
     board.session.kill("httpd")
@@ -155,6 +159,7 @@ def test_prediction_ignores_events_from_earlier_cells(start: Session, monkeypatc
     assert board.predictions()[["truth", "hit"]].to_numpy().tolist() == [["0", True]]
 
 
+@pytest.mark.slow
 def test_only_a_wrong_prediction_gets_a_reason(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     verdicts = []
     for answer in ("node1", "node2", ""):
@@ -168,6 +173,7 @@ def test_only_a_wrong_prediction_gets_a_reason(start: Session, monkeypatch: pyte
     assert all("hasim-answered" in verdict for verdict in verdicts)
 
 
+@pytest.mark.slow
 def test_rerun_prediction_keeps_the_first_answer(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
     Board(start.fork(""))
     monkeypatch.setattr(predict, "_run", lambda _: None)

@@ -41,6 +41,7 @@ def test_write_saves_cell_as_file(session: Session, capsys: pytest.CaptureFixtur
     assert session.run("node2", "cat /etc/motd").stdout == "hello\nthere\n"
 
 
+@pytest.mark.slow
 def test_boards_refresh_after_session_changes_in_cell(start: Session) -> None:
     boards = [Board(start.fork("")) for _ in range(2)]
     boards[0].session.run("node1", "hostname")
@@ -52,6 +53,7 @@ def test_boards_refresh_after_session_changes_in_cell(start: Session) -> None:
     assert (boards[1].controller.is_stale, boards[1].controller.outcome.lines) == (False, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cell", "hinted"),
     [

@@ -47,6 +47,7 @@ def test_autosave_is_off_by_default_outside_notebook(folder: str) -> None:
     assert Board(Session("bare")).controller.autosave is None
 
 
+@pytest.mark.slow
 def test_each_input_is_saved_immediately(folder: str) -> None:
     board = create_board(folder)
     assert list_files(folder) == []
@@ -59,6 +60,7 @@ def test_each_input_is_saved_immediately(folder: str) -> None:
     assert Session.load(f"{folder}/{name}").dumps() == board.session.dumps()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_new_board_offers_to_resume(folder: str, lang: str) -> None:
     board = create_board(folder, lang=lang)
@@ -78,6 +80,7 @@ def test_new_board_offers_to_resume(folder: str, lang: str) -> None:
     assert Session.load(f"{folder}/{name}").dumps() == again.session.dumps()
 
 
+@pytest.mark.slow
 def test_resume_restores_all_branches(folder: str) -> None:
     board = create_board(folder)
     for seconds in (1, 2, 3):
@@ -103,6 +106,7 @@ def test_resume_restores_all_branches(folder: str) -> None:
     assert third.controller.autosave.resumable.current_name == "other"
 
 
+@pytest.mark.slow
 def test_resume_restores_predictions(folder: str) -> None:
     board = create_board(folder, "tutorial")
     board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
@@ -125,6 +129,7 @@ def test_invalid_saved_predictions_are_ignored() -> None:
     assert [each.question.resource for each in log.pending] == ["a"]
 
 
+@pytest.mark.slow
 def test_declining_resume_backs_up_previous_session(folder: str) -> None:
     board = create_board(folder)
     board.session.wait(1)
@@ -139,6 +144,7 @@ def test_declining_resume_backs_up_previous_session(folder: str) -> None:
     assert "earlier-1" in get_status_text(again)
 
 
+@pytest.mark.slow
 def test_ignoring_resume_offer_backs_up_previous_session(folder: str) -> None:
     board = create_board(folder)
     board.session.wait(1)
@@ -150,6 +156,7 @@ def test_ignoring_resume_offer_backs_up_previous_session(folder: str) -> None:
     }
 
 
+@pytest.mark.slow
 def test_rerunning_same_inputs_creates_no_backup(folder: str) -> None:
     board = create_board(folder)
     for seconds in (1, 2):
@@ -166,6 +173,7 @@ def test_rerunning_same_inputs_creates_no_backup(folder: str) -> None:
     assert Session.load(f"{folder}/{name}").dumps() == again.session.dumps()
 
 
+@pytest.mark.slow
 def test_session_with_different_setup_is_offered_and_backed_up(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(autosave_module, "_identify_cell", lambda head: ("cell", "run"))
     board = create_board(folder)
@@ -181,6 +189,7 @@ def test_session_with_different_setup_is_offered_and_backed_up(folder: str, monk
     }
 
 
+@pytest.mark.slow
 def test_resume_restores_nodes_of_different_setup(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(autosave_module, "_identify_cell", lambda head: ("cell", "run"))
     board = create_board(folder)
@@ -206,6 +215,7 @@ def test_opening_session_backs_up_current_session(folder: str) -> None:
     assert "earlier-1" in get_status_text(board)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("damage", ["nonsense\n", '{"hasim": 1, "scenario": "bare"}\n{"wait": "x"\n{"wait": 1}\n'])
 def test_unreadable_file_is_backed_up(folder: str, damage: str) -> None:
     board = create_board(folder)
@@ -218,6 +228,7 @@ def test_unreadable_file_is_backed_up(folder: str, damage: str) -> None:
     assert damage in {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)}
 
 
+@pytest.mark.slow
 def test_file_with_invalid_inputs_is_backed_up(folder: str) -> None:
     board = create_board(folder)
     board.session.wait(1)
@@ -233,6 +244,7 @@ def test_file_with_invalid_inputs_is_backed_up(folder: str) -> None:
     assert text in {Path(folder, name).read_text(encoding="utf-8") for name in list_files(folder)}
 
 
+@pytest.mark.slow
 def test_truncated_last_line_is_skipped_and_reported(folder: str) -> None:
     board = create_board(folder)
     board.session.wait(1)
@@ -253,6 +265,7 @@ def test_unwritable_folder_disables_autosave_with_message(folder: str) -> None:
     assert len(board.session.history) == 2
 
 
+@pytest.mark.slow
 @settings(max_examples=25, deadline=None)
 @given(st.lists(st.tuples(st.integers(0, 2), st.sampled_from(["run", "wait", "undo", "fork", "resume", "afresh"]))))
 def test_concurrent_kernels_do_not_overwrite_each_other(steps: list[tuple[int, str]]) -> None:

@@ -13,6 +13,8 @@ from hasim.lab.notebook import CELL
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 Wait = Callable[[Board, float], None]
 
 

@@ -44,6 +44,7 @@ def format_lines(verb: Verb, arguments: dict[str, str], dialect: str) -> dict[st
     return {tools: verb.format(tools, arguments, dialect) for tools in verb.get_templates(dialect)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kind", "command"), CASES, ids=[f"{kind}-{each.key}" for kind, each in CASES])
 def test_verb_has_same_effect_with_every_tool(session: Session, kind: str, command: Verb) -> None:
     given = words(kind, command)

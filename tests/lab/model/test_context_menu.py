@@ -14,6 +14,7 @@ def keys(board: Board, selection: str) -> list[str]:
     return [item.key for item in list_menu_items(board.controller, Selection.parse(selection))]
 
 
+@pytest.mark.slow
 def test_node_menu_depends_on_node_state(board: Board) -> None:
     assert keys(board, "node:node1") == [
         "kill:httpd",
@@ -32,6 +33,7 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
     assert keys(board, "node:node1") == ["power-on", "why"]
 
 
+@pytest.mark.slow
 def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
     expected = ["why", "kill:httpd", "cleanup", "move:node2", "force:node2", "scores"]
     assert keys(board, "resource:httpd@node1") == expected
@@ -42,6 +44,7 @@ def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
     assert "unmove" not in keys(board, "resource:httpd@node2")
 
 
+@pytest.mark.slow
 def test_link_and_host_faults_can_be_injected_and_repaired(board: Board) -> None:
     for selection, broken, repair in (
         ("link:node1|node2", "cut", "heal"),
@@ -70,6 +73,7 @@ def test_every_menu_item_runs_without_error(start: Session, lang: str) -> None:
             board.controller.seek(0)
 
 
+@pytest.mark.slow
 def test_stopped_resource_offers_explanation(board: Board) -> None:
     board.view.run_menu_item("host:192.168.0.1", "host-down")
     assert "resource:httpd" in get_selectable(board)

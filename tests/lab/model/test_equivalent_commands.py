@@ -46,6 +46,7 @@ def test_fault_has_python_equivalent_but_file_write_has_none(start: Session) -> 
     assert find_last_equivalents(session) == ()
 
 
+@pytest.mark.slow
 def test_commands_panel_updates_after_click_and_undo(board: Board) -> None:
     commands = board.view.panels.open("commands").commands
     assert commands.lines == []

@@ -15,6 +15,8 @@ from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SHORTCU
 from hasim.session import Session
 from tests.lab.board_inspection import get_items, get_widget_states
 
+pytestmark = pytest.mark.slow
+
 KILL = "kill -9 $(cat /var/run/httpd/httpd.pid)"
 SCRIPT: list[dict[str, Any]] = [
     {"note": {"en": "Here is a web server.", "ja": "これが Web サーバです。"}},

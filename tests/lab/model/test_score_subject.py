@@ -1,7 +1,11 @@
 """Tests that the diagram shows scores only on request, or in the lesson that teaches them."""
 
+import pytest
+
 from hasim import Session
 from hasim.lab import Board, start_lesson
+
+pytestmark = pytest.mark.slow
 
 
 def get_title(board: Board) -> str:

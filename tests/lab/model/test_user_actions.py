@@ -39,6 +39,7 @@ def test_command_depends_on_crmsh_version() -> None:
     assert get_verb("resource.clear").format(CRM, {"target": "web"}, "1.1") == "crm resource unmove web"
 
 
+@pytest.mark.slow
 def test_actions_use_pcs_when_configured(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_TOOLS", "pcs")
     board = BoardController(Session("tutorial"), "en")
@@ -108,6 +109,7 @@ def test_break_command_stops_each_resource_type(daemons: Session) -> None:
         assert build_break_command(element(session, name), nodes[0], session.world) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
 def test_apache_is_killed_with_its_workers(dialect: str) -> None:
     session = Session("tutorial", dialect=dialect)
@@ -152,6 +154,7 @@ def test_split_commands_follows_shell_syntax(cell: str, expected: list[str]) -> 
     assert split_commands(cell) == expected
 
 
+@pytest.mark.slow
 def test_history_lists_the_lines_typed_in_the_crm_shell() -> None:
     session = Session("tutorial")
     step = session.apply({"at": "node1", "run": "crm configure", "typed": ["primitive db Dummy", "commit", "\x04"]})

@@ -7,6 +7,8 @@ from hasim.lab import Board
 from hasim.lab.panels.configuration import ConfigurationPanel
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 
 def open_panel(board: Board) -> ConfigurationPanel:
     panel: ConfigurationPanel = board.view.panels.open("configuration")

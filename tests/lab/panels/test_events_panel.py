@@ -7,6 +7,8 @@ from hasim.lab import Board
 from hasim.lab.panels.events import EventsPanel, iter_event_rows
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def start() -> Session:

@@ -20,6 +20,8 @@ from tests.support.scheduler_inputs import NOW
 from tests.support.score_corpus import corpus
 from tests.support.untranslated_text import find_english
 
+pytestmark = pytest.mark.slow
+
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 
 

@@ -6,6 +6,8 @@ from hasim.lab import Board
 from hasim.lab.panels.logs import LogsPanel
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module", params=["1.1", "2.1"])
 def start(request: pytest.FixtureRequest) -> Session:

@@ -12,6 +12,8 @@ from hasim.lab.panels.area import PANELS
 from hasim.session import Session
 from tests.lab.board_inspection import get_widget_states
 
+pytestmark = pytest.mark.slow
+
 
 def httpd(board: Board) -> list[str]:
     return board.session.running()["httpd"]
@@ -114,7 +116,6 @@ def test_every_panel_opens_and_explains_its_disabled_controls(start: Session, la
     assert [state["description"] for state in disabled if not state["tooltip"]] == []
 
 
-@pytest.mark.slow
 def test_actions_with_open_panel_create_no_widgets(board: Board) -> None:
     def click() -> None:
         board.standby("node1")

@@ -12,6 +12,7 @@ from hasim.lab.panels.more_plots import KINDS
 from tests.lab.board_inspection import iter_visible, request_plot
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize("kind", KINDS)
 def test_each_plot_can_be_chosen_and_saved(board: Board, kind: str) -> None:
@@ -31,12 +32,14 @@ def test_plots_update_after_each_step_and_undo(board: Board) -> None:
     assert request_plot(board)["svg"] == before["svg"]
 
 
+@pytest.mark.slow
 def test_plots_are_rendered_only_on_request(board: Board) -> None:
     with patch("hasim.lab.panels.plots.render_moments") as render:
         board.standby("node1")
     render.assert_not_called()
 
 
+@pytest.mark.slow
 def test_past_transition_can_be_chosen(board: Board) -> None:
     for _ in range(3):
         board.kill("httpd", "node1")
@@ -53,6 +56,7 @@ def read_followed(board: Board) -> str:
     return re.findall(r">Fail count timeline: (\w+)<", request_plot(board)["svg"])[0]
 
 
+@pytest.mark.slow
 def test_timeline_follows_last_action_unless_another_resource_is_selected(board: Board) -> None:
     assert read_followed(board) == "httpd"
     board.kill("vip")
@@ -70,6 +74,7 @@ def test_timeline_follows_last_action_unless_another_resource_is_selected(board:
     assert read_followed(board) == "httpd"
 
 
+@pytest.mark.slow
 def test_earlier_pages_reach_start_of_long_session(board: Board) -> None:
     for _ in range(8):
         board.kill("httpd")

@@ -18,6 +18,8 @@ from tests.lab.board_inspection import get_items
 from tests.lab.sample_cibs import LIVE_CIB, STATIC_CIB
 from tests.support.cib_xml import cib
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(params=LANGUAGES)
 def board(request: pytest.FixtureRequest) -> Board:

@@ -38,6 +38,7 @@ def test_terminal_scrollback_is_preserved_per_node(panel: TerminalPanel) -> None
     assert (left.state["node"], left.text) == ("node1", "")
 
 
+@pytest.mark.slow
 def test_terminal_says_why_it_has_no_prompt(board: Board, panel: TerminalPanel) -> None:
     pane = panel.panes[1]
     board.power("node2", on=False)
@@ -48,6 +49,7 @@ def test_terminal_says_why_it_has_no_prompt(board: Board, panel: TerminalPanel) 
     assert "not running" not in pane.text
 
 
+@pytest.mark.slow
 def test_pasted_lines_settle_and_form_single_undo_step(board: Board, panel: TerminalPanel) -> None:
     send(panel.panes[0], "submit", text="false\ncrm node standby node1")
     assert board.session.running()["httpd"] == ["node2"]
@@ -55,6 +57,7 @@ def test_pasted_lines_settle_and_form_single_undo_step(board: Board, panel: Term
     assert board.session.history == ()
 
 
+@pytest.mark.slow
 def test_terminal_is_updated_until_closed(board: Board, panel: TerminalPanel) -> None:
     pane = panel.panes[0]
     send(pane, "submit", text="crm_mon")
@@ -100,6 +103,7 @@ def test_state_type_declares_fields_of_every_mode() -> None:
         assert get_type_hints(mode).items() <= get_type_hints(TerminalState).items()
 
 
+@pytest.mark.slow
 def test_editor_key_is_stable_until_editor_closes(board: Board, panel: TerminalPanel) -> None:
     pane = panel.panes[0]
     send(pane, "submit", text="crm configure edit")

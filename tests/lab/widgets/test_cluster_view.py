@@ -17,6 +17,8 @@ from hasim.views.animation.serialize import describe_outage
 from tests.lab.board_inspection import get_items, request_plot
 from tests.support import ROOT
 
+pytestmark = pytest.mark.slow
+
 
 def test_first_frame_of_long_command_shows_initial_state(board: Board) -> None:
     sent: list[dict[str, Any]] = []

@@ -12,6 +12,8 @@ from hasim.importers import parse_config
 from hasim.lab import Board
 from hasim.session import Session
 
+pytestmark = pytest.mark.slow
+
 REDUNDANT_CLUSTER = """\
 node 1: beta
 node 2: omega

@@ -1,5 +1,6 @@
 """Tests for line-based text diffs."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -8,6 +9,7 @@ from hasim.lab.widgets.text_diff import DiffLine, diff_lines, render_diff
 TEXTS = st.lists(st.text("ab <&", max_size=4), max_size=8).map("\n".join)
 
 
+@pytest.mark.slow
 @given(TEXTS, TEXTS)
 def test_both_texts_can_be_reconstructed_from_diff(before: str, after: str) -> None:
     lines = diff_lines(before, after)

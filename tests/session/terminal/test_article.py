@@ -1,8 +1,12 @@
 """Tests that the tutorial can be completed using only two terminals."""
 
+import pytest
+
 from hasim import Session
 from hasim.replay.terminal import EditorMode, PromptMode, RunningMode, Terminal
 from tests.session.terminal.article import DIALECT, NODES, SCENARIO, STEPS, Edit, Expect, Interrupt, Type
+
+pytestmark = pytest.mark.slow
 
 
 def test_tutorial_runs_from_bare_servers_to_unmove() -> None:

@@ -46,6 +46,7 @@ def test_ambiguous_completion_lists_candidates(session: Session) -> None:
     assert complete_line(session.world, "node1", "crm node standby node", 21).candidates == ("node1", "node2")
 
 
+@pytest.mark.slow
 def test_crm_completion_uses_legacy_names_in_1_1() -> None:
     old = Session("tutorial", dialect="1.1")
     assert complete_line(old.world, "node1", "crm resource unmo", 17).line == "crm resource unmove "

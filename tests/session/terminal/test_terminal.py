@@ -79,6 +79,7 @@ def test_interrupt_discards_incomplete_command(session: Session, terminal: Termi
     assert (terminal.mode, session.history) == (SHELL, ())
 
 
+@pytest.mark.slow
 def test_output_is_sanitized_and_truncated(terminal: Terminal) -> None:
     assert enter(terminal, r"printf '\033[2J\033]0;x\007a'").endswith("\n]0;xa\n")
     assert "characters …]" in enter(terminal, "seq 10000")
@@ -88,6 +89,7 @@ def test_output_is_sanitized_and_truncated(terminal: Terminal) -> None:
     assert terminal.text == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("dialect", "host"), [("1.1", ""), ("2.1", "/node1"), ("3.0", "/node1")])
 def test_prompt_follows_crm_level(dialect: str, host: str) -> None:
     terminal = Terminal(Session("tutorial", dialect=dialect), "node1")
@@ -107,6 +109,7 @@ def test_prompt_follows_crm_level(dialect: str, host: str) -> None:
     assert (terminal.mode, terminal.history) == (SHELL, ("crm",))
 
 
+@pytest.mark.slow
 def test_changes_are_staged_until_commit_and_restaged_by_undo(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure\nprimitive db Dummy \\\n op monitor interval=5\ntemplate list")
     assert "not simulated by hasim" in terminal.text
@@ -124,6 +127,7 @@ def test_changes_are_staged_until_commit_and_restaged_by_undo(session: Session, 
     assert "primitive db" not in peek(session)
 
 
+@pytest.mark.slow
 def test_pasting_has_same_effect_as_typing() -> None:
     lines = ["crm", "configure", "primitive a Dummy", "bad", "show a", "commit", "primitive b Dummy", "up", "y", "bye"]
     typed, pasted = (Terminal(Session("tutorial"), "node1") for _ in range(2))
@@ -134,6 +138,7 @@ def test_pasting_has_same_effect_as_typing() -> None:
     assert "primitive b" in peek(pasted.session)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("leave", [lambda t: t.submit("up"), lambda t: t.submit("quit"), Terminal.send_eof])
 @pytest.mark.parametrize("answer", ["y", "n"])
 def test_leaving_configure_asks_about_pending_changes(
@@ -147,6 +152,7 @@ def test_leaving_configure_asks_about_pending_changes(
     assert ("primitive db" in peek(session)) == (answer == "y")
 
 
+@pytest.mark.slow
 def test_crm_preserves_shadow_cib_options_and_status(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm\ncib new test\noptions editor nano\nconfigure primitive db Dummy\ncibstatus quorum false")
     assert terminal.mode == PromptMode("crm(test/node1)# ")
@@ -157,12 +163,14 @@ def test_crm_preserves_shadow_cib_options_and_status(session: Session, terminal:
     assert "primitive db" in peek(session)
 
 
+@pytest.mark.slow
 def test_conflicting_staged_change_is_reported(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure\nprimitive db Dummy")
     session.run("node2", "crm configure primitive db ocf:pacemaker:Stateful")
     assert "discarded an uncommitted change: primitive db Dummy" in enter(terminal, "show db")
 
 
+@pytest.mark.slow
 def test_invalid_edit_preserves_editor_text(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure edit httpd")
     text = get_editor(terminal).text
@@ -181,6 +189,7 @@ def test_invalid_edit_preserves_editor_text(session: Session, terminal: Terminal
     assert peek(session, "crm configure show httpd") == text.replace("10s", "20s")
 
 
+@pytest.mark.slow
 def test_edit_keeps_changes_made_elsewhere(session: Session, terminal: Terminal) -> None:
     terminal.submit("crm configure\nedit")
     session.run("node2", "crm configure primitive other Dummy")
@@ -263,6 +272,7 @@ def test_tail_prints_lines_once_without_rerunning_commands(session: Session, ter
     assert terminal.text.endswith("-f f\n3\n4\n5\n^C\n")
 
 
+@pytest.mark.slow
 def test_crm_mon_waits_for_cluster(session: Session, terminal: Terminal) -> None:
     terminal.submit("systemctl stop pacemaker; crm_mon")
     assert "Waiting until cluster is available" in get_screen(terminal)
@@ -300,6 +310,7 @@ def test_commands_that_will_not_run_are_reported(terminal: Terminal, line: str, 
     assert terminal.text.count("Enter them separately") == has_notice
 
 
+@pytest.mark.slow
 def test_endless_loop_is_stopped_with_notice(terminal: Terminal) -> None:
     output = enter(terminal, "while true; do :; done")
     assert "ran for too long" in output
@@ -356,6 +367,7 @@ def test_ssh_connection_is_lost_and_undo_restores_it(session: Session, terminal:
     assert "Online: [ node1 node2 ]" in get_screen(terminal)
 
 
+@pytest.mark.slow
 def test_terminal_reconnects_after_power_loss(session: Session, terminal: Terminal) -> None:
     terminal.submit("poweroff -f\nhostname")
     terminal.submit("hostname")
@@ -442,6 +454,7 @@ EVENTS = st.tuples(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=25, phases=[Phase.generate])  # Shrinking would take minutes.
 @given(st.lists(EVENTS, min_size=10, max_size=30))
 def test_replay_reproduces_world_and_undo_restores_terminal(events: list[tuple[int, tuple[str, str]]]) -> None:

@@ -10,6 +10,8 @@ from hasim import Session
 from hasim.replay.terminal import Terminal
 from tests.support.commands import run_command
 
+pytestmark = pytest.mark.slow
+
 NODES = ["ash", "elm", "oak"]
 VIP = "10.7.0.50"
 CONF, SBD = "/etc/corosync/corosync.conf", "/etc/sysconfig/sbd"

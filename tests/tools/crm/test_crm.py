@@ -62,6 +62,7 @@ def test_output_matches_recorded_cluster(session, line, step):
     assert crm(session, line) == read_recording(step)
 
 
+@pytest.mark.slow
 def test_erase_is_rejected_while_resources_run(session):
     status, out, err = crm(session, "configure erase")
     assert (status, err) == (1, "ERROR: CIB erase aborted (nothing was deleted)\n")
@@ -85,6 +86,7 @@ def test_erase_in_standby_matches_recorded_cluster(session):
     )
 
 
+@pytest.mark.slow
 def test_standby_and_unmove_print_nothing_in_dialect_1_1(legacy_session):
     assert crm(legacy_session, "node standby node2") == (0, "", "")
     assert crm(legacy_session, "node online node2") == (0, "", "")
@@ -115,6 +117,7 @@ def test_dialect_1_1_checks_default_timeouts(legacy_session):
     )
 
 
+@pytest.mark.slow
 def test_command_names_can_be_abbreviated(session, legacy_session):
     status, out, _ = crm(session, "conf sh web")
     assert status == 0
@@ -127,6 +130,7 @@ def test_command_names_can_be_abbreviated(session, legacy_session):
     assert crm(session, "configure p") == (1, "", "ERROR: configure.p: No such command\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -149,6 +153,7 @@ def test_failed_command_changes_nothing(session, line):
     assert crm(session, "configure show xml") == before
 
 
+@pytest.mark.slow
 def test_stdin_lines_are_committed_together(session):
     text = "configure\\nprimitive a ocf:pacemaker:Dummy\\nprimitive b ocf:pacemaker:Dummy\\ngroup g a b\\n"
     result = session.run("node1", f"printf '{text}commit\\nquit\\n' | crm")
@@ -156,6 +161,7 @@ def test_stdin_lines_are_committed_together(session):
     assert "group g a b" in crm(session, "configure show")[1]
 
 
+@pytest.mark.slow
 def test_configure_show_fails_without_cluster(session):
     session.run("node1", "systemctl stop pacemaker")
     status, out, err = crm(session, "configure show")
@@ -182,6 +188,7 @@ def test_every_command_has_help():
             assert "Usage:" in format_command_help(level, command)
 
 
+@pytest.mark.slow
 def test_shadow_changes_apply_only_after_commit(session):
     assert crm(session, "cib new try")[0] == 0
     assert crm(session, "-c try configure property maintenance-mode=true")[0] == 0
@@ -230,6 +237,7 @@ def test_unsupported_level_is_reported(session, line):
     assert "not simulated" in result.stderr
 
 
+@pytest.mark.slow
 def test_member_meta_attribute_overrides_group_unless_forced(session):
     for name in ("vip", "httpd"):
         crm(session, f"resource start {name}")

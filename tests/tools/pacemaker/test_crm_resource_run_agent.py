@@ -61,6 +61,7 @@ def test_agent_output_matches_real_tool(tmp_path: Path) -> None:
         assert (line, ours.exit, ours.stdout, ours.stderr) == (line, done.returncode, done.stdout, done.stderr)
 
 
+@pytest.mark.slow
 def test_cluster_detects_force_stop_as_failure() -> None:
     session = Session("tutorial")
     assert session.run("node1", "crm_resource --force-stop -r httpd").exit == 0

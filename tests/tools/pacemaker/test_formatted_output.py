@@ -62,6 +62,7 @@ def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple
     assert [(line, fault) for line, fault in zip(lines, errors, strict=True) if fault] == []
 
 
+@pytest.mark.slow
 def test_fencing_history_xml_lists_events_and_devices() -> None:
     session = create_fenced_cluster()
     session.run("node1", "stonith_admin -B node2")

@@ -51,6 +51,7 @@ def section(screen: str, title: str) -> list[str]:
     return parts[0].splitlines()[1:] if parts else []
 
 
+@pytest.mark.slow
 def test_crm_mon_shows_pending_fencing_and_history() -> None:
     session = create_fenced_cluster()
     session.fault("power-off", node="node2")
@@ -70,6 +71,7 @@ def test_crm_mon_shows_pending_fencing_and_history() -> None:
     assert "@node1 successful at 2026-11-23 02:00:" in done
 
 
+@pytest.mark.slow
 def test_failed_fencing_can_be_confirmed_manually() -> None:
     session = create_fenced_cluster()
     session.fault("host-down", host="192.168.0.250")
@@ -89,6 +91,7 @@ def test_failed_fencing_can_be_confirmed_manually() -> None:
     assert section(screen, "Fencing History:")[0].startswith("  * turning off of node2 by a human for stonith_admin.")
 
 
+@pytest.mark.slow
 def test_node_can_request_own_fencing() -> None:
     session = create_fenced_cluster()
     result = session.run("node1", "stonith_admin -B node1")
@@ -99,6 +102,7 @@ def test_node_can_request_own_fencing() -> None:
     assert "@node1 successful" in line
 
 
+@pytest.mark.slow
 def test_crm_node_fence_reboots_node() -> None:
     session = create_fenced_cluster()
     result = session.run("node1", "crm -F node fence node2")
@@ -107,6 +111,7 @@ def test_crm_node_fence_reboots_node() -> None:
     assert "reboot of node2 successful" in session.run("node1", "stonith_admin -H node2").stdout
 
 
+@pytest.mark.slow
 def test_fencing_history_uses_legacy_format_in_1_1() -> None:
     session = create_fenced_cluster("1.1")
     session.fault("power-off", node="node2")
@@ -129,6 +134,7 @@ def test_stonith_admin_fails_without_cluster() -> None:
     assert session.run("node1", "stonith_admin").exit == 64
 
 
+@pytest.mark.slow
 def test_unreachable_device_and_fencer_crash_are_listed_as_failures() -> None:
     session = create_fenced_cluster()
     session.fault("host-down", host="192.168.0.250")
@@ -163,6 +169,7 @@ def test_disable_timeout_decides_how_unreachable_switch_fails(dialect: str, sett
     assert ("Timed Out" in status) == times_out
 
 
+@pytest.mark.slow
 def test_wrong_password_makes_fence_device_time_out() -> None:
     session = Session("tutorial")
     session.run(

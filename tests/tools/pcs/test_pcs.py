@@ -7,6 +7,8 @@ import pytest
 from hasim import Session
 from hasim.tools.completion import NodeCompletionSource, complete, get_help_at
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def tutorial() -> Session:

@@ -10,6 +10,8 @@ from hasim import Session
 from hasim.replay.terminal import Terminal
 from tests.support.commands import run_command
 
+pytestmark = pytest.mark.slow
+
 NODES = ("ash", "elm", "oak")
 AUTH = "pcs host auth ash elm -u hacluster -p acorn"
 SETUP = "pcs cluster setup grove ash elm --start --enable"

@@ -56,6 +56,7 @@ def fork(dialect: str) -> Session:
     return _build_cluster(dialect).fork()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("dialect", "version"), [("1.1", "0.9.168"), ("2.1", "0.11.5"), ("3.0", "0.12.0")])
 def test_version_depends_on_dialect(dialect: str, version: str) -> None:
     assert run_until_settled(fork(dialect), "pcs --version") == f"{version}\n"
@@ -174,6 +175,7 @@ def _import(text: str) -> Cib:
     return Cib.parse(parse_config(text).cib.text().replace('"Master"', '"Promoted"').replace('"Slave"', '"Unpromoted"'))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", SCRIPTS)
 def test_pcs_config_output_and_script_import_to_same_cib(dialect: str) -> None:
     shown = _import(run_until_settled(fork(dialect), "pcs config"))
@@ -185,6 +187,7 @@ def test_pcs_config_output_and_script_import_to_same_cib(dialect: str) -> None:
         assert is_equivalent_config(typed.with_section(ordered), typed)
 
 
+@pytest.mark.slow
 def test_setup_in_0_9_writes_corosync_2_config() -> None:
     session = fork("1.1")
     assert session.run("node1", "pcs cluster setup --name lab node1 node2").exit == 1
@@ -202,6 +205,7 @@ def test_setup_in_0_9_writes_corosync_2_config() -> None:
     assert "Online: [ node1 node2 ]" in run_until_settled(session, "pcs status")
 
 
+@pytest.mark.slow
 def test_prebuilt_el7_cluster_can_be_managed_with_pcs() -> None:
     session = Session("two-servers", os="el7")
     assert run_until_settled(session, "pcs cluster stop --all").endswith("node2: Stopping Cluster (corosync)...\n")
@@ -216,6 +220,7 @@ def test_setup_in_0_9_supports_two_rings() -> None:
     assert "ring0_addr: b\n        ring1_addr: b2\n" in conf
 
 
+@pytest.mark.slow
 def test_move_in_0_9_leaves_constraint() -> None:
     session = fork("1.1")
     run_until_settled(session, "pcs resource move db-master node2 --master")
@@ -225,12 +230,14 @@ def test_move_in_0_9_leaves_constraint() -> None:
     assert session.running()["app"] == ["node1"]
 
 
+@pytest.mark.slow
 def test_master_in_0_9_takes_id_as_first_argument() -> None:
     session = fork("1.1")
     run_until_settled(session, f"pcs resource create copy {STATEFUL} && pcs resource master copies copy master-max=1")
     assert " Master/Slave Set: copies [copy]\n     Masters: [" in run_until_settled(session, "pcs resource show")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("stickiness", "node"), [("0", "node2"), ("100", "node1")])
 def test_default_resource_stickiness_prevents_failback_in_1_1(stickiness: str, node: str) -> None:
     session = fork("1.1")
@@ -241,6 +248,7 @@ def test_default_resource_stickiness_prevents_failback_in_1_1(stickiness: str, n
     assert session.running()["solo"] == [node]
 
 
+@pytest.mark.slow
 def test_remedy_uses_0_9_syntax() -> None:
     session = fork("1.1")
     run_until_settled(session, "pcs resource meta solo migration-threshold=1 && crm_resource --fail -r solo -N node2")
@@ -268,6 +276,7 @@ def test_status_query_reports_resource_state(dialect: str, query: str, status: i
     assert (result.exit, result.stdout) == (status, output)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dialect", ["2.1", "3.0"])
 def test_several_resources_are_stopped_and_deleted(dialect: str) -> None:
     session = fork(dialect)

@@ -17,6 +17,8 @@ from hasim.views.cluster import ClusterView
 from tests.support.input_strategies import Data, start_session
 from tests.views.animation.helpers import animate, run_and_settle
 
+pytestmark = pytest.mark.slow
+
 LOCATION_KEYS: Final = ("also_started", "started", "restarted", "failed_over", "moved")
 LATER: Final = re.compile(r"^\d+ s later: ")
 STOP: Final = "systemctl stop pacemaker corosync"
@@ -67,7 +69,6 @@ def _events(session: Session) -> list[Disturbance]:
     return [*iter_major_faults(world), *iter_minor_faults(world), *iter_admin_actions(world, [*find_running(world)])]
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("name", ["tutorial 2.1", "four 2.1", "rich 2.1", "fenced 2.1"])
 def test_captions_are_accurate_after_every_fault(name: str) -> None:

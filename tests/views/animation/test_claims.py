@@ -71,6 +71,7 @@ def play_randomly(seed: int) -> Iterator[Cell]:
         yield before, [session.apply(data) for data in choose_inputs(random, session.nodes)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [name if name == "09-maintenance.crm" else pytest.param(name, marks=pytest.mark.exhaustive) for name in RECORDINGS],
@@ -80,6 +81,7 @@ def test_every_claim_in_lesson_is_true(name: str) -> None:
         check_narration(before, steps, "ja" if name.endswith("pcs") else "en")
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize("seed", range(RANDOM_SESSIONS))
 def test_every_claim_in_random_session_is_true(seed: int) -> None:
@@ -90,6 +92,7 @@ def test_every_claim_in_random_session_is_true(seed: int) -> None:
 LESSON_9 = ("crm resource move web node2; sleep 15", *["pkill -9 httpd; sleep 15"] * 3, "crm resource cleanup web")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lines", [LESSON_9, ["; ".join(LESSON_9)]], ids=["several lines", "one line"])
 def test_headline_tells_only_the_last_episode(lines: Sequence[str]) -> None:
     session = Session("tutorial")
@@ -100,12 +103,14 @@ def test_headline_tells_only_the_last_episode(lines: Sequence[str]) -> None:
     )
 
 
+@pytest.mark.slow
 def test_change_after_a_pause_is_the_last_cause() -> None:
     line = "pkill -9 httpd; sleep 30; crm node standby node1"
     summary = animate(Session("tutorial"), *run_and_settle(line)).summary
     assert summary == "After earlier events, node1 was put in standby mode. vip and httpd moved to node2."
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "expected"),
     [
@@ -135,6 +140,7 @@ MAINTENANCE = "crm configure property maintenance-mode=true"
 SLOW = "crm configure primitive slow ocf:pacemaker:Dummy params op_sleep=15 op start timeout=30s op stop timeout=10s"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("world", "earlier", "cell", "expected"),
     [
@@ -169,6 +175,7 @@ def test_caption_keeps_the_fact_that_prevents_a_wrong_reading(
     assert expected in animate(session, *expand(cell)).summary
 
 
+@pytest.mark.slow
 def test_resource_that_also_ran_elsewhere_has_not_moved_away() -> None:
     session = start_session("tutorial 1.1")
     session.settle()
@@ -176,11 +183,13 @@ def test_resource_that_also_ran_elsewhere_has_not_moved_away() -> None:
     assert "vip and httpd now run only on node1" in summary
 
 
+@pytest.mark.slow
 def test_probe_that_finds_a_running_resource_is_not_a_failure() -> None:
     summary = animate(Session("tutorial"), *run_and_settle("kill -9 $(pidof pacemaker-controld)")).summary
     assert "vip and httpd moved to node2" in summary
 
 
+@pytest.mark.slow
 def test_resource_that_leaves_a_healthy_node_has_not_failed_over() -> None:
     primitives = "".join(f"primitive {name} ocf:pacemaker:Dummy\n" for name in ("db", "app"))
     configure = f"property stonith-enabled=false\n{primitives}location home db 100: node3"
@@ -189,6 +198,7 @@ def test_resource_that_leaves_a_healthy_node_has_not_failed_over() -> None:
     assert summary.endswith("db failed over to node1, and app moved to node2.")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "sentence", "change"),
     [

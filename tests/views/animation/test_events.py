@@ -7,6 +7,8 @@ from hasim.views.animation import AnimationEvent, build_animation, frames
 from hasim.views.animation.events import DrawnMessage
 from tests.support.fence_race import FENCE_RACE_SETUP
 
+pytestmark = pytest.mark.slow
+
 
 def list_events(session: Session, start: int = 0, lang: str = "en") -> list[AnimationEvent]:
     before = session.history[start - 1].world if start else session.initial_world

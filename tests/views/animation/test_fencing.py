@@ -8,6 +8,8 @@ from hasim.session import Session
 from hasim.views.animation import ClusterAnimation
 from tests.views.animation.helpers import animate, check_invariants, run_and_settle
 
+pytestmark = pytest.mark.slow
+
 SWITCH = 'crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 pcmk_host_map="node1:1;node2:2"'
 ENABLE_FENCING = "crm configure property stonith-enabled=true no-quorum-policy=stop"
 CUT = ({"fault": "cut", "between": ["node1", "node2"]}, {"settle": True})

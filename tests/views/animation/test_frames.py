@@ -13,6 +13,8 @@ from tests.support.input_strategies import Data, inputs, resolve_nodes, start_se
 from tests.support.untranslated_text import find_english
 from tests.views.animation.helpers import animate, check_invariants, run_and_settle
 
+pytestmark = pytest.mark.slow
+
 KILL = "pkill -9 httpd"
 
 

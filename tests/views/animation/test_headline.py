@@ -16,12 +16,13 @@ from tests.support.sbd import create_sbd_cluster
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import create_session
 
+pytestmark = pytest.mark.slow
+
 SETTLE: Data = {"settle": True}
 DEMOS = {name: table for lesson in LESSONS for name, table in lesson.demos.items()}
 ACTION_KEYS = {"run", "write", "wait", "settle", "fault"}
 
 
-@pytest.mark.slow
 @pytest.mark.exhaustive(sample=7)
 @pytest.mark.parametrize("name", DEMOS)
 def test_narration_is_valid_for_every_demo_scene(name: str) -> None:
@@ -69,7 +70,6 @@ def test_downtime_includes_outage_that_began_before_next_request() -> None:
     assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(10.1 s of downtime).")
 
 
-@pytest.mark.slow
 def test_headline_summarizes_failover_of_100_resources() -> None:
     primitives = [f"primitive database-{number} ocf:pacemaker:Dummy" for number in range(100)]
     configuration = "\n".join(["property stonith-enabled=false", "rsc_defaults resource-stickiness=100", *primitives])

@@ -1,5 +1,6 @@
 """Tests for replaying an input to obtain the world at each of its events."""
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -20,6 +21,7 @@ INPUTS = (
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=25)
 @given(st.lists(st.sampled_from(INPUTS), max_size=8), st.integers(1, 5))
 def test_snapshots_match_their_events(inputs: list[dict[str, object]], every: int) -> None:

@@ -22,6 +22,7 @@ def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
     return session
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "expected"),
     [

@@ -7,6 +7,8 @@ import pytest
 from tests.support.sbd import create_sbd_cluster
 from tests.views.animation.helpers import animate, check_invariants, run_and_settle
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("lang", "words"),

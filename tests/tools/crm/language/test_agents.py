@@ -42,6 +42,7 @@ def test_tutorial_agents_match_real_metadata(name):
     assert {advice for advice in advised if advice[0] not in ("meta-data", "validate-all")} <= ours
 
 
+@pytest.mark.slow
 def test_every_listed_agent_declares_actions():
     for name in list_agent_names():
         known = get_agent(name)

@@ -13,6 +13,7 @@ def test_backslash_continues_line():
     assert split_logical_lines("group g \\\n  a \\\n  b\n\n  show  \n") == ["group g a b", "show"]
 
 
+@pytest.mark.slow
 @given(st.text(alphabet="ab '\"\\=\t", max_size=12))
 def test_quoting_matches_posix_shell(line):
     """Python's shlex follows the same rules."""
