@@ -16,8 +16,31 @@ from IPython.core.getipython import get_ipython
 from hasim.course.notebooks import language
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
+from hasim.lab.preload import preload_modules
 
 PLOT_LIBRARIES: Final = ("matplotlib", "networkx")
+PLOT_MODULES: Final = (
+    "numpy",
+    "numpy.ma",
+    "pyparsing",
+    "PIL.Image",
+    "matplotlib",
+    "matplotlib.font_manager",
+    "matplotlib.patches",
+    "matplotlib.text",
+    "matplotlib.collections",
+    "matplotlib.axis",
+    "matplotlib.image",
+    "matplotlib.legend",
+    "matplotlib.axes",
+    "matplotlib.figure",
+    "matplotlib.style",
+    "matplotlib.backends.backend_agg",
+    "matplotlib.backends.backend_svg",
+    "networkx",
+    "hasim.plotting.overview",
+)
+"""The modules that the first plot needs. Dependencies come first, so that each import is short."""
 TABLE_LIBRARY: Final = "pandas"
 LIBRARIES: Final = (*PLOT_LIBRARIES, TABLE_LIBRARY)
 FONT_PACKAGE: Final = "matplotlib-fontja"
@@ -120,3 +143,5 @@ async def _load_packages(names: list[str]) -> None:
     pyodide, ffi, console = import_module("pyodide_js"), import_module("pyodide.ffi"), import_module("js").console
     # Pyodide reports a failed download to errorCallback and does not raise.
     await pyodide.loadPackage(ffi.to_js(names), messageCallback=console.debug, errorCallback=console.warn)
+    if set(PLOT_LIBRARIES) & set(names):
+        await preload_modules(PLOT_MODULES)

@@ -12,6 +12,7 @@ const LINK = "[data-hasim-link]"; // opens the panel that explains it
 const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
+const WAITING = "data-hasim-waiting";
 const MENU_CLOSE_DELAY_MS = 60; // the longest that a menu waits for the first frame of the chosen action
 
 /** Add the attributes that ipywidgets cannot set. An unlabeled form field gets the preceding text as its ARIA label. */
@@ -110,6 +111,16 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     event.stopImmediatePropagation();
   };
 
+  /** Send a message, and show that the Board is waiting until the kernel, which may be busy, has answered. */
+  function send(message: Record<string, unknown>, button?: Element) {
+    for (const element of [root, button]) element?.toggleAttribute(WAITING, true);
+    model.send(message);
+  }
+
+  function stopWaiting() {
+    for (const element of [root, ...root.querySelectorAll(`[${WAITING}]`)]) element.removeAttribute(WAITING);
+  }
+
   function closeMenu(restoreFocus: boolean) {
     if (!menu) return;
     const { box, selection } = menu;
@@ -140,7 +151,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     const { selection } = message;
     const box = createMenu(message, selection !== OVERFLOW, (item) => {
       if (menu?.box !== box || menu.isChosen) return;
-      model.send({ item, selection });
+      send({ item, selection });
       menu.isChosen = true;
       // Painting the page without the menu would compete with the kernel, so the menu leaves with the first frame.
       if (selection === OVERFLOW) closeChosenMenu();
@@ -186,7 +197,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     const selectable = target.closest<HTMLElement>(SELECTABLE);
     if (selectable && (event.key === "Enter" || event.key === " ")) {
       consume(event);
-      return model.send({ selection: selectable.dataset.hasimSelection });
+      return send({ selection: selectable.dataset.hasimSelection });
     }
     if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // the cluster view skips the animation
@@ -194,7 +205,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (event.key === "Escape" && isStepping && target.closest(".hasim-cluster-view, .hasim-plots")) return; // they return to the present
     if (event.key === "Escape" && target.closest(".hasim-panels")) leavePanel();
     consume(event);
-    model.send({ key: event.key });
+    send({ key: event.key });
   }
 
   function onClick(event: Event) {
@@ -203,13 +214,15 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (menu && !menu.box.contains(target)) closeMenu(false);
     isActive = root.contains(target);
     if (!isActive) return;
-    if (target?.closest(".hasim-action-more") && wasOpen !== OVERFLOW) model.send({ selection: OVERFLOW });
+    // A button has already sent its own message, which gets no reply. The kernel answers the ping after handling it.
+    const button = target?.closest(".jupyter-button:enabled:not(.hasim-action-more)");
+    if (button) send({ ping: true }, button);
+    if (target?.closest(".hasim-action-more") && wasOpen !== OVERFLOW) send({ selection: OVERFLOW });
     if (target?.closest(".hasim-panel-close, .hasim-terminal-close")) leavePanel();
     const clicked = target?.closest<HTMLElement>(CLICKABLE);
     const link = target?.closest<HTMLElement>(LINK);
-    if (link) model.send({ link: link.dataset.hasimLink });
-    else if (clicked)
-      model.send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
+    if (link) send({ link: link.dataset.hasimLink });
+    else if (clicked) send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
   }
 
   /** Open the same menu as a left click, instead of the menu of JupyterLab or the browser. */
@@ -249,7 +262,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (isIdle) requestAnimationFrame(keepFocus);
   }
 
-  function onMessage(message: { menu?: MenuMessage; done?: boolean }) {
+  function onMessage(message: { menu?: MenuMessage; done?: boolean; pong?: boolean }) {
+    if (message.done || message.pong) stopWaiting();
     if (message.menu && isActive) openMenu(message.menu);
     if (message.done) watchFocus();
   }
@@ -267,4 +281,5 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   window.addEventListener(MOMENT_EVENT, hideChosenMenu, { signal });
   model.on("msg:custom", onMessage);
   signal.addEventListener("abort", () => closeMenu(false));
+  signal.addEventListener("abort", stopWaiting);
 }

@@ -34,6 +34,9 @@ class InputListener(FrontendWidget):
         self.on_msg(lambda _, content, __: self._handle_message(on_input, content))
 
     def _handle_message(self, on_input: Callable[[dict[str, str]], None], content: Any) -> None:
+        if "ping" in content:
+            self.send({"pong": True})
+            return
         on_input({str(name): str(value) for name, value in dict(content).items()})
         self.send({"done": True})
 

@@ -1,5 +1,6 @@
 """Browser tests for failover and undo on the Board."""
 
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -59,6 +60,24 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
     lab_page.wait_for_resource("httpd", "node1")
     lab_page.page.wait_for_selector(".hasim-page", state="detached")
     check_panels(lab_page)
+
+
+def test_click_is_acknowledged_while_kernel_is_busy(lab_page: Any, tmp_path: Path) -> None:
+    page, release = lab_page.page, tmp_path / "release"
+    lab_page.open_lab()
+    lab_page.wait_for_board()
+    lab_page.add_cell(
+        "import os, time\n"
+        "from hasim.lab.model.controller import BoardController\n"
+        "def block(*args, **options):\n"
+        f"    while not os.path.exists({str(release)!r}): time.sleep(0.01)\n"
+        "BoardController.call_from_widget = block"
+    )
+    page.click(".hasim-action-kill")
+    page.wait_for_function("getComputedStyle(document.querySelector('.hasim-action-kill')).opacity === '0.7'")
+    assert page.is_visible(".hasim-controls[data-hasim-waiting]")
+    release.touch()
+    page.wait_for_selector("[data-hasim-waiting]", state="detached")
 
 
 PLAYING = """() =>

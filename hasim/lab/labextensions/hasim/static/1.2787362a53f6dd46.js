@@ -47,6 +47,12 @@
   .hasim-controls:not(.hasim-large) > .hasim-pictures { grid-template: "diagram plots" minmax(0, 1fr) / minmax(0, 42fr) minmax(0, 58fr); }
   .hasim-controls:not(.hasim-large) .hasim-clock { display: none; }
 }
+/* The kernel has not answered an input yet. The delay keeps a prompt answer from causing a flicker. */
+.hasim-controls[data-hasim-waiting]::after { content: ""; position: absolute; inset: 0 0 auto; z-index: 3; height: 3px; opacity: 0;
+  background: var(--hasim-accent); transform-origin: left; animation: hasim-waiting 1.2s 0.1s steps(12) infinite; }
+.hasim-controls .jupyter-button[data-hasim-waiting] { opacity: 0.7; cursor: progress; transition: opacity 0s 0.1s; }
+@keyframes hasim-waiting { from { opacity: 1; transform: scaleX(0.25); } to { opacity: 1; } }
+@media (prefers-reduced-motion: reduce) { .hasim-controls[data-hasim-waiting]::after { animation-timing-function: step-start; } }
 .hasim-why-link { padding: 0; border: 0; color: var(--hasim-accent); background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 
 .hasim-controls > .hasim-toolbar { container-type: inline-size; flex-wrap: nowrap; padding: 4px 6px 2px; overflow: hidden; }
