@@ -34,9 +34,9 @@ def address(root: Path = ROOT) -> str:
 
 
 def link_pages(text: str, site: str) -> str:
-    """Point each ``<a data-page="NAME">`` to that page of the site. Without a site, it has no link."""
-    href = rf' href="{site}\1.html"' if site else ""
-    return re.sub(r'<a data-page="([\w/-]+)"[^>]*>', rf'<a data-page="\1"{href}>', text)
+    """Link each element with ``data-page="NAME"`` to that page of the site. Without a site, make it plain text."""
+    element = rf'<a data-page="\1" href="{site}\1.html">\2</a>' if site else r'<span data-page="\1">\2</span>'
+    return re.sub(r'<(?:a|span) data-page="([\w/-]+)"[^>]*>(.*?)</(?:a|span)>', element, text)
 
 
 def rename(owner: str, name: str, root: Path = ROOT) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sqlite3
 import subprocess
 import sys
@@ -18,6 +19,9 @@ from tests import support
 from tests.support import oracle_cache
 from tests.support.cib_strategies import EXAMPLES_OVERRIDE
 from tests.support.snapshots import Snapshots
+
+# pytest's `pythonpath` setting does not reach kernels and subprocesses, which would import an installed copy of hasim.
+os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(support.ROOT), os.environ.get("PYTHONPATH")]))
 
 # Disable deadlines, which depend on machine load, and the example database, which depends on earlier runs. Also disable
 # derandomization, which would make Hypothesis ignore the seed on CI.

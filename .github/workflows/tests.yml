@@ -77,7 +77,8 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
-      - run: python -m pip install -c tests/constraints.txt -e ".[test]"
+      - run: |
+          python -m pip install --only-binary :all: -c tests/constraints.txt ".[test]"
       - run: python -m pytest -n auto ${{ env.ALL == 'true' && '--exhaustive' || '' }}
 
   coverage:

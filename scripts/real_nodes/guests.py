@@ -42,7 +42,7 @@ MACHINE = "/root/.machine"
 ALL_DISKS = (*DISKS, *STORAGE_HOSTS)
 NGINX_PAGE = "/usr/share/nginx/html/index.html"
 SECTORS_PER_MIB = 2048
-TUN_DEVICE = os.makedev(10, 200)
+TUN_DEVICE = (10, 200)  # The major and minor numbers
 KERNEL_OPTIONS = "console=ttyS0 loglevel=6 panic=-1 net.ifnames=0 mitigations=off norandmaps"
 """Without address randomization, QEMU translates each program only once, which makes it several times faster."""
 AGENT_TIMEOUT_SECONDS = 120
@@ -163,7 +163,7 @@ class VirtualHosts(NamespaceHosts):
             command.append(f"-device scsi-hd,drive={disk},scsi-id={target}")
         device = Path(f"/proc/{self._init_pids[name]}/root/dev/net/tun")
         device.parent.mkdir()
-        os.mknod(device, stat.S_IFCHR | 0o600, TUN_DEVICE)
+        os.mknod(device, stat.S_IFCHR | 0o600, os.makedev(*TUN_DEVICE))
         for link, interface in enumerate(interfaces):
             super().run(
                 name,

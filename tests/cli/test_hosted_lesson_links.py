@@ -96,7 +96,8 @@ def test_badges_and_site_links_require_repository_address(tmp_path: Path) -> Non
         for lang, readme in zip(("en", "ja"), readmes, strict=True):
             links = build_launch_links(*given, "main", f"{lang}/01-failover.ipynb")
             assert re.findall(r"\)\]\((http\S+)\)", readme) == ([links.lite, links.binder] if is_set else [])
-            pages = dict(re.findall(r'<a data-page="(.*?)"(?: href="(.*?)")?>', readme))
+            assert not re.search(r"<a (?![^>]*href=)", readme)
+            pages = dict(re.findall(r'<(?:a|span) data-page="(.*?)"(?: href="(.*?)")?>', readme))
             assert pages == {page: f"{build_pages_url(*given)}{page}.html" if is_set else "" for page in pages}
             others = {page for page in pages if (ROOT / "docs" / f"{page}.md").exists()}
             assert pages.keys() - others == {f"lessons/{lang}/{lesson.name}" for lesson in LESSONS}
