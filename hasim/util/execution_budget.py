@@ -25,7 +25,7 @@ MAX_STEPS = 1_000_000
 MAX_CHARACTERS = 10_000_000
 """The maximum number of characters that one input may produce, whether shown, stored, or discarded."""
 MAX_DEPTH = 200
-"""The maximum nesting depth of commands and function calls."""
+"""The maximum nesting depth of commands, expansions and function calls."""
 _RECURSION_LIMIT = 20_000
 """The Python recursion limit needed to reach `MAX_DEPTH`. Python's limit also counts the caller's frames."""
 
@@ -176,6 +176,8 @@ def enter_nested() -> Iterator[None]:
         if budget.depth > MAX_DEPTH:
             raise NestingTooDeep
         yield
+    except RecursionError:  # A program that does not count its own nesting has reached Python's limit.
+        raise NestingTooDeep from None
     finally:
         budget.depth -= 1
 

@@ -46,6 +46,11 @@ DEEPLY_NESTED = [
     "eval 'f() { eval f; }; f'",
     "( " * 2000 + ":" + " )" * 2000,
     "echo " + "$(" * 2000 + ":" + ")" * 2000,
+    "echo " + '"$(' * 2000 + ":" + ')"' * 2000,
+    "echo " + "$((" * 201 + "1" + "))" * 201,
+    "echo " + "${x:-" * 201 + "a" + "}" * 201,
+    "awk 'BEGIN { print " + "(" * 201 + "1" + ")" * 201 + " }'",
+    "awk 'BEGIN { print " + "1+" * 21_000 + "1 }'",
 ]
 SLOW_PATTERNS = [
     "echo {0} | grep -E '(a+)+$x'",
@@ -66,7 +71,7 @@ def test_runaway_command_is_interrupted(line: str) -> None:
     assert run_shell(sim, "echo $?; echo on").stdout == "130\non\n"
 
 
-@pytest.mark.parametrize("line", DEEPLY_NESTED)
+@pytest.mark.parametrize("line", DEEPLY_NESTED, ids=lambda line: line[:30])
 def test_excessive_nesting_is_rejected(line: str) -> None:
     result = run_shell(in_folder({}), line)
     assert (result.exit, result.stderr) == (3, "not simulated by hasim: commands nested this deeply\n")

@@ -130,8 +130,7 @@ def _iter_lines(text: str) -> Iterator[syntax_tree.CommandList]:
 def _parse(text: str, place: int, inside: bool) -> tuple[syntax_tree.CommandList, int]:
     """Parse commands from position `place`; see :data:`hasim.linux.shell.word_parser.Parse`."""
     parser = _Parser(text, _parse, place)
-    with enter_nested():
-        tree = parser.parse_sequence(frozenset({")"} if inside else ()))
+    tree = parser.parse_sequence(frozenset({")"} if inside else ()))
     token = parser.token
     if inside and not token.text:
         raise word_parser.make_unmatched_error(")")

@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable
 
 from hasim.linux.shell import syntax_tree
+from hasim.util.execution_budget import enter_nested
 
 _ENDS = frozenset(" \t\n;&|<>()")
 _NAME = re.compile(r"[A-Za-z_]\w*|[0-9?$#@*!-]")
@@ -126,6 +127,7 @@ class WordReader:
             raise make_unmatched_error(quote)
         return parts
 
+    @enter_nested()
     def _read_dollar(self, quoted: bool) -> list[syntax_tree.Part]:
         start = self.place
         rest = self.text[start + 1 : start + 3]

@@ -11,6 +11,7 @@ from hasim.linux.programs.text.awk_operations import Expression
 from hasim.linux.programs.text.awk_runtime import AwkRuntime
 from hasim.linux.programs.text.awk_tokens import WORDS, AwkTokenReader
 from hasim.linux.programs.text.awk_values import AwkError, InputText, Value, is_true, to_number, to_string
+from hasim.util.execution_budget import enter_nested
 
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", '"': '"', "\\": "\\", "/": "/"}
 _FUNCTIONS = frozenset(
@@ -120,6 +121,7 @@ class AwkExpressionParser(AwkTokenReader):
             left = forms.build_arithmetic(operator, left, self._parse_unary())
         return left
 
+    @enter_nested()
     def _parse_unary(self) -> Expression:
         operator = self._take("!", "-", "+")
         if operator:
