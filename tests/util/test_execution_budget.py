@@ -6,6 +6,7 @@ import pytest
 
 from hasim.core.errors import SessionError
 from hasim.replay.share_link import encode_link
+from hasim.replay.terminal.shell_input import is_complete_command
 from hasim.session import Session
 from tests.support.machines import in_folder, run_shell
 
@@ -73,6 +74,7 @@ def test_runaway_command_is_interrupted(line: str) -> None:
 
 @pytest.mark.parametrize("line", DEEPLY_NESTED, ids=lambda line: line[:30])
 def test_excessive_nesting_is_rejected(line: str) -> None:
+    assert is_complete_command(line)
     result = run_shell(in_folder({}), line)
     assert (result.exit, result.stderr) == (3, "not simulated by hasim: commands nested this deeply\n")
 

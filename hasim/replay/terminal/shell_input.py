@@ -9,6 +9,7 @@ from hasim.linux.shell.parser import parse
 from hasim.linux.shell.tty import ReplCheckpoint
 from hasim.linux.shell.typed_lines import is_commented_command
 from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
+from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, isolate_execution
 
 HEREDOC = re.compile(r"(?<!<)<<-?\s*\\?(['\"]?)([A-Za-z_][\w.-]*|!)\1")
 INCOMPLETE_ERRORS = ("unexpected EOF while looking for", "syntax error: unexpected end of file")
@@ -47,11 +48,12 @@ def is_complete_command(command: str) -> bool:
     if heredoc and not any(line.strip() == heredoc[2] for line in command.split("\n")[1:]):
         return False
     try:
-        parse(command)
+        with isolate_execution():
+            parse(command)
     except ShellSyntaxError as error:
         return not str(error).startswith(INCOMPLETE_ERRORS)
-    except UnsupportedSyntaxError:
-        return True  # Running the command prints the "not simulated" message.
+    except (UnsupportedSyntaxError, NestingTooDeep, BudgetExceeded):
+        return True  # Running the command reports the problem.
     return True
 
 
