@@ -10,6 +10,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
+import matplotlib
 import pytest
 from filelock import FileLock
 from hypothesis import HealthCheck, settings
@@ -22,6 +23,9 @@ from tests.support.snapshots import Snapshots
 
 # pytest's `pythonpath` setting does not reach kernels and subprocesses, which would import an installed copy of hasim.
 os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(support.ROOT), os.environ.get("PYTHONPATH")]))
+
+# On a desktop, pyplot would create a window for each figure. Unlike MPLBACKEND, this does not affect kernels.
+matplotlib.use("agg")
 
 # Disable deadlines, which depend on machine load, and the example database, which depends on earlier runs. Also disable
 # derandomization, which would make Hypothesis ignore the seed on CI.

@@ -20,7 +20,6 @@ MODULES = [
 @pytest.mark.parametrize("name", MODULES)
 def test_docstring_examples_pass(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    pyplot.switch_backend("agg")
     results = doctest.testmod(
         import_module(name), extraglobs={"Session": Session}, optionflags=doctest.ELLIPSIS, verbose=False
     )

@@ -1,4 +1,4 @@
-"""Fixtures that select a non-interactive backend and close all figures."""
+"""A fixture that closes all figures."""
 
 from collections.abc import Iterator
 
@@ -8,6 +8,5 @@ from matplotlib import pyplot
 
 @pytest.fixture(autouse=True)
 def close_figures() -> Iterator[None]:
-    pyplot.switch_backend("agg")
     yield
     pyplot.close("all")
