@@ -1,7 +1,7 @@
 """A Pacemaker and Corosync cluster simulator with an interactive Jupyter course.
 
-`Cluster` is the model alone, and `Session` runs it on simulated machines. Everything that needs matplotlib, pandas or
-ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` and is imported on first use.
+Build your own `Cluster`, or start a `Session` from a prepared scenario. Both have the same methods. Everything that
+needs matplotlib, pandas or ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` and is imported on first use.
 """
 
 from __future__ import annotations
@@ -14,12 +14,11 @@ from hasim._version import __version__
 
 if TYPE_CHECKING:
     from hasim.cib import INFINITY
-    from hasim.core.cluster import Cluster
     from hasim.plotting.placement import plot_placement
-    from hasim.session import Session
+    from hasim.session import Cluster, Session
 
 __all__ = ["INFINITY", "Cluster", "Session", "__version__", "plot_placement"]
-_MODULES = {"INFINITY": "cib", "Cluster": "core.cluster", "Session": "session", "plot_placement": "plotting.placement"}
+_MODULES = {"INFINITY": "cib", "Cluster": "session", "Session": "session", "plot_placement": "plotting.placement"}
 
 logging.getLogger(__name__).addHandler(logging.NullHandler())
 

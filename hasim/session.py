@@ -1,22 +1,24 @@
-"""`Session`, the public API. It adds actions, tables, plots, and explanations to the replay log."""
+"""`Session` and `Cluster`, the public API. They add actions, tables, plots, and explanations to the replay log."""
 
 from __future__ import annotations
 
 import warnings
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import copy
 from dataclasses import replace
+from html import escape
 from os import PathLike
 from typing import TYPE_CHECKING, Any, Self, overload
 
+from hasim.cib import INFINITY
 from hasim.cluster import World
 from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, index_resources
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.event_text import describe_record
-from hasim.cluster.status.viewpoint import Viewpoint
+from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.cluster.support.settings import format_setting_warnings
-from hasim.core.cluster import Cluster
+from hasim.core import configuration
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
@@ -33,11 +35,21 @@ from hasim.replay.board_actions import (
     get_resource,
     list_kill_targets,
 )
+from hasim.replay.config_editor import ConfigEditor, run_checked
+from hasim.replay.config_summary import (
+    ConstraintSummary,
+    ResourceSummary,
+    Summaries,
+    summarize_constraints,
+    summarize_resources,
+)
 from hasim.replay.dataframes import build_frame
-from hasim.replay.fault_arguments import build_fault
-from hasim.replay.inputs import FaultAction, RunAction, SettleAction
+from hasim.replay.fault_arguments import build_fault, build_partition_faults
+from hasim.replay.inputs import DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
+from hasim.replay.node_states import NodeStateReader
 from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
+from hasim.replay.settings import convert_settings, get_settings, write_setting
 from hasim.replay.share_link import decode_link, encode_link
 from hasim.replay.steps import Step
 from hasim.tools.equivalents.verbs import CRM
@@ -54,6 +66,7 @@ if TYPE_CHECKING:
     from hasim.plotting.accessor import PlotAccessor
 
 __all__ = [
+    "Cluster",
     "CommandResult",
     "ReplayError",
     "ReplayMismatch",
@@ -63,6 +76,7 @@ __all__ = [
     "UnknownNameError",
     "VerbError",
 ]
+_SETTINGS_WITHOUT_CIB_DEFAULT = ("monitor_interval", "preferred_node")
 
 
 class Session(Replay):
@@ -183,7 +197,7 @@ class Session(Replay):
     @classmethod
     def from_config(
         cls,
-        source: Cluster | str | bytes | PathLike[str],
+        source: Session | str | bytes | PathLike[str],
         *,
         nodes: Sequence[str] | None = None,
         corosync_conf: str | bytes | PathLike[str] | None = None,
@@ -245,17 +259,297 @@ class Session(Replay):
         from hasim.importers.loader import import_config, warn_about_differences
 
         if lang is None:
-            lang = source.lang if isinstance(source, Cluster) else "en"
-        if isinstance(source, Cluster):
+            lang = source.lang if isinstance(source, Session) else "en"
+        if isinstance(source, Session):
             source = copy(source)
             source.heal()
-            source = source.cib().text()
+            source = ConfigEditor(source, {}).cib.text()
         config = import_config(source, nodes, lang, corosync_conf)
         options = {**config.stack_options, **options}
-        session = cls("own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options)
+        session = object.__new__(cls)  # A Cluster has other parameters.
+        Session.__init__(
+            session, "own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options
+        )
         session.header.update(config.build_gap_metadata(lang))
         warn_about_differences(config, session.world, lang)
         return session
+
+    # Configuration. Each method records crm or pcs commands as one undo step, or raises and records nothing.
+
+    def add_resource(self, id: str, **settings: Any) -> None:
+        """Add a monitored resource, and let the cluster start it.
+
+        The resource uses the agent ``ocf:pacemaker:Dummy``, which stands for any service. Without constraints, it
+        starts on the node that has the fewest resources.
+
+        Parameters
+        ----------
+        id : str
+            The name of the resource.
+        **settings
+            `migration_threshold`, `failure_timeout`, `monitor_interval`, `stickiness`, and `preferred_node`, as in
+            `configure`. The defaults are the values that were configured for all resources.
+
+        Raises
+        ------
+        ValueError
+            If the name is invalid or in use, or if a setting is unknown or invalid.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("web", migration_threshold=3)
+        >>> cluster.add_resource("db", monitor_interval=30)
+        >>> cluster.running()
+        {'web': ['a'], 'db': ['b']}
+        """
+        table = {name: setting for name, setting in get_settings().items() if setting.scope != "property"}
+        for name in settings:
+            check_name("setting", name, table, self.lang)
+        values = convert_settings(self._read_defaults() | settings, self.nodes, self.lang)
+        interval = values.pop("monitor_interval", configuration.MONITOR_SECONDS)
+        with self._edit(new_name=id) as editor:
+            cib = configuration.add_primitive(editor.cib, id, {}, self.lang, interval)
+            for name, value in values.items():
+                cib = write_setting(cib, table[name], value, str(id))
+            editor.create_resource(cib, str(id))
+
+    def add_group(self, id: str, members: Iterable[str]) -> None:
+        """Group existing resources, so that they run on one node, start in order, and stop in reverse order.
+
+        Parameters
+        ----------
+        id : str
+            The name of the group, which other methods accept like that of any resource.
+        members : list of str
+            The resources in start order. Each one depends on those before it.
+
+        Raises
+        ------
+        ValueError
+            If the name is invalid or in use, or if a member is unknown, is a group, or already belongs to one.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("vip")
+        >>> cluster.add_resource("web")
+        >>> cluster.add_group("site", ["vip", "web"])
+        >>> cluster.running()
+        {'vip': ['a'], 'web': ['a']}
+        """
+        with self._edit(new_name=id) as editor:
+            editor.commit(configuration.add_group(editor.cib, id, members, self.lang))
+
+    def add_location(self, resource: str, node: str, score: float) -> None:
+        """Add a location constraint, which makes a resource prefer or avoid a node.
+
+        Pacemaker adds up the scores and the stickiness for each node. The highest total wins, and a negative total
+        excludes the node.
+
+        Parameters
+        ----------
+        resource : str
+            Resource id.
+        node : str
+            Node name.
+        score : int
+            From ``-hasim.INFINITY`` (never run there) to ``hasim.INFINITY`` (run there whenever possible).
+
+        Raises
+        ------
+        ValueError
+            If a name does not exist or the score is not an integer.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("web")
+        >>> cluster.add_location("web", "b", 50)
+        >>> cluster.running()
+        {'web': ['b']}
+        """
+        self._check_node(node)
+        with self._edit() as editor:
+            editor.commit(configuration.add_location(editor.cib, resource, node, score, self.lang))
+
+    def add_colocation(self, resource: str, with_resource: str, score: float = INFINITY) -> None:
+        """Add a colocation constraint, which keeps two resources together or apart.
+
+        Pacemaker places `with_resource` first, taking the preferences and failures of `resource` into account.
+
+        Parameters
+        ----------
+        resource : str
+            The dependent resource, which stops if a mandatory constraint cannot be met.
+        with_resource : str
+            The resource that it follows or avoids.
+        score : int, default INFINITY
+            ``hasim.INFINITY`` for always together, ``-hasim.INFINITY`` for never together, or a finite preference.
+
+        Raises
+        ------
+        ValueError
+            If a resource does not exist, both are the same, or the score is not an integer.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("vip")
+        >>> cluster.add_resource("web")
+        >>> cluster.add_colocation("web", "vip")
+        >>> cluster.running()
+        {'vip': ['a'], 'web': ['a']}
+        """
+        with self._edit() as editor:
+            editor.commit(configuration.add_colocation(editor.cib, resource, with_resource, score, self.lang))
+
+    def add_order(self, first: str, then: str) -> None:
+        """Add a mandatory ordering constraint. It does not affect which nodes the resources run on.
+
+        Parameters
+        ----------
+        first : str
+            The resource that starts first and stops last.
+        then : str
+            The resource that runs only while `first` does, and restarts with it.
+
+        Raises
+        ------
+        ValueError
+            If a resource does not exist or both are the same.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("db")
+        >>> cluster.add_resource("web")
+        >>> cluster.add_order("db", "web")
+        >>> cluster.kill("db")
+        >>> cluster.downtime()["resource"].tolist()
+        ['db', 'web']
+        """
+        with self._edit() as editor:
+            editor.commit(configuration.add_order(editor.cib, first, then, self.lang))
+
+    def remove_resource(self, id: str) -> None:
+        """Stop a resource, and delete it together with its constraints.
+
+        Parameters
+        ----------
+        id : str
+            Resource id. Removing a group keeps its members, and removing the last member also removes the group.
+
+        Raises
+        ------
+        ValueError
+            If the resource does not exist or cannot be stopped.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("web", preferred_node="b")
+        >>> cluster.remove_resource("web")
+        >>> cluster.running(), cluster.constraints
+        ({}, ())
+        """
+        with self._edit() as editor:
+            editor.remove_resource(id)
+
+    def remove_constraint(self, name: str | ConstraintSummary, other: str | None = None) -> None:
+        """Delete a constraint, or all constraints between two resources or between a resource and a node.
+
+        Parameters
+        ----------
+        name : str or ConstraintSummary
+            An item of `constraints` or its ID. With `other`, a resource id.
+        other : str, optional
+            The other resource, or the node.
+
+        Raises
+        ------
+        UnknownNameError
+            If there is no such constraint. The message lists the existing ones.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("web")
+        >>> cluster.add_location("web", "b", 50)
+        >>> cluster.remove_constraint("web", "b")
+        >>> cluster.constraints
+        ()
+        """
+        ids = [name.id if isinstance(name, ConstraintSummary) else name]
+        if other is not None:
+            ids = [each.id for each in self.constraints if {name, other} == {*each.resources, each.node} - {None}]
+        check_name("constraint", ids[0] if ids else (name, other), [each.id for each in self.constraints], self.lang)
+        with self._edit() as editor:
+            editor.commit(configuration.remove_constraints(editor.cib, ids))
+
+    def configure(self, resource: str | None = None, **settings: Any) -> None:
+        """Change settings from now on, and let the cluster react.
+
+        Parameters
+        ----------
+        resource : str, optional
+            The resource to change, including its members. By default, all resources, including those that have their
+            own value and those that `add_resource` adds later.
+        **settings
+            One or more of the following. The last two always apply to the whole cluster.
+
+            - ``migration_threshold`` (int, initially INFINITY): the number of failures on a node that bans the
+              resource from it. 0 also means no limit.
+            - ``failure_timeout`` (seconds, initially 0 for never): the time after the last failure at which the fail
+              count is cleared.
+            - ``monitor_interval`` (seconds, initially 10): the time between two checks of the resource.
+            - ``stickiness`` (int, initially 0): the score that is added for the node on which the resource runs.
+            - ``preferred_node`` (str or None): the node that gets a location score of 100. It replaces earlier
+              preferences and takes over the highest of their scores.
+            - ``no_quorum_policy`` ("stop", "freeze", "ignore", "demote", or "suicide"; initially "stop"): what a
+              partition without quorum does with its resources.
+            - ``fencing`` (bool, initially False): whether a lost node is rebooted before its resources are recovered.
+              If there is no fence device, one is added for the simulated power switch.
+
+            The initial values are those of a new `Cluster`.
+
+        Raises
+        ------
+        ValueError
+            If a name is unknown or a value is invalid. The message lists the valid ones, and nothing is changed.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("web")
+        >>> cluster.configure("web", migration_threshold=1)
+        >>> cluster.kill("web")
+        >>> cluster.running()
+        {'web': ['b']}
+        """
+        values = convert_settings(settings, self.nodes, self.lang)
+        with self._edit() as editor:
+            if resource is not None:
+                configuration.get_resource_element(editor.cib, resource, self.lang)
+            elif defaults := {name: values[name] for name in _SETTINGS_WITHOUT_CIB_DEFAULT if name in values}:
+                editor.metadata[DEFAULTS_KEY] = defaults
+            editor.configure(resource, values)
+
+    def _read_defaults(self) -> dict[str, Any]:
+        defaults: dict[str, Any] = {}
+        for step in self._steps:
+            defaults |= step.input.metadata.get(DEFAULTS_KEY, {})
+        return defaults
+
+    @contextmanager
+    def _edit(self, new_name: str = "") -> Iterator[ConfigEditor]:
+        if new_name in self.nodes:  # Graphs and explanations identify both by name.
+            raise VerbError(translate("session.name_in_use", self.lang, name=new_name))
+        is_initial = isinstance(self, Cluster) and all(step.input.is_initial for step in self._steps)
+        with self._open_transaction() as draft:
+            editor = ConfigEditor(draft, {INITIAL_KEY: True} if is_initial else {})
+            yield editor
+            editor.settle()
 
     # Actions. Each one records ordinary inputs as one undo step, or raises and records nothing.
 
@@ -293,7 +587,7 @@ class Session(Replay):
         with self._record(settle) as draft:
             for target in targets:
                 if can_kill(draft.world, target):  # Killing an earlier target may have stopped this one.
-                    draft._run_checked(*build_kill_command(draft.world, target))
+                    run_checked(draft, *build_kill_command(draft.world, target))
 
     def cleanup(self, resource: str, node: str | None = None, *, settle: bool = True, tools: str = CRM) -> None:
         """Clear the fail counts and failed operations of a resource.
@@ -502,6 +796,57 @@ class Session(Replay):
         with self._record(settle) as draft:
             draft.apply(FaultAction("power-on" if on else "power-off", {"node": node}))
 
+    def partition(self, *groups: Iterable[str], settle: bool = True) -> None:
+        """Split the network so that nodes reach only the nodes of their own group.
+
+        This replaces any earlier partition. Clients and fence devices still reach every node. Until `heal`, changes to
+        the configuration reach only the partition that has quorum, or else the largest one.
+
+        Parameters
+        ----------
+        *groups : list of str
+            The node names of each partition. The nodes that are not listed form one more partition.
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
+
+        Raises
+        ------
+        ValueError
+            If there is no group, or if a node does not exist or is listed twice.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b", "c", "d", "e"])
+        >>> cluster.add_resource("web")
+        >>> cluster.partition(["a", "b"], ["c", "d", "e"])
+        >>> cluster.running()
+        {'web': ['c']}
+        """
+        if not groups:
+            raise VerbError(translate("session.name_list", self.lang, value=groups))
+        partitions = configuration.complete_partitions(groups, self.nodes, self.lang)
+        with self._record(settle) as draft:
+            for fault in build_partition_faults(self.world, partitions):
+                draft.apply(fault)
+
+    def heal(self, *, settle: bool = True) -> None:
+        """Repair every cut between nodes. Nodes that are powered off or unplugged stay so.
+
+        Parameters
+        ----------
+        settle : bool, default True
+            Let the cluster react before returning; see `settle`.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b", "c"])
+        >>> cluster.partition(["a"])
+        >>> cluster.heal()
+        >>> cluster.has_quorum("a")
+        True
+        """
+        self.partition(self.nodes, settle=settle)
+
     def fault(self, kind: str, **where: Any) -> Step:
         """Inject or repair a power, network, or disk fault.
 
@@ -555,17 +900,127 @@ class Session(Replay):
     def _administer(self, verb: str, settle: bool, tools: str, **arguments: str) -> None:
         node, command = build_admin_command(self.world, verb, tools, self.lang, **arguments)
         with self._record(settle) as draft:
-            draft._run_checked(node, command)
+            run_checked(draft, node, command)
 
-    def _run_checked(self, node: str, command: str) -> None:
-        result = self.apply(RunAction(node, command)).result
-        if result.exit:
-            output = (result.stderr or result.stdout).strip()
-            raise VerbError(
-                translate(
-                    "session.command_failed", self.lang, command=command, node=node, status=result.exit, output=output
-                )
-            )
+    # Current state
+
+    @property
+    def resources(self) -> Summaries[ResourceSummary]:
+        """The resources and their effective settings, by position or ID. To change a setting, call `configure`.
+
+        Examples
+        --------
+        >>> Session("tutorial").resources["httpd"].migration_threshold
+        3
+        """
+        return summarize_resources(self.world)
+
+    @property
+    def constraints(self) -> Summaries[ConstraintSummary]:
+        """The constraints, including those of `move`, by position or ID.
+
+        Examples
+        --------
+        >>> [constraint.id for constraint in Session("tutorial").constraints]
+        ['web_location']
+        """
+        return summarize_constraints(cluster_status.get_current_cib(self.world))
+
+    def fail_count(self, resource: str, node: str) -> int:
+        """Return the current fail count of a resource on a node. For the history, see `failcounts`.
+
+        Parameters
+        ----------
+        resource : str
+            Resource id. The counts of a group's members are added up.
+        node : str
+            Node name.
+
+        Returns
+        -------
+        int
+            The number of failures since the last cleanup, expiry, or restart of the node. A failed start counts as
+            ``hasim.INFINITY``.
+
+        Raises
+        ------
+        UnknownNameError
+            If a name does not exist.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("web")
+        >>> cluster.kill("web")
+        >>> cluster.fail_count("web", "a"), cluster.fail_count("web", "b")
+        (1, 0)
+        """
+        names = {leaf.configured_id for leaf in self._get_resource(resource).leaves()}
+        self._check_node(node)
+        counts = cluster_status.read_fail_counts(self.world)
+        return min(sum(counts.get((name, node), 0) for name in names), INFINITY)
+
+    def has_quorum(self, node: str | None = None) -> bool:
+        """Return whether the partition of a node has quorum.
+
+        A partition needs more than half of the votes, and each node has one. In a cluster of two nodes, one vote is
+        enough (``two_node`` in votequorum(5)).
+
+        Parameters
+        ----------
+        node : str, optional
+            Node name. By default, the result is whether any partition has quorum.
+
+        Returns
+        -------
+        bool
+            False also if the node is off or does not run Pacemaker.
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b", "c"])
+        >>> cluster.partition(["a"])
+        >>> cluster.has_quorum("a"), cluster.has_quorum("b")
+        (False, True)
+        """
+        if node is not None:
+            self._check_node(node)
+        viewpoint = find_viewpoint(self.world, node)
+        return viewpoint is not None and viewpoint.is_quorate
+
+    def get_node_state(self, node: str) -> str:
+        """Return the state of a node, as that node sees it.
+
+        Parameters
+        ----------
+        node : str
+            Node name.
+
+        Returns
+        -------
+        str
+            "online", "standby", "maintenance", "pending" (joining), "unclean" (awaiting fencing), "offline" (on, but
+            not a member), or "off".
+
+        Raises
+        ------
+        UnknownNameError
+            If the node does not exist.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.power("b", on=False)
+        >>> cluster.get_node_state("a"), cluster.get_node_state("b")
+        ('online', 'off')
+        """
+        view = self.view(node)
+        return view.nodes.get(node, "pending") if view else NodeStateReader().read(self.world)[node]
 
     # Tables, graphs, and plots
 
@@ -1232,6 +1687,81 @@ class Session(Replay):
         ['node2']
         """
         return cls.loads(decode_link(text))
+
+
+class Cluster(Session):
+    """Your own cluster: build it, break it, plot it, and show it on a Board.
+
+    A `Cluster` is a `Session` that starts with running nodes and no resources, so it has all methods of a session.
+    Fencing is off, and a partition without quorum stops its resources; `configure` changes both. Each method runs the
+    real commands on simulated machines and lets simulated time pass until the cluster has reacted. `undo` reverts it.
+
+    The plots and tables of the history start when the cluster has been built, which is at the first call that does
+    not change the configuration, such as `kill` or `wait`.
+
+    Parameters
+    ----------
+    nodes : list of str
+        The names of 1 to 16 nodes. Each node has one vote.
+    lang : {"en", "ja"}, default "en"
+        The language of explanations, plots, and errors.
+    **settings
+        Settings for the cluster and all its resources, as in `configure`.
+
+    Raises
+    ------
+    ValueError
+        If a name is invalid or used twice, or if a setting is unknown or invalid.
+
+    See Also
+    --------
+    hasim.lab.Board : Buttons that kill, clean up, and move the resources of this cluster.
+
+    Examples
+    --------
+    The web server restarts in place twice. Its third failure moves it and its address to another node.
+
+    >>> cluster = Cluster(["node1", "node2", "node3"])
+    >>> cluster.add_resource("vip")
+    >>> cluster.add_resource("web", migration_threshold=3)
+    >>> cluster.add_colocation("web", "vip")
+    >>> for _ in range(3):
+    ...     cluster.kill("web")
+    >>> cluster
+    <Cluster: vip on node2, web on node2>
+    >>> cluster.failcounts()["fail_count"].tolist(), len(cluster.downtime("web"))
+    ([1, 2, 3], 3)
+    >>> figure = cluster.plot()
+    """
+
+    def __init__(self, nodes: Iterable[str], *, lang: str = "en", **settings: Any) -> None:
+        """Start the nodes."""
+        check_name("language", lang, LANGUAGES, "en")
+        names = configuration.convert_names(nodes, lang)
+        super().__init__("two-servers", nodes=names, configure="property stonith-enabled=false", lang=lang)
+        if settings:
+            self.configure(**settings)
+
+    def __repr__(self) -> str:
+        places = [f"{id} on {' and '.join(on)}" if on else f"{id} stopped" for id, on in self.running().items()]
+        off = ", ".join(f"{name} off" for name in self.nodes if not self.world.machines[name].on)
+        return f"<Cluster: {', '.join(places) or 'no resources'}{off and '; '}{off}>"
+
+    __str__ = __repr__
+
+    def _repr_html_(self) -> str:
+        """Return a table with one row per node, and the stopped resources as its caption."""
+        running, counts = self.running(), cluster_status.read_fail_counts(self.world)
+        head = "".join(f"<th>{label}</th>" for label in translate("cluster.columns", self.lang).split("|"))
+        body = ""
+        for name, state in NodeStateReader().read(self.world).items():
+            hosted = ", ".join(id for id, nodes in running.items() if name in nodes)
+            failures = ", ".join(f"{id}: {count}" for (id, node), count in counts.items() if node == name)
+            cells = name, translate(f"cluster.node.{state}", self.lang), hosted, failures
+            body += "<tr>" + "".join(f"<td>{escape(cell)}</td>" for cell in cells) + "</tr>"
+        stopped = escape(", ".join(id for id, nodes in running.items() if not nodes))
+        caption = stopped and f"<caption>{translate('cluster.stopped', self.lang, names=stopped)}</caption>"
+        return f"<table>{caption}<thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
 
 
 def _require_subject(world: World, name: str, node: str | None, seen_from: str | None, lang: str) -> Viewpoint | None:

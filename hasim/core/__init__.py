@@ -3,7 +3,7 @@
 This package is pure Python and has no notion of machines, daemons, or commands. The simulated daemons, the
 command-line tools, and the plots all use it. Read the modules in this order:
 
-1. `cluster`: `Cluster`, which builds, breaks, and inspects the model from Python.
+1. `cluster`: `ClusterModel`, which builds, breaks, and inspects the model. `configuration` has its edits.
 2. `node` and `quorum`: the state of a node, and whether a partition has enough votes to run resources.
 3. `resource` and `roles`: primitives, groups, clones, and bundles, and the roles that they can have.
 4. `scores` and `constraints`: where a resource prefers to run, with which others, and in which order.
@@ -20,8 +20,8 @@ Examples
 --------
 A web server with a migration threshold of 3 restarts in place twice, and its third failure causes a failover.
 
->>> from hasim import Cluster
->>> cluster = Cluster(["node1", "node2"])
+>>> from hasim.core import ClusterModel
+>>> cluster = ClusterModel(["node1", "node2"])
 >>> cluster.add_resource("web", migration_threshold=3)
 >>> for _ in range(3):
 ...     cluster.kill("web")
@@ -32,14 +32,14 @@ A web server with a migration threshold of 3 restarts in place twice, and its th
 """
 
 from hasim.cib import INFINITY
-from hasim.core.cluster import Cluster
+from hasim.core.cluster import ClusterModel
 from hasim.core.constraints import Colocation, Location, OrderingConstraint
 from hasim.core.node import Node
 from hasim.core.resource import Group, Primitive, Resource
 
 __all__ = [
     "INFINITY",
-    "Cluster",
+    "ClusterModel",
     "Colocation",
     "Group",
     "Location",

@@ -6,8 +6,6 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from hasim.cib.score import format_score
-from hasim.core.resource import Resource
-from hasim.core.scheduler import Decision
 from hasim.core.scores import CauseDetail, ScoreCause, ScoreRecord
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import display_text
@@ -171,37 +169,3 @@ class ScoreIndex:
         if record is None:
             return ScoreBreakdown(resource, node, None, lang=lang)
         return ScoreBreakdown(resource, node, record.score, record.causes, lang)
-
-
-class _Report(str):
-    """Text that a notebook shows with its line breaks."""
-
-    _repr_pretty_ = display_text
-
-
-def describe_assignment(decision: Decision, resource: str, lang: str) -> str:
-    """Return the verdict on a primitive in a settled cluster, followed by its score on each node."""
-    leaf, index = decision.cluster.by_id[resource], ScoreIndex(decision.scores)
-    scores, lines = [], []
-    for node in decision.cluster.nodes:
-        breakdown = index.get_breakdown(resource, node.name, lang)
-        if node.available:
-            scores.append(breakdown.score or 0)
-            lines.append(str(breakdown))
-        else:
-            state = translate(f"cluster.node.{node.state}", lang)
-            lines.append(translate("cluster.why.unavailable", lang, node=node.name, state=state))
-    host = leaf.current_node.name if leaf.current_node else ""
-    verdict = translate(f"cluster.why.{_classify_assignment(leaf, scores)}", lang, resource=resource, node=host)
-    return _Report("\n".join([verdict, *lines]))
-
-
-def _classify_assignment(leaf: Resource, scores: list[int]) -> str:
-    """Return the key of the verdict, given the scores on the available nodes."""
-    if not leaf.cluster.quorate:
-        return "inquorate"
-    if leaf.assigned is None:
-        return "excluded"
-    if leaf.current_node is None:
-        return "waiting"
-    return "tie" if scores.count(max(scores)) > 1 else "highest"

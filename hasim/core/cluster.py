@@ -1,4 +1,4 @@
-"""`Cluster`: build a cluster, break it, and read its state, without XML or shell commands.
+"""`ClusterModel`: build a cluster, break it, and read its state, without XML or shell commands.
 
 All state is in the Cluster Information Base (CIB), as in Pacemaker. Each method makes a changed copy of the CIB and
 passes it to the scheduler until nothing is left to do. The result is stored last, so an error changes nothing.
@@ -6,31 +6,28 @@ passes it to the scheduler until nothing is left to do. The result is stored las
 
 from __future__ import annotations
 
-import re
-from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from copy import copy, deepcopy
-from html import escape
-from itertools import chain, count
-from math import inf
-from numbers import Real
-from typing import Any, Final
+from copy import copy
+from typing import Final
 from warnings import warn
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.edits.nvpairs import set_pair
-from hasim.cib.score import format_score
-from hasim.core.breakdown import ScoreBreakdown, ScoreIndex, describe_assignment
-from hasim.core.constraints import Colocation, Location, OrderingConstraint
+from hasim.core import configuration
+from hasim.core.configuration import (
+    MONITOR_SECONDS,
+    append,
+    build_set,
+    convert_names,
+    convert_score,
+    remove_constraints,
+)
 from hasim.core.errors import VerbError, check_name
 from hasim.core.failcount import get_fail_count
 from hasim.core.node import Node
-from hasim.core.resource import Primitive, Resource
-from hasim.core.scheduler import schedule
-from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.resource import Resource
 from hasim.core.simulate.injection import Injections, inject
 from hasim.core.simulate.partition import (
-    NOW_SECONDS,
     SettledPartition,
     clear_failures,
     merge_copies,
@@ -39,17 +36,15 @@ from hasim.core.simulate.partition import (
 )
 from hasim.i18n import LANGUAGES, translate
 
-_MONITOR_SECONDS: Final = 10
 _NOT_RUNNING: Final = 7  # The exit status with which a resource agent reports a dead process.
-_NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
 
 
-class Cluster:
+class ClusterModel:
     """A cluster without a clock or machines, which reacts to each call at once.
 
-    Fencing is off, and a partition without quorum stops its resources. ``hasim.plot_placement(cluster)`` draws the
-    cluster. To add time, commands, and the other plots, pass it to `Session.from_config`. ``copy.copy(cluster)`` makes
-    an independent copy.
+    Fencing is off, and a partition without quorum stops its resources. This class shows the rules on their own.
+    For everyday use, take `hasim.Cluster`, which adds time, plots, and the Board, and documents the parameters of the
+    methods that both classes have.
 
     Parameters
     ----------
@@ -67,25 +62,23 @@ class Cluster:
     --------
     The examples of the methods use ``hasim.core.cluster.make_example``: vip runs on a, web on b, and nothing on c.
 
-    >>> cluster = Cluster(["node1", "node2", "node3"])
+    >>> cluster = ClusterModel(["node1", "node2", "node3"])
     >>> cluster.add_resource("vip")
     >>> cluster.add_resource("web", migration_threshold=3)
     >>> cluster.add_colocation("web", "vip")
     >>> for _ in range(3):
     ...     cluster.kill("web")
     >>> cluster
-    <Cluster: vip on node2, web on node2>
-    >>> cluster.nodes[0], cluster.resources[1], cluster.constraints[0]
-    (<Node node1: online>, <Primitive web: on node2>, <Colocation web with vip: INFINITY>)
+    <ClusterModel: vip on node2, web on node2>
     """
 
     def __init__(self, nodes: Iterable[str], *, lang: str = "en") -> None:
         check_name("language", lang, LANGUAGES, "en")
         self.lang = lang
-        self._names = names = self._convert_names(nodes)
+        self._names = names = convert_names(nodes, lang)
         entries = [Element("node", {"id": str(number), "uname": name}) for number, name in enumerate(names, 1)]
-        options = _build_set("cluster_property_set", "cib-bootstrap-options", {"stonith-enabled": "false"})
-        cib = _append(_append(Cib.empty(), "nodes", *entries), "crm_config", options)
+        options = build_set("cluster_property_set", "cib-bootstrap-options", {"stonith-enabled": "false"})
+        cib = append(append(Cib.empty(), "nodes", *entries), "crm_config", options)
         self._partitions = [self._settle(names, merge_copies(dict.fromkeys(names, cib)))]
         self._network = [names]  # The groups of nodes that can reach each other while they are powered on.
         self._off: frozenset[str] = frozenset()
@@ -107,21 +100,18 @@ class Cluster:
 
         Examples
         --------
-        >>> cluster = Cluster(["a", "b"])
+        >>> cluster = ClusterModel(["a", "b"])
         >>> cluster.add_resource("web", stickiness=100)
-        >>> cluster.resources[0].stickiness
-        100
+        >>> cluster.running()
+        {'web': ['a']}
         """
-        (id,) = self._convert_names([id])
         meta = {
-            "migration-threshold": self._format_score(migration_threshold, minimum=0),
-            "resource-stickiness": self._format_score(stickiness),
+            "migration-threshold": convert_score(migration_threshold, self.lang),
+            "resource-stickiness": convert_score(stickiness, self.lang),
         }
-        interval = f"{_MONITOR_SECONDS}s"
-        monitor = Element("op", {"id": f"{id}-monitor-{interval}", "name": "monitor", "interval": interval})
-        children = _build_set("meta_attributes", f"{id}-meta_attributes", meta), Element("operations", {}, (monitor,))
-        agent = {"id": id, "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
-        self._configure(_append(self.cib(), "resources", Element("primitive", agent, children)))
+        if meta["migration-threshold"].startswith("-"):
+            raise self._create_error("invalid_threshold", value=migration_threshold)
+        self._configure(configuration.add_primitive(self.cib(), id, meta, self.lang))
 
     def add_group(self, id: str, members: Iterable[str]) -> None:
         """Group existing resources, so that they run on one node and start in the order of `members`.
@@ -131,14 +121,7 @@ class Cluster:
         >>> cluster.running()
         {'vip': ['a'], 'web': ['a']}
         """
-        (id,) = self._convert_names([id])
-        cib, resources = self.cib(), [self._get_resource(name) for name in self._convert_names(members)]
-        for resource in resources:
-            if resource.parent or not isinstance(resource, Primitive):
-                raise self._create_error("grouped", resource=resource.id)
-            cib = cib.edit(resource.element, None)
-        group = Element("group", {"id": id}, tuple(resource.element for resource in resources))
-        self._configure(_append(cib, "resources", group))
+        self._configure(configuration.add_group(self.cib(), id, members, self.lang))
 
     def add_location(self, resource: str, node: str, score: float) -> None:
         """Add `score` to a resource on a node. The highest total wins, and a negative total excludes the node.
@@ -149,7 +132,7 @@ class Cluster:
         ['c']
         """
         self._get_partition(node)
-        self._add_constraint("location", {"rsc": resource}, node=node, score=self._format_score(score))
+        self._configure(configuration.add_location(self.cib(), resource, node, score, self.lang))
 
     def add_colocation(self, resource: str, with_resource: str, score: float = INFINITY) -> None:
         """Place `resource` with `with_resource`, or apart if `score` is negative. A finite score is a preference.
@@ -159,18 +142,17 @@ class Cluster:
         >>> cluster.running()
         {'vip': ['a'], 'web': ['a']}
         """
-        resources = {"rsc": resource, "with-rsc": with_resource}
-        self._add_constraint("colocation", resources, score=self._format_score(score))
+        self._configure(configuration.add_colocation(self.cib(), resource, with_resource, score, self.lang))
 
     def add_order(self, first: str, then: str) -> None:
         """Let `then` start only after `first` has started, on any node.
 
         >>> cluster = make_example()
         >>> cluster.add_order("vip", "web")
-        >>> cluster.constraints
-        [<OrderingConstraint vip then web>]
+        >>> cluster.running()
+        {'vip': ['a'], 'web': ['b']}
         """
-        self._add_constraint("order", {"first": first, "then": then}, kind="Mandatory")
+        self._configure(configuration.add_order(self.cib(), first, then, self.lang))
 
     # Breaking and repairing
 
@@ -186,7 +168,7 @@ class Cluster:
         targets = [(leaf.id, name) for leaf in self._get_resource(resource).leaves() for name in running[leaf.id]]
         for partition in self._partitions:
             if failures := [
-                f"{id}_monitor_{_MONITOR_SECONDS * 1000}@{name}={_NOT_RUNNING}"
+                f"{id}_monitor_{MONITOR_SECONDS * 1000}@{name}={_NOT_RUNNING}"
                 for id, name in targets
                 if name in nodes and name in partition.members
             ]:
@@ -208,12 +190,12 @@ class Cluster:
         self._update({self._main: clear_failures(self.cib(), names, self._select_nodes(node))})
 
     def move(self, resource: str, node: str, force: bool = False) -> None:
-        """Prefer `node` until `unmove`. `force` also bans the current node. A warning explains a move without effect.
+        """Prefer `node` until `unmove`. `force` also bans the current node. A move without effect gives a warning.
 
         >>> cluster = make_example()
         >>> cluster.move("web", "c")
-        >>> cluster.constraints
-        [<Location web on c: INFINITY>]
+        >>> cluster.running()["web"]
+        ['c']
         """
         self._get_partition(node)
         current = [host.name for host in self._get_resource(resource).current_nodes]
@@ -221,14 +203,13 @@ class Cluster:
             raise self._create_error("already_there", resource=resource, node=node)
         scores = {f"cli-prefer-{resource}": (node, "INFINITY")}
         scores |= {f"cli-ban-{resource}-on-{name}": (name, "-INFINITY") for name in current if force and name != node}
-        cib = _remove_constraints(self.cib(), [*scores, f"cli-ban-{resource}-on-{node}"])
+        cib = remove_constraints(self.cib(), [*scores, f"cli-ban-{resource}-on-{node}"])
         for id, (name, score) in scores.items():
             attributes = {"id": id, "rsc": resource, "role": "Started", "node": name, "score": score}
-            cib = _append(cib, "constraints", Element("rsc_location", attributes))
+            cib = append(cib, "constraints", Element("rsc_location", attributes))
         self._configure(cib)
         if node not in (host.name for host in self._get_resource(resource).current_nodes):
-            notice = translate("session.not_moved", self.lang, resource=resource, node=node)
-            warn(f"{notice}\n{self.why(resource)}", stacklevel=2)
+            warn(translate("session.not_moved", self.lang, resource=resource, node=node), stacklevel=2)
 
     def unmove(self, resource: str) -> None:
         """Remove the location constraints that `move` added. Without stickiness, the resource may move again.
@@ -236,12 +217,12 @@ class Cluster:
         >>> cluster = make_example()
         >>> cluster.move("web", "c")
         >>> cluster.unmove("web")
-        >>> cluster.constraints
-        []
+        >>> cluster.cib().constraints.children
+        ()
         """
         self._get_resource(resource)
         bans = [f"cli-ban-{resource}-on-{name}" for name in self._names]
-        self._configure(_remove_constraints(self.cib(), [f"cli-prefer-{resource}", *bans]))
+        self._configure(remove_constraints(self.cib(), [f"cli-prefer-{resource}", *bans]))
 
     def standby(self, node: str) -> None:
         """Put a node into standby mode, in which it keeps its vote but runs no resources.
@@ -259,8 +240,8 @@ class Cluster:
         >>> cluster = make_example()
         >>> cluster.standby("b")
         >>> cluster.online("b")
-        >>> cluster.nodes[1]
-        <Node b: online>
+        >>> cluster.get_node_state("b")
+        'online'
         """
         self._set_standby(node, "off")
 
@@ -283,7 +264,7 @@ class Cluster:
         >>> cluster = make_example()
         >>> cluster.power("b", on=False)
         >>> cluster
-        <Cluster: vip on a, web on c; b off>
+        <ClusterModel: vip on a, web on c; b off>
         >>> cluster.power("c", on=False)
         >>> cluster.has_quorum("a"), cluster.running()
         (False, {'vip': [], 'web': []})
@@ -303,12 +284,7 @@ class Cluster:
         >>> cluster.running()["web"]
         ['c']
         """
-        lists = [self._convert_names([group] if isinstance(group, str) else group) for group in groups]
-        listed = [name for group in lists for name in group]
-        lists.append([name for name in self._names if name not in listed])
-        for name in self._convert_names([*listed, *lists[-1]]):
-            self._get_partition(name)
-        self._regroup(lists, self._off)
+        self._regroup(configuration.complete_partitions(groups, self._names, self.lang), self._off)
 
     def heal(self) -> None:
         """Rejoin all partitions. Nodes that are powered off stay off.
@@ -324,21 +300,9 @@ class Cluster:
     # Reading
 
     @property
-    def nodes(self) -> list[Node]:
-        """The nodes, as the largest partition sees them. Changing these objects does not affect the cluster."""
-        return list(self._take_snapshot().nodes)
-
-    @property
-    def resources(self) -> list[Resource]:
-        """A snapshot of the resources, with each group before its members."""
-        return [resource for top in self._take_snapshot().resources for resource in top.walk()]
-
-    @property
-    def constraints(self) -> list[Location | Colocation | OrderingConstraint]:
-        """A snapshot of the constraints that were added, including those of `move`."""
-        state = self._take_snapshot()
-        unpacked: list[Any] = [*state.locations, *state.colocations, *state.orderings]
-        return [item for element in self.cib().constraints.children for item in unpacked if item.id == element.id]
+    def nodes(self) -> tuple[str, ...]:
+        """The names of the nodes."""
+        return tuple(self._names)
 
     def running(self) -> dict[str, list[str]]:
         """Return the sorted nodes on which each primitive runs: none if it is stopped, and two in a split brain.
@@ -371,7 +335,7 @@ class Cluster:
         return self._get_partition(node).state.quorate
 
     def get_node_state(self, node: str) -> str:
-        """Return "online", "standby", or "off". Unlike `nodes`, this describes a node in any partition.
+        """Return "online", "standby", or "off".
 
         >>> cluster = make_example()
         >>> cluster.partition(["a"])
@@ -381,23 +345,6 @@ class Cluster:
         """
         state = self._get_node(node).state
         return "off" if node in self._off else state
-
-    def why(self, resource: str, node: str | None = None) -> str | ScoreBreakdown:
-        """Explain the placement of a resource by its scores, or return the `ScoreBreakdown` for one node.
-
-        >>> cluster = make_example()
-        >>> cluster.add_location("web", "c", 50)
-        >>> cluster.why("web", "c").score
-        50
-        >>> print(cluster.why("web"))
-        web runs on c, which has the highest score of the available nodes.
-        ...
-        """
-        id = next(self._get_resource(resource).leaves()).id  # The rest of a group follows its first member.
-        decision = schedule(self.cib(), NOW_SECONDS, explain=True)
-        if node is None:
-            return describe_assignment(decision, id, self.lang)
-        return ScoreIndex(decision.scores).get_breakdown(id, self._get_node(node).name, self.lang)
 
     def cib(self) -> Cib:
         """Return the CIB of the largest partition. Its ``text()`` is XML that Pacemaker's tools can read.
@@ -410,33 +357,15 @@ class Cluster:
     def __repr__(self) -> str:
         places = [f"{id} on {' and '.join(on)}" if on else f"{id} stopped" for id, on in self.running().items()]
         off = ", ".join(f"{name} off" for name in self._names if name in self._off)
-        return f"<Cluster: {', '.join(places) or 'no resources'}{off and '; '}{off}>"
+        return f"<ClusterModel: {', '.join(places) or 'no resources'}{off and '; '}{off}>"
 
-    def _repr_html_(self) -> str:
-        """Return a table with one row per node, and the stopped resources as its caption."""
-        running, rows = self.running(), [translate("cluster.columns", self.lang).split("|")]
-        for name in self._names:
-            counts = {leaf.id: self.fail_count(leaf.id, name) for leaf in self._main.state.leaves()}
-            state = self.get_node_state(name) if self.has_quorum(name) or name in self._off else "inquorate"
-            hosted = ", ".join(id for id, nodes in running.items() if name in nodes)
-            failures = ", ".join(f"{id}: {count}" for id, count in counts.items() if count)
-            rows.append([name, translate(f"cluster.node.{state}", self.lang), hosted, failures])
-        head, *body = ("<tr>" + "".join(f"<td>{escape(cell)}</td>" for cell in row) + "</tr>" for row in rows)
-        stopped = ", ".join(id for id, nodes in running.items() if not nodes)
-        caption = stopped and f"<caption>{translate('cluster.stopped', self.lang, names=stopped)}</caption>"
-        return f"<table>{caption}<thead>{head.replace('td>', 'th>')}</thead><tbody>{''.join(body)}</tbody></table>"
-
-    def __deepcopy__(self, memo: object) -> Cluster:
+    def __deepcopy__(self, memo: object) -> ClusterModel:
         return copy(self)  # The partitions are replaced, never modified.
 
     @property
     def _main(self) -> SettledPartition:
         """The largest partition, in which the administrator works."""
         return self._partitions[0]
-
-    def _take_snapshot(self) -> WorkingSet:
-        """Return objects that the caller may modify, because they share nothing with this cluster or its copies."""
-        return schedule(deepcopy(self.cib()), NOW_SECONDS).cluster
 
     def _settle(self, members: Sequence[str], cib: Cib) -> SettledPartition:
         if (partition := settle_partition(members, cib)) is None:
@@ -464,18 +393,7 @@ class Cluster:
 
     def _configure(self, cib: Cib) -> None:
         """Apply a new configuration. Its higher epoch makes it replace the older copies when partitions merge."""
-        ((id, uses),) = Counter(element.id for element in cib.configuration.walk() if element.id).most_common(1)
-        if uses > 1:
-            raise self._create_error("name_in_use", name=id)
         self._update({self._main: cib.with_root_attributes({"epoch": str(cib.version[1] + 1)})})
-
-    def _add_constraint(self, tag: str, resources: dict[str, str], **options: str) -> None:
-        cib, names = self.cib(), [self._get_resource(name).id for name in resources.values()]
-        if len(set(names)) < len(names):
-            raise self._create_error("name_in_use", name=names[0])
-        id = "-".join([tag, *names, *([options["node"]] if "node" in options else [])])
-        id = next(each for each in chain([id], (f"{id}-{number}" for number in count(1))) if not cib.by_id(each))
-        self._configure(_append(cib, "constraints", Element(f"rsc_{tag}", {"id": id, **resources, **options})))
 
     def _set_standby(self, node: str, value: str) -> None:
         # crmsh also skips a node that it cannot reach.
@@ -501,46 +419,13 @@ class Cluster:
     def _select_nodes(self, node: str | None) -> list[str]:
         return self._names if node is None else [self._get_node(node).name]
 
-    def _convert_names(self, value: Iterable[str]) -> list[str]:
-        """Return a list of one or more valid, distinct names."""
-        names = list(value) if isinstance(value, Iterable) and not isinstance(value, str) else []
-        if not names:
-            raise self._create_error("name_list", value=value)
-        for index, name in enumerate(names):
-            if not (isinstance(name, str) and _NAME.fullmatch(name)):
-                raise self._create_error("invalid_name", name=name)
-            if name.lower() in map(str.lower, names[:index]):
-                raise self._create_error("name_in_use", name=name)
-        return list(map(str, names))  # NumPy strings would show their type in the results.
-
-    def _format_score(self, score: float, minimum: float = -inf) -> str:
-        is_integer = isinstance(score, Real) and (abs(score) == inf or score % 1 == 0)
-        if not is_integer or score < minimum:
-            raise self._create_error("invalid_score" if minimum else "invalid_threshold", value=score)
-        return format_score(int(max(-INFINITY, min(score, INFINITY))))
-
     def _create_error(self, key: str, **fields: object) -> VerbError:
         return VerbError(translate(f"session.{key}", self.lang, **fields))
 
 
-def make_example() -> Cluster:
+def make_example() -> ClusterModel:
     """Return the cluster of the examples in this module: vip on the node a, web on b, and nothing on c."""
-    cluster = Cluster(["a", "b", "c"])
+    cluster = ClusterModel(["a", "b", "c"])
     cluster.add_resource("vip")
     cluster.add_resource("web")
     return cluster
-
-
-def _append(cib: Cib, section: str, *elements: Element) -> Cib:
-    parent = cib.section(section)
-    return cib.with_section(parent.with_children([*parent.children, *elements]))
-
-
-def _remove_constraints(cib: Cib, ids: Sequence[str]) -> Cib:
-    section = cib.constraints
-    return cib.with_section(section.with_children(child for child in section.children if child.id not in ids))
-
-
-def _build_set(tag: str, id: str, values: Mapping[str, str]) -> Element:
-    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
-    return Element(tag, {"id": id}, tuple(pairs))

@@ -5,7 +5,6 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from hasim.core.cluster import Cluster
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
@@ -33,8 +32,8 @@ class Board:
 
     Parameters
     ----------
-    session : Session
-        The session to show. The Board changes it in place.
+    session : Cluster or Session
+        The cluster to show. The Board changes it in place.
     lang : str, optional
         The language of the user interface, such as "en" or "ja". Defaults to the session's language.
     autosave : bool or str, optional
@@ -56,8 +55,6 @@ class Board:
 
     Raises
     ------
-    TypeError
-        If `session` is a `Cluster`. Convert it with `Session.from_config`.
     SessionError
         If `script` has an invalid input or was written for another scenario.
 
@@ -83,8 +80,6 @@ class Board:
         script: ScriptRows | str | Path | None = None,
         title: str = "",
     ) -> None:
-        if isinstance(session, Cluster):
-            raise TypeError(translate("cluster.needs_session", lang or session.lang))
         self.controller = controller = BoardController(session, lang or session.lang)
         if script is not None:
             controller.lecture.load(script)

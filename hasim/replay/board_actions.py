@@ -66,8 +66,13 @@ def build_admin_command(world: World, verb: str, tools: str, lang: str, **argume
     """Return the node and the command for a verb. It uses the low-level tools if the shell is not installed."""
     check_name("tools", tools, (CRM, PCS, LOW), lang)
     node = require_admin_node(world, lang)
+    return node, get_verb(verb).format(choose_installed_tools(world, node, tools), arguments, str(world.dialect))
+
+
+def choose_installed_tools(world: World, node: str, tools: str) -> str:
+    """Return `tools` if that shell is installed on the node, or else the low-level tools."""
     is_installed = any(world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
-    return node, get_verb(verb).format(tools if is_installed else LOW, arguments, str(world.dialect))
+    return tools if is_installed else LOW
 
 
 def find_board_action(data: object) -> str:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from itertools import combinations
 from typing import Any
 
 from hasim.cluster import World
@@ -43,6 +44,21 @@ def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) ->
     for node in pair:
         check_name("node", node, world.machines, lang)
     return FaultAction(kind, {**where, "between": list(pair)})
+
+
+def build_partition_faults(world: World, partitions: Sequence[Sequence[str]]) -> list[FaultAction]:
+    """Return the cuts and repairs, on every link, after which only nodes of the same partition have a path."""
+    sides = {node: index for index, nodes in enumerate(partitions) for node in nodes}
+    faults = []
+    for number, link in enumerate(world.network.links):
+        for one, other in combinations(world.nodes, 2):
+            is_apart = sides[one] != sides[other]
+            if is_apart != (frozenset((one, other)) in link.cuts):
+                where: dict[str, Any] = {"between": [one, other]}
+                if number:
+                    where["link"] = number
+                faults.append(FaultAction("cut" if is_apart else "heal", where))
+    return faults
 
 
 def _list_hosts(world: World, kind: str) -> list[str]:

@@ -10,6 +10,7 @@ import json
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from numbers import Integral, Real
 from typing import TYPE_CHECKING, Any
 
 from hasim.core.errors import SessionError
@@ -32,6 +33,10 @@ PAUSE_KEY = "pause"
 """The input key that marks the wait with which a step of a lesson begins. It is not animated."""
 ECHO_KEY = "echo"
 """The input key that makes the node's terminals show a command that was not typed in them."""
+INITIAL_KEY = "initial"
+"""The input key that marks an input as part of the initial configuration. The timeline starts after these inputs."""
+DEFAULTS_KEY = "defaults"
+"""The input key for the settings that `Session.configure` gave to all resources, including those added later."""
 SOLUTION_KEY = "solution"
 """The input key that marks an input as part of a sample solution, which the gradebook reports."""
 
@@ -110,6 +115,11 @@ class SessionInput:
     def is_pause(self) -> bool:
         """Whether this input is the wait with which a step of a lesson begins."""
         return isinstance(self.action, WaitAction) and self.metadata.get(PAUSE_KEY) is True
+
+    @property
+    def is_initial(self) -> bool:
+        """Whether this input is part of the initial configuration."""
+        return self.metadata.get(INITIAL_KEY) is True
 
     def with_joined(self, joined: bool) -> SessionInput:
         """Return a copy that continues the previous undo group or starts a new one."""
@@ -222,6 +232,8 @@ def _repair_surrogates(text: str) -> str:
 
 
 def _parse_seconds(value: Any) -> float:
+    if isinstance(value, Real) and not isinstance(value, bool):  # NumPy's numbers cannot be saved as JSON.
+        value = int(value) if isinstance(value, Integral) else float(value)
     if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= 10_000_000:
         raise SessionError(f'"wait" is {value!r}, expected a number of seconds from 0 to 10000000')
     return value

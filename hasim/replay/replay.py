@@ -33,7 +33,15 @@ from hasim.replay.inputs import (
 )
 from hasim.replay.masking import mask_header
 from hasim.replay.scenarios import build_initial_world
-from hasim.replay.steps import Step, count_joined, find_last_group, merge_ticks, run_setup_steps, run_step
+from hasim.replay.steps import (
+    Step,
+    count_initial,
+    count_joined,
+    find_last_group,
+    merge_ticks,
+    run_setup_steps,
+    run_step,
+)
 from hasim.tools.equivalents.verbs import CRM
 from hasim.tools.runtime.shell_runner import CommandResult
 
@@ -811,6 +819,8 @@ class Replay:
         from hasim.replay.timeline import TimelineBuilder
 
         self._timeline = self._timeline or TimelineBuilder()
+        if not self._setup_steps and (count := count_initial(self._steps)):
+            return self._timeline.build(self._steps[count - 1].world, (), self._steps[count:], actions)
         return self._timeline.build(self._scenario_world, self._setup_steps, self._steps, actions)
 
     def _check_node(self, node: str) -> None:

@@ -88,6 +88,11 @@ def count_joined(steps: Iterable[Step]) -> int:
     return sum(1 for _ in takewhile(lambda step: step.input.is_joined, steps))
 
 
+def count_initial(steps: Iterable[Step]) -> int:
+    """Count the leading steps that build the initial configuration."""
+    return sum(1 for _ in takewhile(lambda step: step.input.is_initial, steps))
+
+
 def find_last_group(steps: Sequence[Step]) -> int:
     """Return the index of the first step of the last undo group."""
     return max(len(steps) - count_joined(reversed(steps)) - 1, 0)

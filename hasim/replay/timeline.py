@@ -183,12 +183,14 @@ class TimelineBuilder:
 
     def __init__(self) -> None:
         self._sampler = StateSampler()
+        self._origin: World | None = None
         self._traces: list[_StepTrace] = []
         self._cached: dict[int | None, tuple[World, Timeline]] = {}
 
     def copy(self) -> TimelineBuilder:
         """Return an independent builder that starts with the samples taken so far."""
         other = TimelineBuilder()
+        other._origin = self._origin
         other._traces = list(self._traces)
         return other
 
@@ -197,6 +199,8 @@ class TimelineBuilder:
 
         The `setup` steps of an exercise get no action markers.
         """
+        if world is not self._origin:
+            self._origin, self._traces, self._cached = world, [], {}
         steps, traces = (*setup, *history), self._traces
         cached = self._cached.get(actions)
         if cached and cached[0] is (steps[-1].world if steps else world):

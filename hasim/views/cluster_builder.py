@@ -1,4 +1,4 @@
-"""Build the `ClusterView` of a session, a `Cluster`, a world or a CIB."""
+"""Build the `ClusterView` of a session, a world or a CIB."""
 
 import re
 from collections import deque
@@ -14,7 +14,6 @@ from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
 from hasim.cluster.status.viewpoint import find_viewpoint
-from hasim.core.cluster import Cluster
 from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
@@ -91,7 +90,7 @@ def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
         condition.pending[leaf.pending_node.name] = leaf.pending_task
 
 
-ViewSource: TypeAlias = SessionLike | Cluster | World | Cib | ClusterView
+ViewSource: TypeAlias = SessionLike | World | Cib | ClusterView
 _T = TypeVar("_T")
 
 _HOST_NAME: Final = re.compile(r"[\w.:-]+")
@@ -108,7 +107,7 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
 
     Parameters
     ----------
-    source : Session, Cluster, World, Cib or ClusterView
+    source : Session, World, Cib or ClusterView
         For a CIB, the resources are assumed to run where its status section says. A view is returned unchanged.
 
     Returns
@@ -126,8 +125,6 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
         return source
     if isinstance(source, Cib):
         return _collect_cib(source)
-    if isinstance(source, Cluster):
-        return _collect_cluster(source)
     world = get_world(source)
     for cached, result in tuple(_RECENT):
         if cached is world:
@@ -151,21 +148,6 @@ def _collect_cib(cib: Cib) -> ClusterView:
         has_network=False,
         scheduler_input=current,
     )
-
-
-def _collect_cluster(cluster: Cluster) -> ClusterView:
-    """Let each node describe itself, because the CIB knows only the largest partition."""
-    view, running = _collect_cib(cluster.cib()), cluster.running()
-    nodes = []
-    for node in view.nodes:
-        state = cluster.get_node_state(node.name)
-        nodes.append(replace(node, state=state, quorate=None if state == "off" else cluster.has_quorum(node.name)))
-    resources = []
-    for resource in view.resources:
-        counts = {node.name: count for node in nodes if (count := cluster.fail_count(resource.id, node.name))}
-        roles = dict.fromkeys(running[resource.id], Role.STARTED.text)
-        resources.append(replace(resource, roles=roles, running=tuple(roles), fail_counts=counts))
-    return replace(view, nodes=tuple(nodes), resources=tuple(resources))
 
 
 def _collect_world(world: World) -> ClusterView:

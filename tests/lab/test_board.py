@@ -5,7 +5,6 @@ import gc
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim import Cluster
 from hasim.lab import Board
 from hasim.lab.magics import shell
 from hasim.lab.widgets.html_fragments import render_log
@@ -193,11 +192,6 @@ def test_unsettled_cluster_is_a_warning() -> None:
     assert outcome.error == ""
     assert "has not settled" in render_log("en", outcome)
     assert "has not settled" not in render_log("en", outcome, hidden=True)
-
-
-def test_core_cluster_is_rejected_with_hint() -> None:
-    with pytest.raises(TypeError, match=r"Session\.from_config"):
-        Board(Cluster(["a"]))
 
 
 def test_action_without_cluster_raises() -> None:

@@ -11,7 +11,14 @@ from hasim.tools.equivalents.diff import diff_configurations
 from hasim.tools.equivalents.language import CommandLanguage, ShellCommand
 from hasim.tools.equivalents.runtime_commands import translate_runtime_command
 
-__all__ = ["CommandLanguage", "ShellCommand", "is_equivalent_config", "translate_change", "translate_runtime_command"]
+__all__ = [
+    "CommandLanguage",
+    "ShellCommand",
+    "generate_commands",
+    "is_equivalent_config",
+    "translate_change",
+    "translate_runtime_command",
+]
 
 
 def translate_change(
@@ -24,15 +31,23 @@ def translate_change(
     are ignored, except to find the node of a moved resource. If nothing changed, the lists are empty. The dialect
     selects the pcs release.
     """
+    changes = diff_configurations(before, after)
+    return {
+        language: _create_generator(before, language, dialect).generate_all(changes) for language in CommandLanguage
+    }
+
+
+def generate_commands(before: Cib, after: Cib, language: CommandLanguage, dialect: Dialect) -> list[ShellCommand]:
+    """Return the commands of `translate_change` in one language."""
+    return _create_generator(before, language, dialect).generate_all(diff_configurations(before, after))
+
+
+def _create_generator(before: Cib, language: CommandLanguage, dialect: Dialect) -> CommandGenerator:
     # Imported here so that the other functions of this package do not load the tools.
     from hasim.tools.equivalents.crm import CrmGenerator
     from hasim.tools.equivalents.low_level import LowLevelGenerator
     from hasim.tools.equivalents.pcs import PcsGenerator
 
-    changes = diff_configurations(before, after)
-    generators: dict[CommandLanguage, CommandGenerator] = {
-        CommandLanguage.CRM: CrmGenerator(before),
-        CommandLanguage.PCS: PcsGenerator(before, dialect),
-        CommandLanguage.LOW_LEVEL: LowLevelGenerator(before),
-    }
-    return {language: generator.generate_all(changes) for language, generator in generators.items()}
+    if language is CommandLanguage.PCS:
+        return PcsGenerator(before, dialect)
+    return CrmGenerator(before) if language is CommandLanguage.CRM else LowLevelGenerator(before)

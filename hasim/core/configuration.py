@@ -1,0 +1,161 @@
+"""Edits that build a configuration. Each function validates its arguments and returns a changed copy of the CIB."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from math import inf
+from numbers import Real
+from typing import Any, Final
+
+from hasim.cib import INFINITY, Cib, Element
+from hasim.cib.score import format_score
+from hasim.core.errors import VerbError, check_name
+from hasim.i18n import translate
+
+MONITOR_SECONDS: Final = 10
+"""The default monitor interval of a new resource."""
+RESOURCE_TAGS: Final = ("primitive", "group", "clone", "master", "bundle")
+_NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
+
+
+def add_primitive(cib: Cib, id: str, meta: Mapping[str, str], lang: str, interval: int = MONITOR_SECONDS) -> Cib:
+    """Add an ``ocf:pacemaker:Dummy`` resource that is monitored every `interval` seconds."""
+    (id,) = convert_names([id], lang)
+    children = [Element("operations", {}, (build_monitor(id, interval),))]
+    if meta:
+        children.append(build_set("meta_attributes", f"{id}-meta_attributes", meta))
+    agent = {"id": id, "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
+    return _check_ids(append(cib, "resources", Element("primitive", agent, tuple(children))), lang)
+
+
+def add_group(cib: Cib, id: str, members: Iterable[str], lang: str) -> Cib:
+    """Move top-level primitives into a new group."""
+    (id,) = convert_names([id], lang)
+    elements = [get_resource_element(cib, name, lang) for name in convert_names(members, lang)]
+    for element in elements:
+        if element not in cib.resources.all("primitive"):
+            raise VerbError(translate("session.grouped", lang, resource=element.id))
+        cib = cib.edit(element, None)
+    return _check_ids(append(cib, "resources", Element("group", {"id": id}, tuple(elements))), lang)
+
+
+def add_location(cib: Cib, resource: str, node: str, score: float, lang: str) -> Cib:
+    """Add a location constraint. The caller validates `node`."""
+    options = {"node": str(node), "score": convert_score(score, lang)}
+    return _add_constraint(cib, "location", {"rsc": resource}, options, lang)
+
+
+def add_colocation(cib: Cib, resource: str, with_resource: str, score: float, lang: str) -> Cib:
+    """Add a colocation constraint."""
+    resources = {"rsc": resource, "with-rsc": with_resource}
+    return _add_constraint(cib, "colocation", resources, {"score": convert_score(score, lang)}, lang)
+
+
+def add_order(cib: Cib, first: str, then: str, lang: str) -> Cib:
+    """Add a mandatory ordering constraint."""
+    return _add_constraint(cib, "order", {"first": first, "then": then}, {"kind": "Mandatory"}, lang)
+
+
+def _add_constraint(cib: Cib, kind: str, resources: Mapping[str, str], options: Mapping[str, str], lang: str) -> Cib:
+    references = {key: get_resource_element(cib, name, lang).id for key, name in resources.items()}
+    names = list(references.values())
+    if len(set(names)) < len(names):
+        raise VerbError(translate("session.name_in_use", lang, name=names[0]))
+    if "node" in options:
+        names.append(options["node"])
+    id = choose_id(cib, "-".join([kind, *names]))
+    return append(cib, "constraints", Element(f"rsc_{kind}", {"id": id, **references, **options}))
+
+
+def remove_constraints(cib: Cib, ids: Collection[str]) -> Cib:
+    """Remove the constraints that have these IDs, ignoring unknown ones."""
+    section = cib.constraints
+    return cib.with_section(section.with_children(child for child in section.children if child.id not in ids))
+
+
+def get_resource_element(cib: Cib, id: str, lang: str) -> Element:
+    """Return the configuration of a resource. Raises UnknownNameError."""
+    resources = {element.id: element for element in cib.resources.walk() if element.tag in RESOURCE_TAGS}
+    check_name("resource", id, resources, lang)
+    return resources[id]
+
+
+def choose_id(cib: Cib, preferred: str) -> str:
+    """Return `preferred`, with a number appended if it is in use."""
+    id, number = preferred, 0
+    while cib.by_id(id) is not None:
+        number += 1
+        id = f"{preferred}-{number}"
+    return id
+
+
+def append(cib: Cib, section: str, *elements: Element) -> Cib:
+    """Append elements to a section of the configuration."""
+    parent = cib.section(section)
+    return cib.with_section(parent.with_children([*parent.children, *elements]))
+
+
+def build_monitor(resource: str, seconds: int) -> Element:
+    """Return a recurring monitor operation."""
+    return Element("op", {"id": f"{resource}-monitor-{seconds}s", "name": "monitor", "interval": f"{seconds}s"})
+
+
+def build_set(tag: str, id: str, values: Mapping[str, str]) -> Element:
+    """Return a set of name-value pairs."""
+    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
+    return Element(tag, {"id": id}, tuple(pairs))
+
+
+def _check_ids(cib: Cib, lang: str) -> Cib:
+    ((id, uses),) = Counter(element.id for element in cib.configuration.walk() if element.id).most_common(1)
+    if uses > 1:
+        raise VerbError(translate("session.name_in_use", lang, name=id))
+    return cib
+
+
+def convert_names(value: Iterable[str], lang: str) -> list[str]:
+    """Return a list of one or more valid, distinct names. Raises VerbError."""
+    names = list(value) if isinstance(value, Iterable) and not isinstance(value, str) else []
+    if not names:
+        raise VerbError(translate("session.name_list", lang, value=value))
+    for index, name in enumerate(names):
+        if not (isinstance(name, str) and _NAME.fullmatch(name)):
+            raise VerbError(translate("session.invalid_name", lang, name=name))
+        if name.lower() in map(str.lower, names[:index]):
+            raise VerbError(translate("session.name_in_use", lang, name=name))
+    return list(map(str, names))  # NumPy strings would show their type in the results.
+
+
+def complete_partitions(groups: Iterable[Iterable[str]], nodes: Sequence[str], lang: str) -> list[list[str]]:
+    """Validate lists of nodes, and append a list of the remaining nodes, which may be empty."""
+    remaining, partitions = list(nodes), []
+    for group in groups:
+        names: list[Any] = list(group) if isinstance(group, Iterable) and not isinstance(group, str) else [group]
+        for name in names:
+            check_name("node", name, nodes, lang)
+            if name not in remaining:
+                raise VerbError(translate("session.name_in_use", lang, name=name))
+            remaining.remove(name)
+        partitions.append(list(map(str, names)))
+    return [*partitions, remaining]
+
+
+def read_whole_number(value: Any) -> float | None:
+    """Return an integer or an infinity of any numeric type as a built-in number, and None for other values."""
+    if isinstance(value, str):
+        return {"INFINITY": inf, "-INFINITY": -inf}.get(value)
+    if isinstance(value, bool) or not isinstance(value, Real):
+        return None
+    if abs(value) == inf:
+        return float(value)
+    return round(value) if value % 1 == 0 else None
+
+
+def convert_score(score: float, lang: str) -> str:
+    """Return a score as the CIB stores it. Raises VerbError."""
+    number = read_whole_number(score)
+    if number is None:
+        raise VerbError(translate("session.invalid_score", lang, value=score))
+    return format_score(int(max(-INFINITY, min(number, INFINITY))))

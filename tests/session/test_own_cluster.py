@@ -1,0 +1,204 @@
+"""Tests of building and configuring a `Cluster` or a `Session` from Python."""
+
+import copy
+import pickle
+import re
+import warnings
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import pytest
+
+from hasim import INFINITY, Cluster, Session
+from hasim.lab import Board
+from hasim.replay.settings import get_settings, read_setting
+
+VALUES = {
+    "migration_threshold": (1, INFINITY),
+    "failure_timeout": (30, 0),
+    "monitor_interval": (3, 20),
+    "stickiness": (50, -5),
+    "preferred_node": ("node2", "node1", None),
+    "no_quorum_policy": ("freeze", "stop"),
+    "fencing": (True, False, True),
+}
+EDITIONS = [(tools, dialect) for dialect in ("2.1", "1.1", "3.0") for tools in ("crm", "pcs")]
+
+
+@pytest.fixture(scope="module")
+def example() -> Cluster:
+    cluster = Cluster(["a", "b", "c"])
+    cluster.add_resource("vip")
+    cluster.add_resource("web", migration_threshold=3)
+    cluster.add_colocation("web", "vip")
+    return cluster
+
+
+@pytest.fixture
+def cluster(example: Cluster) -> Cluster:
+    return example.fork()
+
+
+def test_board_and_tables_share_history_with_cluster(cluster: Cluster) -> None:
+    assert cluster.downtime().empty
+    board = Board(cluster, autosave=False)
+    cluster.kill("web")
+    board.kill("web")
+    board.kill("web")
+    assert cluster.running() == {"vip": ["b"], "web": ["b"]}
+    assert len(cluster.downtime("web")) == cluster.fail_count("web", "a") == 3
+    for _ in range(4):
+        board.undo()
+    assert cluster.constraints == ()
+    assert cluster.failcounts().empty
+    cluster.add_resource("db")
+    board.kill("db")
+    assert cluster.downtime()["resource"].tolist() == ["db"]
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=4)
+@pytest.mark.parametrize("resource", [None, "web", "httpd"])
+@pytest.mark.parametrize(("tools", "dialect"), EDITIONS)
+def test_every_setting_takes_effect(tools: str, dialect: str, resource: str | None) -> None:
+    session = Session("tutorial", dialect=dialect)
+    session.tools = tools
+    session.configure("httpd", migration_threshold=7, stickiness=7)
+    for name in get_settings():
+        for value in VALUES[name]:
+            session.configure(resource, **{name: value})
+            assert set(read_setting(session.world, name, resource).values()) == {value}, name
+    session.partition(["node1"])
+    assert len(session.running()["httpd"]) == 1
+    assert len(session.timeline().fencings) == 1
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize(("tools", "dialect"), EDITIONS)
+def test_everything_that_was_added_can_be_removed(tools: str, dialect: str) -> None:
+    session = Session("tutorial", dialect=dialect)
+    session.tools = tools
+    session.add_resource("db", preferred_node="node1")
+    session.add_resource("mail")
+    assert session.running()["db"] == ["node1"]
+    session.add_colocation("mail", "web", -INFINITY)
+    session.add_order("db", "web")
+    session.add_location("mail", "node1", -50)
+    session.remove_constraint("mail", "node1")
+    session.remove_resource("db")
+    assert session.downtime("web").empty
+    session.add_resource("db")
+    session.add_group("office", ["db", "mail"])
+    session.remove_resource("office")
+    assert session.running()["db"]
+    session.remove_constraint(session.constraints["web_location"])
+    for name in ("ping", "vip", "httpd", "db", "mail"):
+        session.remove_resource(name)
+    assert session.resources == session.constraints == ()
+
+
+def test_settings_for_all_resources_reach_later_ones() -> None:
+    cluster = Cluster(["a", "b"], monitor_interval=5, preferred_node="b", stickiness=INFINITY)
+    cluster.add_resource("web")
+    assert cluster.running() == {"web": ["b"]}
+    assert (cluster.resources["web"].monitor_interval, cluster.resources[0].stickiness) == (5, INFINITY)
+
+
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [
+        (lambda c: c.configure(stickiness=1, no_quorum_policy="halt"), "'ignore', 'freeze', 'stop'"),
+        (lambda c: c.configure(threshold=1), "Did you mean 'migration_threshold'"),
+        (lambda c: c.configure("wbe", stickiness=1), "Did you mean 'web'"),
+        (lambda c: c.configure(monitor_interval=0), "seconds from 1 to"),
+        (lambda c: c.configure(preferred_node="d"), "'a', 'b', 'c', None"),
+        (lambda c: c.configure(fencing="off"), "False, True"),
+        (lambda c: c.add_resource("db", migration_threshold=-1), "0 to INFINITY"),
+        (lambda c: c.add_resource("db", fencing=True), "Unknown setting"),
+        (lambda c: c.add_resource("web"), "used twice"),
+        (lambda c: c.add_resource("a"), "used twice"),
+        (lambda c: c.remove_constraint("web", "a"), "colocation-web-vip"),
+        (lambda c: c.remove_resource("db"), "Unknown resource"),
+        (lambda c: c.partition(["a"], ["a", "b"]), "used twice"),
+    ],
+)
+def test_error_changes_nothing(cluster: Cluster, call: Callable[[Cluster], None], message: str) -> None:
+    before = cluster.world
+    with pytest.raises(ValueError, match=message):
+        call(cluster)
+    assert cluster.world is before
+
+
+def test_assignment_to_resource_names_method(cluster: Cluster) -> None:
+    assert "a" in cluster.nodes
+    assert "web" in cluster.resources
+    with pytest.raises(AttributeError, match=r"configure\('web', stickiness=5\)"):
+        cluster.resources["web"].stickiness = 5
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "duplicate",
+    [
+        copy.deepcopy,
+        lambda cluster: pickle.loads(pickle.dumps(cluster)),
+        lambda cluster: Cluster.loads(cluster.dumps()),
+        Session.from_config,
+        Cluster.from_config,
+    ],
+)
+def test_copy_is_independent(cluster: Cluster, duplicate: Callable[[Cluster], Any]) -> None:
+    cluster.kill("web")
+    with warnings.catch_warnings(action="error"):
+        other = duplicate(cluster)
+    other.kill("web")
+    assert (cluster.fail_count("web", "a"), other.fail_count("web", "a")) == (1, 2)
+
+
+def test_partition_replaces_earlier_one_on_every_link() -> None:
+    session = Session("two-servers", nodes=["a", "b", "c"], links=2)
+    session.partition(["a"])
+    session.partition(["c"])
+    assert [session.has_quorum(node) for node in "abc"] == [True, True, False]
+    session.undo()
+    assert [session.has_quorum(node) for node in "abc"] == [False, True, True]
+
+
+@pytest.mark.slow
+def test_explanation_of_split_brain_names_both_nodes() -> None:
+    cluster = Cluster(["ash", "elm"])
+    cluster.add_resource("web")
+    cluster.partition(["ash"])
+    assert cluster.running() == {"web": ["ash", "elm"]}
+    assert re.search("ash.*elm", str(cluster.why("web")).splitlines()[0])
+
+
+def test_table_shows_what_stops_resources(cluster: Cluster) -> None:
+    cluster.kill("web")
+    cluster.partition("a", "b")
+    assert re.search("Stopped: vip, web.*<td>a</td><td>no quorum</td><td></td><td>web: 1", cluster._repr_html_())
+
+
+@pytest.mark.slow
+def test_move_without_effect_says_why() -> None:
+    session = Session("tutorial")
+    with pytest.warns(UserWarning, match="stickiness"):
+        session.move("httpd", "node2")
+    with warnings.catch_warnings(action="error"):
+        session.move("httpd", "node2", force=True)
+
+
+def test_numpy_arguments_can_be_saved() -> None:
+    cluster = Cluster(np.array(["a", "b"]))
+    cluster.add_resource(np.str_("web"), stickiness=np.float64(5))
+    cluster.configure(monitor_interval=np.int64(5), fencing=np.False_)
+    cluster.wait(np.int64(5))
+    assert repr(Cluster.loads(cluster.dumps()).running()) == "{'web': ['a']}"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["placement", "failcounts", "history", "constraints", "transition"])
+def test_plot_kind_selects_plot(cluster: Cluster, kind: str) -> None:
+    assert cluster.plot(kind=kind).get_title() == getattr(cluster.plot, kind)().get_title() != ""
