@@ -1,4 +1,4 @@
-"""Measure the CPU time of the README's `Cluster` example in a new process, and of each action on that cluster."""
+"""Measure the CPU time of the README's `Cluster` example, and of building a large cluster."""
 
 import os
 import statistics
@@ -6,9 +6,6 @@ import subprocess
 import sys
 import time
 import timeit
-from collections.abc import Callable
-from copy import copy
-from typing import Any
 
 from hasim import Cluster
 
@@ -22,41 +19,39 @@ cluster.add_colocation("web", "vip")
 for _ in range(3):
     cluster.kill("web")
 """
-ACTIONS: dict[str, Callable[[Cluster], object]] = {
-    "kill": lambda cluster: cluster.kill("web"),
-    "cleanup": lambda cluster: cluster.cleanup("web"),
-    "move": lambda cluster: cluster.move("web", "node3"),
-    "unmove": lambda cluster: cluster.unmove("web"),
-    "standby": lambda cluster: cluster.standby("node3"),
-    "online": lambda cluster: cluster.online("node3"),
-    "partition": lambda cluster: cluster.partition(cluster.running()["web"]),
-    "heal": lambda cluster: cluster.heal(),
-}
-"""Each action starts from the result of the previous one."""
+REFERENCE = """\
+from hasim import Session
+
+session = Session("tutorial")
+for _ in range(3):
+    session.kill("httpd")
+"""
 
 
-def time_example() -> float:
-    """Return the CPU seconds of a process that runs the example, with cached bytecode as in an installed package."""
-    command = [sys.executable, "-c", EXAMPLE + "import time; print(time.process_time())"]
-    return float(subprocess.check_output(command, env=os.environ | {"PYTHONDONTWRITEBYTECODE": ""}))
+def time_process(code: str) -> float:
+    """Return the median CPU seconds of a new process, with cached bytecode as in an installed package."""
+    command = [sys.executable, "-c", f"{code}\nimport time; print(time.process_time())"]
+    environment = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}
+    return statistics.median(float(subprocess.check_output(command, env=environment)) for _ in range(5))
 
 
-def time_action(cluster: Cluster, action: Callable[[Cluster], object]) -> float:
-    """Return the median CPU seconds of an action on a copy of a cluster."""
-    return (
-        statistics.median(timeit.repeat(lambda: action(copy(cluster)), timer=time.process_time, number=5, repeat=21))
-        / 5
-    )
+def time_repetition(code: str) -> float:
+    """Return the median CPU seconds of running code again in this process."""
+    return statistics.median(timeit.repeat(code, timer=time.process_time, number=1, repeat=11))
 
 
 def main() -> None:
-    """Print the medians."""
-    print(f"{'example':10} {statistics.median(time_example() for _ in range(7)):.2f} s (target: 0.3 s)")
-    namespace: dict[str, Any] = {}
-    exec(EXAMPLE, namespace)
-    for name, action in ACTIONS.items():
-        print(f"{name:10} {1000 * time_action(namespace['cluster'], action):.1f} ms (target: 5 ms)")
-        action(namespace["cluster"])
+    """Print the results."""
+    print(f"import hasim: {time_process('import hasim'):.3f} s")
+    for label, measure in (("new process", time_process), ("repeated", time_repetition)):
+        example, reference = measure(EXAMPLE), measure(REFERENCE)
+        print(f"example, {label}: {example:.3f} s, {example / reference:.1f} times the tutorial (target: at most 2)")
+    cluster, seconds = Cluster(["node1", "node2", "node3"]), []
+    for number in range(100):
+        start = time.process_time()
+        cluster.add_resource(f"app{number}")
+        seconds.append(time.process_time() - start)
+    print(f"100 resources: {sum(seconds):.1f} s, slowest call {max(seconds):.2f} s")
 
 
 if __name__ == "__main__":

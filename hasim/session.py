@@ -68,8 +68,10 @@ if TYPE_CHECKING:
 __all__ = [
     "Cluster",
     "CommandResult",
+    "ConstraintSummary",
     "ReplayError",
     "ReplayMismatch",
+    "ResourceSummary",
     "Session",
     "SessionError",
     "Step",

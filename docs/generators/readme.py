@@ -36,11 +36,11 @@ def render_lessons(lang: str) -> Iterator[str]:
 
 
 def save_example_plot(lang: str) -> None:
-    """Run the README's last Python example and save its plot."""
-    *_, code = re.findall(r"(?ms)^```python\n(.*?)^```", READMES[lang].read_text(encoding="utf-8"))
+    """Run the README's first Python example and save its plot."""
+    code, *_ = re.findall(r"(?ms)^```python\n(.*?)^```", READMES[lang].read_text(encoding="utf-8"))
     namespace: dict[str, Any] = {}
     exec(code, namespace)
-    namespace["session"].plot().savefig(IMAGES / f"example-{lang}.png", dpi=100)
+    namespace["cluster"].plot().savefig(IMAGES / f"example-{lang}.png", dpi=100)
 
 
 def save_screenshot(lang: str) -> None:

@@ -150,7 +150,7 @@ def read_whole_number(value: Any) -> float | None:
         return None
     if abs(value) == inf:
         return float(value)
-    return round(value) if value % 1 == 0 else None
+    return round(float(value)) if value % 1 == 0 else None
 
 
 def convert_score(score: float, lang: str) -> str:
