@@ -510,8 +510,9 @@ class Session(Replay):
               preferences and takes over the highest of their scores.
             - ``no_quorum_policy`` ("stop", "freeze", "ignore", "demote", or "suicide"; initially "stop"): what a
               partition without quorum does with its resources.
-            - ``fencing`` (bool, initially False): whether a lost node is rebooted before its resources are recovered.
-              If there is no fence device, one is added for the simulated power switch.
+            - ``fencing`` (bool, initially False): whether a lost node is fenced before its resources are recovered.
+              If there is no fence device, one is added that powers the node off until you call `power`. Turning
+              fencing off keeps the device.
 
             The initial values are those of a new `Cluster`.
 
@@ -536,6 +537,11 @@ class Session(Replay):
             elif defaults := {name: values[name] for name in _SETTINGS_WITHOUT_CIB_DEFAULT if name in values}:
                 editor.metadata[DEFAULTS_KEY] = defaults
             editor.configure(resource, values)
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        if name in get_settings():  # The assignment would otherwise succeed without any effect.
+            raise AttributeError(f"to change this setting, call configure({name}={value!r})")
+        super().__setattr__(name, value)
 
     def _read_defaults(self) -> dict[str, Any]:
         defaults: dict[str, Any] = {}

@@ -17,6 +17,8 @@ from hasim.i18n import translate
 MONITOR_SECONDS: Final = 10
 """The default monitor interval of a new resource."""
 RESOURCE_TAGS: Final = ("primitive", "group", "clone", "master", "bundle")
+_REFERENCE_TAGS: Final = ("resource_ref", "obj_ref", "role", "node", "acl_target")
+"""The elements whose ID names something that is defined elsewhere."""
 _NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
 
 
@@ -109,7 +111,8 @@ def build_set(tag: str, id: str, values: Mapping[str, str]) -> Element:
 
 
 def _check_ids(cib: Cib, lang: str) -> Cib:
-    ((id, uses),) = Counter(element.id for element in cib.configuration.walk() if element.id).most_common(1)
+    definitions = (element for element in cib.configuration.walk() if element.tag not in _REFERENCE_TAGS)
+    ((id, uses),) = Counter(element.id for element in definitions if element.id).most_common(1)
     if uses > 1:
         raise VerbError(translate("session.name_in_use", lang, name=id))
     return cib

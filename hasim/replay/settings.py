@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
+from itertools import count
 from math import inf
 from typing import Any, Final
 
@@ -212,8 +213,12 @@ def _write_interval(cib: Cib, primitive: Element, seconds: int) -> Cib:
         return cib.edit(primitive, primitive.with_child(Element("operations", {}, (monitor,))))
     if _read_interval_ms(monitors[0]) == seconds * 1000:
         return cib
-    for offset, monitor in enumerate(monitors):  # Pacemaker needs a different interval for each role.
-        cib = cib.edit(monitor, monitor.with_attributes({"interval": f"{seconds + offset}s"}))
+    # Pacemaker needs a different interval for each role, also between the commands that change them.
+    used_ms = set(map(_read_interval_ms, monitors))
+    free = (interval for interval in count(seconds) if interval * 1000 not in used_ms)
+    for monitor in monitors:
+        if _read_interval_ms(monitor) != seconds * 1000:
+            cib = cib.edit(monitor, monitor.with_attributes({"interval": f"{next(free)}s"}))
     return cib
 
 
@@ -240,6 +245,8 @@ def add_fence_device(cib: Cib, world: World) -> Cib:
     user, password = world.network.power_switch_login or ("apc", "apc")
     outlets = ";".join(f"{node}:{number}" for number, node in enumerate(world.nodes, 1))
     parameters = {"ip": world.network.power_switch, "username": user, "password": password, "pcmk_host_map": outlets}
+    # A rebooted node that is still cut off and ignores quorum would fence the survivor in turn.
+    parameters["pcmk_reboot_action"] = "off"
     if len(world.nodes) == 2 and world.dialect.has_corosync_2:  # This release has no delay for a single node.
         parameters["pcmk_delay_max"] = f"{3 * FENCE_DELAY_SECONDS}s"
     elif len(world.nodes) == 2:

@@ -136,6 +136,27 @@ def test_assignment_to_resource_names_method(cluster: Cluster) -> None:
     assert "web" in cluster.resources
     with pytest.raises(AttributeError, match=r"configure\('web', stickiness=5\)"):
         cluster.resources["web"].stickiness = 5
+    with pytest.raises(AttributeError, match=r"configure\(fencing=True\)"):
+        cluster.fencing = True
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("tools", ["crm", "pcs"])
+def test_imported_sets_and_role_monitors_survive_changes(tools: str) -> None:
+    cluster = Cluster.from_config(
+        "property stonith-enabled=false\nprimitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\n"
+        "colocation together inf: a b c\nprimitive db ocf:pacemaker:Stateful "
+        "op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted\n"
+        "clone dbs db meta promotable=true"
+    )
+    cluster.tools = tools
+    cluster.add_resource("web")
+    for seconds in (11, 5, 6):
+        cluster.configure(monitor_interval=seconds)
+        assert set(read_setting(cluster.world, "monitor_interval").values()) == {seconds}
+        assert {op.get("role") for op in cluster.cib().by_id("db").walk()} >= {"Promoted", "Unpromoted"}
+    cluster.remove_resource("b")
+    assert set(cluster.constraints["together"].resources) == {"a", "c"}
 
 
 @pytest.mark.slow
