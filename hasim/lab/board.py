@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -163,6 +164,14 @@ class Board:
     def power(self, node: str, on: bool) -> None:
         """Switch `node` on, or cut its power if `on` is False."""
         self.controller.power(node, on)
+
+    def partition(self, *groups: Iterable[str]) -> None:
+        """Split the network. See :meth:`hasim.session.Session.partition` for the parameters."""
+        self.controller.partition(*groups)
+
+    def heal(self) -> None:
+        """Restore all cut links between the nodes."""
+        self.controller.heal()
 
     def fault(self, kind: str, **where: Any) -> None:
         """Inject or repair a fault. See :meth:`hasim.session.Session.fault` for the parameters."""

@@ -129,9 +129,14 @@ class BoardView:
             self._listener.show_menu(pick, title, self._list_items(pick), lang)
 
     def run_menu_item(self, pick: str, key: str) -> None:
-        """Run an item of a menu, if it still applies."""
-        for item in self._list_items(pick):
-            if item.key == key:
+        """Run an item of a menu or open its submenu, if it still applies."""
+        items = self._list_items(pick)
+        for item in (*items, *(child for parent in items for child in parent.submenu)):
+            if item.key != key:
+                continue
+            if item.submenu:
+                self._listener.show_menu(pick, item.label.removesuffix("…"), item.submenu, self.controller.lang)
+            else:
                 self.controller.call_from_widget(item.action)
 
     def _list_items(self, pick: str) -> list[MenuItem]:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import accumulate, groupby, pairwise, product
+from itertools import accumulate, cycle, groupby, pairwise, product
 from math import copysign, inf
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -46,6 +46,7 @@ from hasim.plotting._marks import (
     LineStyle,
     Mark,
     Rect,
+    Rule,
     VertexLabel,
     draw_marks,
 )
@@ -54,6 +55,7 @@ from hasim.plotting._time_axis import get_series_colors
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ABSENT_STATES, ClusterView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
+from hasim.views.connectivity import label_sides
 from hasim.views.placement import RESOURCE_KINDS, build_placement_graph
 from hasim.views.session_protocol import get_language
 
@@ -63,6 +65,7 @@ _Graph: TypeAlias = "nx.DiGraph[str]"
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT, _MAX_WIDTH = 0.5, 2.4, 160, 34
 _MIN_ROW, _MAX_ROW, _MIN_NODE_ROW, _BOX_HEIGHT, _TALL_BOX_HEIGHT = 1.2, 5.2, 2.9, 1.7, 2.5
 _NOTE_WIDTH, _STATE_WIDTH, _NOTE_HEIGHT, _FOOTER_HEIGHT, _MIN_EDGE_SPAN = 6.8, 7.3, 1.08, 1.2, 2.4
+_BADGE_WIDTH = 1.2
 _DOTTED: Final = (0, (1, 1.5))
 _INSTANCE_STYLES: Final[dict[str, tuple[str, float, LineStyle]]] = {
     "duplicate": ("error", 0.2, "-"),
@@ -177,6 +180,7 @@ def _build_graphs(views: Sequence[ClusterView]) -> tuple[list[_Graph], list[int]
     keys: dict[int, str] = {}
     for identity, view in {id(view): view for view in views}.items():
         graph = build_placement_graph(view, constraints=True)
+        nx.set_node_attributes(graph, label_sides(view), "side")
         keys[identity] = repr((graph.nodes(data=True), graph.edges(data=True)))
         graphs.setdefault(keys[identity], graph)
     return list(graphs.values()), [list(graphs).index(keys[id(view)]) for view in views]
@@ -251,6 +255,10 @@ class _GraphLayout:
         resources = _select_resources(graphs, list(groups), max(1, int(height / _MIN_ROW)))
         self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(groups) - len(resources)}
         self.groups = {name: groups[name] for name in resources}
+        letters = sorted({letter for graph in graphs for letter in nx.get_node_attributes(graph, "side").values()})
+        self.partition_colors = dict(zip(letters, cycle(self.palette.series[:4])))  # As in the diagram.
+        self.partition_fills = {letter: blend(ax, color, 0.22) for letter, color in self.partition_colors.items()}
+        self.badge_width = _BADGE_WIDTH if letters and not self.has_sides else 0
         self._arrange_columns(nodes, resources, height)
         self._arrange_resources(resources, height)
         self._arrange_nodes(graphs, nodes, height)
@@ -264,7 +272,9 @@ class _GraphLayout:
         self.node_names = shorten_names(nodes, 0.27 * width - 0.3, 1, bold=True)
         longest = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
         # The edges start at the box of a node, so a wide box keeps them away from the notes under it.
-        self._node_width = max(longest + 0.6, min(_NOTE_WIDTH, (0.22 if self.has_sides else 0.29) * width))
+        self._node_width = max(
+            longest + 0.6 + self.badge_width, min(_NOTE_WIDTH, (0.22 if self.has_sides else 0.29) * width)
+        )
         side = self._node_width + _MIN_EDGE_SPAN
         room = max(4, width - side - (side if self.has_sides else 3))
         is_small = len(resources) * 2.4 > height or any(measure_text(name, 1) > room - 0.5 for name in resources)
@@ -352,7 +362,10 @@ class _GraphLayout:
         state = "fencing" if node["fencing"] else node["state"]
         states = [(state, self.get_node_color(node))] if state != "online" else []
         states += [("inquorate", self.palette.warning)] if node["quorate"] is False else []
-        return [(translate(f"placement.node.{key}", self.lang), color) for key, color in states]
+        notes = [(translate(f"placement.node.{key}", self.lang), color) for key, color in states]
+        if self.has_sides and (side := node.get("side")):  # In a column of nodes, a badge takes less room.
+            notes.append((translate("placement.partition", self.lang, side=side), self.partition_colors[side]))
+        return notes
 
     def get_node_color(self, node: Mapping[str, Any]) -> str:
         """Return the color of a node's outline and state."""
@@ -404,6 +417,7 @@ class _Drawing:
             name: self._add_resource(name) for name in _list_resources(graph) if name in layout.resources
         }
         self._add_groups()
+        self._add_boundaries()
         edges = dict(self._add_edges())
         to_nodes = {(edge.source, edge.target): edge for edge in edges if not edge.has_arrow}
         for node in self._nodes:
@@ -423,11 +437,28 @@ class _Drawing:
         gid = f"node:{name}={'fencing' if node['fencing'] else node['state']}"
         # A machine whose cluster services are stopped is still running, so it keeps its outline.
         is_down = node["state"] in ABSENT_STATES - {"stopped"}
-        fill = layout.background if node["state"] in ABSENT_STATES else layout.fills[name]
+        side = node.get("side")
+        fill = layout.partition_fills[side] if side else layout.fills[name]
+        fill = layout.background if node["state"] in ABSENT_STATES else fill
         self._add(Box(rect, fill, layout.get_node_color(node), style=DASHED if is_down else "-", gid=gid))
         label = Label(rect.x, rect.y, layout.node_names[name], self._palette.muted if is_down else None, "center", 1)
+        if side and layout.badge_width:
+            badge = rect._replace(x=rect.x - (rect.width - layout.badge_width) / 2, width=layout.badge_width)
+            self.marks.append(Box(badge, layout.partition_colors[side], zorder=2.1))
+            self.marks.append(Label(badge.x, badge.y, side, layout.background, bold=True, gid=f"partition:{name}"))
+            label = label._replace(x=rect.x + layout.badge_width / 2)
         self.marks.append(VertexLabel(self._graph, name, label._replace(bold=True)))
         return rect
+
+    def _add_boundaries(self) -> None:
+        """Draw a line between the neighbors in a column of nodes that are in different partitions."""
+        sides = nx.get_node_attributes(self._graph, "side") if self._layout.badge_width else {}
+        for above, below in pairwise(name for name in self._layout.nodes if name in sides):
+            if sides[above] != sides[below]:
+                rect = self._nodes[below]
+                y = rect.y - rect.height / 2 - 0.3
+                start, end = (rect.x - rect.width / 2, y), (rect.x + rect.width / 2, y)
+                self.marks.append(Rule(start, end, self._palette.error, 0.16, is_dashed=True, gid="boundary"))
 
     def _add_resource(self, name: str) -> Rect:
         """Add a resource in the color of its instances. If there is room, its box includes its state."""
@@ -602,6 +633,10 @@ class _Drawing:
             entries.append(([f"{subject}: {phrase.text}" for subject in subjects], phrase.color, "label"))
         if has_key and not entries:
             entries.append(([f"— {translate('placement.edge.running', layout.lang)}"], self._palette.ok, "key"))
+        letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
+        if letters and layout.badge_width and layout.legend and all(gid == "key" for *_, gid in entries):
+            key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
+            entries = [([key], muted, "key")]
         x, y = layout.left, layout.height - _FOOTER_HEIGHT / 2
         for index, (forms, color, gid) in enumerate(entries):
             room = layout.right - x - (2.2 if index + 1 < len(entries) else 0)

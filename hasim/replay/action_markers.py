@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 from hasim.cluster import World
 from hasim.replay.inputs import FaultAction, RunAction, WriteAction
+from hasim.replay.partitions import Sides
 from hasim.replay.state_sampling import StateSample
 from hasim.replay.steps import Step
 
@@ -31,7 +32,8 @@ _DAEMON: Final = re.compile(r"cluster|corosync|sbd|crmd|pacemaker(d|-[a-z]+d)?")
 class ActionMarker(NamedTuple):
     """A fault, or a command that changed the cluster or a file.
 
-    `name` is a fault kind, a word of the command, or one of "kill", "freeze", "resume", "configure", "edit", and "run".
+    `name` is a fault kind, a word of the command, or one of "kill", "freeze", "resume", "configure", "edit", "run",
+    "partition", and "heal-all".
 
     `targets` are the resources, nodes, daemons, or options concerned. They never include other arguments, which could
     be passwords.
@@ -75,6 +77,13 @@ def mark_action(before: World, step: Step, previous: StateSample, samples: list[
         return ActionMarker(time, "edit")
     subcommands = [word for word in commands[0][1:3] if word.isalpha()] if program in ("crm", "pcs") else []
     return ActionMarker(time, "run", (program, *subcommands) if re.fullmatch(r"[\w.-]+", program) else ())
+
+
+def mark_partition(time: float, sides: Sides) -> ActionMarker:
+    """Describe a partition by the sizes of its sides, because their names would not fit on the axis."""
+    if len(sides) == 1:
+        return ActionMarker(time, "heal-all")
+    return ActionMarker(time, "partition", (" + ".join(map(str, sorted(map(len, sides)))),))
 
 
 def _split_commands(action: RunAction) -> Iterator[list[str]]:

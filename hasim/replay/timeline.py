@@ -14,8 +14,9 @@ from hasim.cluster import World
 from hasim.cluster.status.http_client import OK
 from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServicePartKind
-from hasim.replay.action_markers import ActionMarker, mark_action
+from hasim.replay.action_markers import ActionMarker, mark_action, mark_partition
 from hasim.replay.inputs import RunAction
+from hasim.replay.partitions import find_partition_changes
 from hasim.replay.state_sampling import SampledConfiguration, StateSample, StateSampler
 from hasim.replay.steps import Step
 
@@ -213,6 +214,11 @@ class TimelineBuilder:
                 traces[index:] = [self._trace(world, step, traces[index - 1], is_marked=index > len(setup))]
             world = step.world
         traces = traces[: len(steps) + 1]
+        for run, sides in find_partition_changes(history):
+            marker = mark_partition(history[run.start].world.time / 1000, sides)
+            for index in run:
+                position = 1 + len(setup) + index
+                traces[position] = traces[position]._replace(action=marker if index == run.start else None)
         start = 0 if actions is None else _find_recent_start(traces, actions)
         self._cached[actions] = world, _assemble(traces[start:], world)
         return self._cached[actions][1]

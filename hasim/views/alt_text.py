@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
+from hasim.views.connectivity import label_sides
 
 
 def describe_placement(view: ClusterView, lang: str) -> str:
@@ -76,8 +77,9 @@ def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
                 yield translate("placement.sentence.cut", lang, one=name, other=host.name)
     for first, second in view.cut_within_partitions:
         yield translate("placement.sentence.cut", lang, one=first, other=second)
-    for side in sorted({node.partition for node in view.nodes if node.partition}):
-        names = [node.name for node in view.nodes if node.partition == side]
+    sides = label_sides(view)
+    for side in dict.fromkeys(sides.values()):
+        names = [name for name in sides if sides[name] == side]
         yield translate("placement.sentence.partition", lang, side=side, nodes=format_list(names, lang))
     for fenced in (node for node in view.nodes if node.fencing):
         yield translate("placement.sentence.fencing", lang, node=fenced.name)

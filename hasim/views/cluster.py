@@ -284,10 +284,10 @@ class ClusterView:
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """A node, resource, host or link.
+    """A node, resource, host or link, or the whole network.
 
     The string forms are ``node:node1``, ``resource:httpd@node1`` (``resource:httpd`` if it is stopped),
-    ``host:192.168.0.1`` and ``link:node1|node2``.
+    ``host:192.168.0.1``, ``link:node1|node2`` and ``network``.
 
     Examples
     --------
@@ -301,10 +301,14 @@ class Selection:
     @classmethod
     def parse(cls, text: str) -> Selection:
         """Parse the string form, or raise ValueError if it is malformed."""
+        if text == "network":
+            return cls(text, ())
         kind, _, names = text.partition(":")
         if kind not in ("node", "resource", "host", "link") or not names:
             raise ValueError(f"invalid selection {text!r}: expected node:, resource:, host: or link: and a name")
         return cls(kind, tuple(re.split(r"[@|]", names)))
 
     def __str__(self) -> str:
+        if not self.names:
+            return self.kind
         return f"{self.kind}:{('|' if self.kind == 'link' else '@').join(self.names)}"

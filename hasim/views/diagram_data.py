@@ -94,7 +94,7 @@ class PartitionData(TypedDict):
 
 
 class BrokenLinkData(TypedDict):
-    """A cut link within a partition."""
+    """A cut link that the partitions do not imply."""
 
     text: str
     selection: str
@@ -195,6 +195,7 @@ class DiagramLabels(TypedDict):
 
     region: str
     network: str
+    split: str
     hint: str
     client: str
     inactive: str

@@ -1,5 +1,7 @@
 """Localized labels shared by the live view and the summaries."""
 
+from collections.abc import Sequence
+
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, translate
 from hasim.views.cluster import (
@@ -124,3 +126,9 @@ def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
 def format_fail_count(count: int) -> str:
     """Format a fail count as the Pacemaker tools do."""
     return "INFINITY" if count >= INFINITY else str(count)
+
+
+def format_sides(sides: Sequence[Sequence[str]], lang: str) -> str:
+    """Format the sides of a partition, as in "a, b | c"."""
+    comma = translate("list.separator", lang)
+    return " | ".join(comma.join(side) if len(side) <= 4 else abbreviate_list(list(side), 3, lang) for side in sides)

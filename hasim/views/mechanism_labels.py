@@ -9,7 +9,7 @@ from typing import Final
 
 from hasim.i18n import format_list, translate
 from hasim.views.cluster import MEMBER_STATES, ClusterView, HostView, NodeView, Selection
-from hasim.views.connectivity import find_broken_links, find_partitions
+from hasim.views.connectivity import find_broken_links, group_nodes
 from hasim.views.diagram_data import (
     BrokenLinkData,
     CountdownData,
@@ -28,7 +28,7 @@ _MAX_REASON_LENGTH: Final = 110
 def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     """Serialize the parts of a frame that explain the placement. Mechanisms that the cluster does not use are empty."""
     mechanisms = view.mechanisms
-    groups = _group_nodes(view)
+    groups = group_nodes(view)
     is_split = sum(any(name in mechanisms.votes for name in group) for group in groups) > 1
     counts = (next((mechanisms.votes[name] for name in group if name in mechanisms.votes), None) for group in groups)
     is_contested = sum(count is not None and (count.quorate or count.policy == "ignore") for count in counts) > 1
@@ -74,19 +74,6 @@ def serialize_countdown(countdown: Countdown | None, lang: str) -> CountdownData
     return {"text": text, "fraction": round(min(1, countdown.left / max(1, countdown.total)), 2)}
 
 
-def _group_nodes(view: ClusterView) -> list[list[str]]:
-    """Group the running machines by connectivity, then split the groups by Corosync membership."""
-    nodes = {node.name: node for node in view.nodes if not node.host and node.state not in ("off", "booting")}
-    groups: list[list[str]] = []
-    for connected in find_partitions(list(nodes), view.mechanisms.severed):
-        first = next((nodes[name].partition for name in connected if nodes[name].partition), 0)
-        rings: dict[int, list[str]] = {}
-        for name in connected:
-            rings.setdefault(nodes[name].partition or first, []).append(name)
-        groups += rings.values()
-    return groups
-
-
 def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, lang: str) -> PartitionData:
     mechanisms = view.mechanisms
     votes = next((mechanisms.votes[name] for name in names if name in mechanisms.votes), None)
@@ -117,7 +104,7 @@ def _serialize_votes(votes: VoteCount, lang: str) -> VotesData:
 
 
 def _serialize_broken_links(view: ClusterView, groups: Sequence[Sequence[str]], lang: str) -> list[BrokenLinkData]:
-    """Return the cut links that do not split a partition."""
+    """Return the cut links that the partitions do not imply."""
     links = view.mechanisms.links
     broken: list[BrokenLinkData] = [
         {

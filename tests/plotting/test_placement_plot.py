@@ -233,7 +233,7 @@ def test_plot_of_cluster_shows_every_partition() -> None:
     cluster.power("a", on=False)
     assert read_gids(plot_placement(cluster), "node") == {"a=off", "b=online"}
     cluster.power("a", on=True)
-    assert read_notes(plot_placement(cluster), "a") == "no quorum"
+    assert read_notes(plot_placement(cluster), "a") == "no quorum partition A"
 
 
 @pytest.mark.slow

@@ -10,6 +10,8 @@ from functools import cached_property
 from itertools import combinations, pairwise, product
 from typing import TYPE_CHECKING, Any
 
+import networkx as nx
+
 from hasim.cib import Cib, Element
 from hasim.cluster import Simulation, World
 from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_statuses
@@ -139,6 +141,9 @@ class Evidence:
         return all(map(any if claim.is_spread else all, found))
 
     def _is_network_event(self, claim: Claim) -> bool:
+        if claim.key.startswith("fault") and not claim.nodes:
+            changed = (new for old, new in pairwise(self.worlds) if old.network != new.network)
+            return any(_has_sides(claim, world) for world in changed if world.time == claim.time)
         if claim.key.startswith("fault"):
             kind, is_open = claim.key.split(".")[1], claim.key.startswith("fault.heal") and "masked" not in claim.key
             links: set[int] = {
@@ -380,6 +385,20 @@ class Evidence:
         if key == "started" and not self.list_starts(name):  # It was started by hand.
             return any(node not in find_running(world).get(name, ()) for world in self.worlds)
         return key not in STARTS or self._has_started(key, name, node, self.after.time)
+
+
+def _has_sides(claim: Claim, world: World) -> bool:
+    """Return whether the cut links of a world form the sides that a claim states."""
+    links = world.network.links
+    if claim.key.startswith("fault.heal.all"):
+        has_other_fault = any(link.unplugged or link.unreachable for link in links)
+        return not any(link.cuts for link in links) and (has_other_fault or "masked" not in claim.key)
+    graph = nx.complete_graph(world.nodes)
+    graph.remove_edges_from([pair for pair in graph.edges if all(frozenset(pair) in link.cuts for link in links)])
+    sides = list(nx.connected_components(graph))
+    if claim.key == "fault.cut.multiple":
+        return bool(len(sides) == claim.values["number"])
+    return sides == [set(claim.values["one"]), set(claim.values["other"])]
 
 
 def _find_members(world: World, node: str) -> set[str]:

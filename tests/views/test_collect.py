@@ -105,7 +105,7 @@ def test_partitions_are_numbered(session: Session) -> None:
     session.fault("cut", between=["node1", "node2"])
     session.settle()
     assert [node.partition for node in build_cluster_view(session).nodes] == [1, 2]
-    assert "partition 1 contains node1; partition 2 contains node2" in describe_placement(
+    assert "partition A contains node1; partition B contains node2" in describe_placement(
         build_cluster_view(session), "en"
     )
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import combinations, pairwise
+from itertools import combinations
 
 import pytest
 from hypothesis import given
@@ -36,11 +36,10 @@ def test_isolated_node_forms_partition() -> None:
 def test_single_cut_link_does_not_create_partition() -> None:
     cut = {frozenset(("node1", "node2"))}
     partitions = find_partitions(NAMES[:3], cut)
-    assert partitions == [["node1", "node3", "node2"]]
+    assert partitions == [["node1", "node2", "node3"]]
     assert find_broken_links(partitions, cut) == [["node1", "node2"]]
 
 
-def test_adjacent_nodes_in_partition_are_linked() -> None:
-    cut = {frozenset(("node3", "node4"))}
-    (partition,) = find_partitions(NAMES, cut)
-    assert not [pair for pair in pairwise(partition) if frozenset(pair) in cut]
+def test_cut_link_between_partly_connected_partitions_is_listed() -> None:
+    cut = {frozenset(("node2", "node3"))}
+    assert find_broken_links([["node1", "node2"], ["node3"]], cut) == [["node2", "node3"]]

@@ -113,6 +113,7 @@ export interface DeviceData {
 export interface DiagramLabels {
   region: string;
   network: string;
+  split: string;
   hint: string;
   client: string;
   inactive: string;

@@ -211,7 +211,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   function onClick(event: Event) {
     const target = getTarget(event);
     const wasOpen = menu?.selection;
-    if (menu && !menu.box.contains(target)) closeMenu(false);
+    if (menu?.box.contains(target)) return; // the view stays active, because the item may open a submenu
+    closeMenu(false);
     isActive = root.contains(target);
     if (!isActive) return;
     // A button has already sent its own message, which gets no reply. The kernel answers the ping after handling it.

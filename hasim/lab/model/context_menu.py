@@ -1,16 +1,23 @@
-"""The items of the context menu for a node, resource, host or link in the diagram."""
+"""The items of the context menu for a node, resource, host, link or the network in the diagram."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
+from itertools import groupby
+from typing import Final
 
 from hasim.cib import Cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import list_killable, list_movable
+from hasim.lab.model.partition_choices import MAX_ENUMERATED_NODES, list_partitions
 from hasim.linux.storage.disks import SHARED_DISKS, get_parent_disk
+from hasim.replay.partitions import Sides, read_sides
 from hasim.views.cluster import Selection
+from hasim.views.labels import format_sides
 from hasim.views.resource_hierarchy import list_primitives
+
+_MIN_NODES_FOR_SUBMENUS: Final = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,8 +26,9 @@ class MenuItem:
 
     key: str
     label: str
-    action: Callable[[], None]
+    action: Callable[[], None] = lambda: None
     checked: bool | None = None
+    submenu: tuple["MenuItem", ...] = ()
 
 
 def list_menu_items(controller: BoardController, selection: Selection) -> list[MenuItem]:
@@ -31,12 +39,15 @@ def list_menu_items(controller: BoardController, selection: Selection) -> list[M
         "resource": _iter_resource_items,
         "host": _iter_host_items,
         "link": _iter_link_items,
+        "network": _iter_network_items,
     }
     return list(generators[selection.kind](controller, *selection.names))
 
 
 def format_menu_title(controller: BoardController, selection: Selection) -> str:
     """Return the title of the menu for a selection."""
+    if selection.kind == "network":
+        return translate("selection.network", controller.lang)
     if selection.kind == "link":
         return translate("selection.link", controller.lang, one=selection.names[0], other=selection.names[1])
     if selection.kind == "resource" and len(selection.names) == 2:
@@ -124,6 +135,33 @@ def _iter_link_items(controller: BoardController, node: str, other: str) -> Iter
     for link, network in enumerate(session.world.network.links):
         cut = frozenset((node, other)) in network.cuts
         yield _create_fault_item(controller, "heal" if cut else "cut", link, between=[node, other])
+    # The diagram of a pair has no network overview, and each item above changes only one of its links.
+    if len(session.nodes) == 2 and session.world.network.second is not None:
+        yield from _iter_network_items(controller)
+
+
+def _iter_network_items(controller: BoardController) -> Iterator[MenuItem]:
+    """Yield the items that heal or partition the network. Partitions with sides of the same sizes share a submenu."""
+    nodes, lang = controller.session.nodes, controller.lang
+    current = set(read_sides(controller.session.world))
+    if len(current) != 1:
+        yield MenuItem("heal-all", translate("menu.heal_all", lang), controller.heal)
+    choices = [sides for sides in list_partitions(nodes) if set(sides) != current]
+    has_submenus = _MIN_NODES_FOR_SUBMENUS <= len(nodes) <= MAX_ENUMERATED_NODES
+    for sizes, alike in groupby(choices, lambda sides: [str(len(side)) for side in sides]):
+        if has_submenus:
+            items = tuple(_create_partition_item(controller, sides, format_sides(sides, lang)) for sides in alike)
+            label = translate("menu.partition.sizes", lang, sizes=" + ".join(sizes))
+            yield MenuItem(f"sizes:{'+'.join(sizes)}", label, submenu=items)
+        else:
+            for sides in alike:
+                label = translate("menu.partition", lang, sides=format_sides(sides, lang))
+                yield _create_partition_item(controller, sides, label)
+
+
+def _create_partition_item(controller: BoardController, sides: Sides, label: str) -> MenuItem:
+    key = "|".join(",".join(side) for side in sides)
+    return MenuItem(f"partition:{key}", label, partial(controller.partition, *sides))
 
 
 def _create_kill_item(controller: BoardController, resource: str, node: str) -> MenuItem:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
@@ -22,7 +22,9 @@ from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.board_actions import FREEZE_SBD_COMMAND
 from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
-from hasim.session import CommandResult, Session, SessionError
+from hasim.replay.partitions import find_partition_changes
+from hasim.session import CommandResult, Session, SessionError, Step
+from hasim.views.labels import format_sides
 
 if TYPE_CHECKING:
     from hasim.replay.terminal import Terminal
@@ -113,6 +115,14 @@ class BoardController(ObservableBoardState):
         """Call `Session.fault` and show the result."""
         self._apply(lambda: self.session.fault(kind, **where))
 
+    def partition(self, *groups: Iterable[str]) -> None:
+        """Call `Session.partition` and show the result."""
+        self._apply(lambda: self.session.partition(*groups, settle=False))
+
+    def heal(self) -> None:
+        """Call `Session.heal` and show the result."""
+        self._apply(lambda: self.session.heal(settle=False))
+
     def standby(self, node: str) -> None:
         """Call `Session.standby` and show the result."""
         self._apply(lambda: self.session.standby(node, settle=False, tools=self.tools))
@@ -160,17 +170,25 @@ class BoardController(ObservableBoardState):
                 )
                 return
             self.show_progress()
-            for step in self.session.history[start:]:
-                applied = step.input.action
-                note = self._describe_fault(applied) if isinstance(applied, FaultAction) else ""
-                self._log_input(UserAction(step.input.to_json(), note))
-                self._log_result(step.result)
+            self._log_steps(self.session.history[start:])
             if self.should_settle:
                 self._settle()
 
         self.run_step("", action, grouped=True)
         if rejection is not None:
             raise rejection
+
+    def _log_steps(self, steps: Sequence[Step]) -> None:
+        """Log the inputs of one command. The link faults of a partition share a line."""
+        if change := next(find_partition_changes(steps), None):
+            key = "board.partition.command" if len(change.sides) > 1 else "board.heal.command"
+            self.outcome.lines.append(translate(key, self.lang, sides=format_sides(change.sides, self.lang)))
+            return
+        for step in steps:
+            applied = step.input.action
+            note = self._describe_fault(applied) if isinstance(applied, FaultAction) else ""
+            self._log_input(UserAction(step.input.to_json(), note))
+            self._log_result(step.result)
 
     def _describe_fault(self, fault: FaultAction) -> str:
         if fault.kind in ("power-on", "power-off"):

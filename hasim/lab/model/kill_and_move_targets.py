@@ -6,6 +6,7 @@ from hasim.core.resource import Primitive
 from hasim.linux.process import Process
 from hasim.replay.admin_node import read_resources
 from hasim.session import Session
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 
 
@@ -39,9 +40,22 @@ def find_active_nodes(session: Session, resource: str) -> set[str]:
 
 
 def choose_move_target(session: Session, resource: str) -> str:
-    """Return a node on which the resource does not run if there is one, preferring one that is online."""
-    active, view = find_active_nodes(session, resource), session.view()
-    return min(session.nodes, key=lambda node: (node in active, view is None or view.nodes.get(node) != "online"))
+    """Return a node on which the resource does not run if there is one, preferring the healthiest."""
+    active, status = find_active_nodes(session, resource), session.view()
+    resources = build_cluster_view(session).resources
+    members = [item for item in resources if resource in (item.id, *item.parents)]
+
+    def rank(node: str) -> tuple[int, ...]:
+        return (
+            node in active,
+            status is None or status.nodes.get(node) != "online",
+            any(item.has_reached_threshold(node) for item in members),
+            any(node in item.banned for item in members),
+            any(item.has_reached_threshold(node) for item in resources),  # A colocated resource could not follow.
+            sum(item.fail_counts.get(node, 0) for item in members),
+        )
+
+    return min(session.nodes, key=rank)
 
 
 def choose_resource(session: Session, selected: str) -> str | None:

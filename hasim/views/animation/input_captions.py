@@ -5,7 +5,7 @@ The worlds before and after the input are compared. Commands are never interpret
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Final
@@ -22,6 +22,7 @@ from hasim.data import load_table, split_toml
 from hasim.linux.events import ShutdownCheckDue
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
+from hasim.replay.partitions import find_partition_changes
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
@@ -88,6 +89,28 @@ def caption_input(before: World, step: Step, context: CaptionContext, step_index
             side = name if _is_cut_off(after, name) else ""
             yield from _date_changes(before, step, name, (old_cib, new_cib), partial(make, side=side))
             break
+
+
+def caption_partitions(before: World, steps: Sequence[Step]) -> dict[int, list[Claim]]:
+    """Return the claims of the steps that partition or heal the network, by index. Only the last of a run has one."""
+    claims: dict[int, list[Claim]] = {}
+    for run, sides in find_partition_changes(steps):
+        start, end = steps[run.start - 1].world if run.start else before, steps[run[-1]].world
+        links = zip(start.network.links, end.network.links, strict=True)
+        changed = [(new, pair) for old, new in links for pair in old.cuts ^ new.cuts]
+        if len({pair for _, pair in changed}) < 2:
+            continue  # The claims of one pair name its nodes.
+        make = partial(Claim, priority=CAUSE, time=end.time, step=run[-1])
+        if len(sides) > 2:
+            claim = make("fault.cut.multiple", values={"number": len(sides)})
+        elif len(sides) == 2:
+            claim = make("fault.cut.sides", values={"one": sides[0], "other": sides[1]})
+        elif all(link.is_connected(*pair) for link, pair in changed):
+            claim = make("fault.heal.all")
+        else:
+            claim = make("fault.heal.all.masked")
+        claims |= {index: [] for index in run} | {run[-1]: [claim]}
+    return claims
 
 
 def _is_cut_off(world: World, node: str) -> bool:

@@ -30,15 +30,16 @@ class Narrative:
 def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     """Caption all inputs and events of one or more steps."""
     # This import is slow and is not needed for the first view.
-    from hasim.views.animation.input_captions import caption_input
+    from hasim.views.animation.input_captions import caption_input, caption_partitions
 
     context, first = build_caption_context(before, steps[-1].world), build_cluster_view(before)
     last = build_cluster_view(steps[-1].world)
     captioner, world = EventCaptioner(before, context, first), before
     claims: list[Claim] = []
     shutdowns: list[Claim] = []
+    partitions = caption_partitions(before, steps)
     for number, step in enumerate(steps):
-        causes = list(caption_input(world, step, context, number))
+        causes = partitions[number] if number in partitions else list(caption_input(world, step, context, number))
         causes = [
             cause
             for cause in causes

@@ -194,6 +194,7 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
         "inactive": translate("diagram.inactive", lang),
         "group": translate("diagram.group", lang),
         "clone": translate("diagram.clone", lang),
+        "split": translate("diagram.split", lang),
         "cut": translate("diagram.cut", lang),
         "up": translate("diagram.up", lang),
         "dc": translate("diagram.dc", lang),

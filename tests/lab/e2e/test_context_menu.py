@@ -76,10 +76,6 @@ from hasim.session import Session
 names = [f"node{number}" for number in range(1, 6)]
 board = Board(Session("two-servers", nodes=names))
 board"""
-CUT = """\
-for one in names[:2]:
-    for other in names[2:]:
-        board.fault("cut", between=[one, other])"""
 NODE_BOXES = (
     "() => [...document.querySelectorAll('.hasim-node')].map((each) => JSON.stringify(each.getBoundingClientRect()))"
 )
@@ -92,7 +88,8 @@ def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
     lab_page.wait_for_text(".hasim-network", "node1")
     assert lab_page.page.locator(".hasim-partition").count() == 1
     before = lab_page.page.evaluate(NODE_BOXES)
-    lab_page.add_cell(CUT)
+    lab_page.choose("network", "sizes:2+3")
+    lab_page.page.click("[data-hasim-menu-item='partition:node1,node2|node3,node4,node5']")
     lab_page.page.wait_for_function("() => document.querySelectorAll('.hasim-partition').length === 2")
     members = [each.split() for each in lab_page.page.locator(".hasim-partition-members").all_inner_texts()]
     assert members == [["A", "node1", "node2"], ["B", "node3", "node4", "node5"]]
@@ -100,6 +97,8 @@ def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
     assert lab_page.page.locator(".hasim-network > .hasim-link.cut").count() == 1
     assert lab_page.page.evaluate(NODE_BOXES) == before
     lab_page.save_screenshot("rooms")
+    lab_page.choose("network", "heal-all")
+    lab_page.page.wait_for_function("() => document.querySelectorAll('.hasim-partition').length === 1")
 
 
 @pytest.mark.exhaustive

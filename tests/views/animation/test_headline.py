@@ -105,7 +105,7 @@ def test_configuration_change_is_reported_in_either_partition(node: str) -> None
 
 
 def test_headline_lists_each_cut_link() -> None:
-    session = Session("two-servers", nodes=["node1", "node2", "node3"])
+    session = Session("two-servers", nodes=["node1", "node2", "node3", "node4"])
     for node in ("node2", "node3"):
         session.fault("cut", between=["node1", node])
     headline = build_headline(session.initial_world, session.history, "en")

@@ -40,6 +40,7 @@ export interface RenderContext {
 }
 
 const MAX_VOTE_MARKS = 9;
+const NETWORK_SELECTION = "network";
 
 const addTooltip = (element: HTMLElement, title: string) => Object.assign(element, { title });
 
@@ -236,14 +237,15 @@ function createPairLinks({ frame, labels }: RenderContext, a: string, b: string)
   return makeSelectable(box, `link:${a}|${b}`, `${a} – ${b}`, ...names);
 }
 
-function createShortLink({ frame, labels }: RenderContext, a: string, b: string) {
-  const cut = frame.links.every((cuts) => isCut(cuts, a, b));
-  const box = createBox(
-    `hasim-link ${cut ? "cut" : ""}`,
-    createBox(`hasim-link-line ${cut ? "cut" : ""}`, createBox("hasim-cable", cut && createIcon("cut"))),
-  );
-  return makeSelectable(box, `link:${a}|${b}`, `${a} – ${b}`, cut && labels.cut);
+/** Create the gap between two partitions, which has a cut cable if no link connects them. */
+function createGap({ frame }: RenderContext, one: string[], other: string[]) {
+  const isSevered = frame.links.every((cuts) => one.every((a) => other.every((b) => isCut(cuts, a, b))));
+  if (!isSevered) return createBox("hasim-link");
+  return createBox("hasim-link cut", createBox("hasim-link-line cut", createBox("hasim-cable", createIcon("cut"))));
 }
+
+const createSplitButton = ({ split }: DiagramLabels) =>
+  makeSelectable(createBox("hasim-split", createIcon("cut"), split), NETWORK_SELECTION, split);
 
 /** Create the connectivity overview: one box per partition with its votes, and the cut links in between. */
 function createNetwork(context: RenderContext, partitions: PartitionData[]) {
@@ -251,12 +253,10 @@ function createNetwork(context: RenderContext, partitions: PartitionData[]) {
   const network = createBox("hasim-network");
   network.setAttribute("role", "group");
   network.setAttribute("aria-label", labels.network);
+  network.dataset.hasimDefaultSelection = NETWORK_SELECTION;
   partitions.forEach(({ nodes, votes, countdown }, index) => {
-    if (index) network.append(createShortLink(context, partitions[index - 1].nodes.slice(-1)[0], nodes[0]));
-    const members = nodes.flatMap((name, position) => [
-      position && createShortLink(context, nodes[position - 1], name),
-      createText("", name),
-    ]);
+    if (index) network.append(createGap(context, partitions[index - 1].nodes, nodes));
+    const members = nodes.map((name) => createText("", name));
     network.append(
       createBox(
         `hasim-partition ${partitions.length > 1 ? `series-${index % 4}` : ""}`,
@@ -329,7 +329,12 @@ export function createDiagram(context: RenderContext): HTMLElement {
   const deviceList = devices.length && createBox(`hasim-devices ${devices.length > 4 ? "dense" : ""}`, ...devices);
   const footer =
     usesGrid(frame) && frame.partitions
-      ? createBox("hasim-diagram-footer", createNetwork(context, frame.partitions), deviceList)
+      ? createBox(
+          "hasim-diagram-footer",
+          createNetwork(context, frame.partitions),
+          createSplitButton(labels),
+          deviceList,
+        )
       : deviceList;
   return createBox(
     `hasim-diagram ${hasFenceArrow ? "with-fence-arrow" : ""}`,

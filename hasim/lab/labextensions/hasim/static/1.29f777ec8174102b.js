@@ -416,11 +416,11 @@
   & .hasim-network:has(> .hasim-link) .hasim-partition { flex: 1 1 9em; max-width: max-content; }
   & .hasim-partition:only-child { flex-flow: row wrap; justify-content: center; column-gap: 1.2em; }
   & .hasim-partition .hasim-votes { justify-content: center; }
-  & .hasim-partition-members { display: flex; flex-wrap: wrap; gap: 0 .15em; align-items: center; justify-content: center; }
-  & .hasim-partition-members .hasim-link { width: .9em; }
+  & .hasim-partition-members { display: flex; flex-wrap: wrap; gap: 0 .6em; align-items: center; justify-content: center; }
+  & .hasim-split { display: flex; gap: .3em; align-items: center; padding: .1em .3em; border-radius: .3em; color: var(--hasim-accent);
+    font-size: clamp(.88em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-partition-label { flex: none; display: inline-grid; place-items: center; width: 1.35em; height: 1.35em; border-radius: 50%;
     background: var(--hasim-partition-color); color: var(--hasim-view-background); font-size: clamp(.92em, var(--hasim-min-font-size, 11px), 1em); line-height: 1; }
-  & .hasim-partition-members .hasim-partition-label { margin-right: .25em; }
   & .series-0 { --hasim-partition-color: var(--hasim-series-0); } & .series-1 { --hasim-partition-color: var(--hasim-series-1); }
   & .series-2 { --hasim-partition-color: var(--hasim-series-2); } & .series-3 { --hasim-partition-color: var(--hasim-series-3); }
   & .hasim-broken-link { margin-left: .4em; padding: .2em .5em; border: 2px dashed var(--hasim-error); border-radius: .55em; color: var(--hasim-error); font-weight: 600; }
