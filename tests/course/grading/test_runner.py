@@ -70,7 +70,7 @@ def test_replay_is_stopped_at_cpu_limit(tmp_path: Path) -> None:
 def test_subprocess_crash_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner, "CHILD", "import os; os._exit(9)")
     assert grade_files(tmp_path, hanako=dump_session())["hanako"].remarks == (
-        "hanako.jsonl: cannot be graded: status 9",
+        "hanako.jsonl: cannot be graded: the grading process crashed (status 9); try again on a less busy computer",
     )
 
 
