@@ -201,7 +201,7 @@ def _grade_in_subprocess(data: bytes, options: GradingOptions) -> SessionGrade:
         return _parse_grade(process.stdout)
     except ValueError:
         last_line = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-        reason = last_line or f"status {process.returncode}"
+        reason = last_line or translate("grade.crashed", options.lang, status=process.returncode)
         return _create_aborted_grade(translate("grade.error", options.lang, reason=reason))
 
 
