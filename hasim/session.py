@@ -1156,7 +1156,8 @@ class Session(Replay):
         succeeds, as in the Board's diagram, captions, and plots. Any other resource is up if a machine that is
         connected to the network runs all of its members or, for a promotable clone, a promoted instance, and no second
         machine holds the same address or writes the same data. Planned stops count as downtime, but the time before
-        the first start of a new resource does not.
+        the first start of a new resource does not. A group with a known server, such as a database, stays up if only
+        auxiliary programs at its end are disabled.
 
         Parameters
         ----------

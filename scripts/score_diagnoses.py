@@ -32,6 +32,8 @@ from hasim.cib import write_xml_line
 from hasim.cib.secrets import mask_text
 from hasim.cluster import Simulation
 from hasim.cluster.status import http_client
+from hasim.cluster.status.cluster_status import get_current_cib
+from hasim.cluster.status.service_availability import find_website
 from hasim.explain.explanation import Explanation
 from hasim.replay.inputs import RunAction
 from scripts.real_nodes.course import SETTLE, Lines, find_lessons, read_sections
@@ -204,8 +206,8 @@ def _list_symptoms(session: Session, slip: Slip) -> set[str]:
     symptoms |= {f"{name} is active twice" for name, count in counts.items() if count > 1 and name not in cloned}
     symptoms |= set() if view.quorate else {"no quorum"}
     sim, typo = Simulation(session.world), _find_typo(slip)
-    if "httpd" in session.running() and (address := http_client.find_floating_address(sim)):
-        symptoms |= set() if http_client.request_page(sim, address).seen == http_client.OK else {"no website"}
+    if "httpd" in session.running() and (cib := get_current_cib(sim)) and (website := find_website(cib)):
+        symptoms |= set() if http_client.request_page(sim, website.address).seen == http_client.OK else {"no website"}
     for element in cib.configuration.walk():
         pair = element.get("name"), element.get("value")
         if pair in (("is-managed", "false"), ("maintenance", "true"), ("maintenance-mode", "true")):

@@ -15,7 +15,7 @@ from hasim.cib.value_parsing import parse_boolean
 from hasim.cib.xml import write_xml_line
 from hasim.cluster.primitive_lookup import read_parameters
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
-from hasim.cluster.status.http_client import ADDRESS_AGENTS
+from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.cluster.support.settings import SETTINGS, SettingScope, SettingSupport, SettingUse
 from hasim.cluster.world import World
 from hasim.course.exercise import Inputs
@@ -144,7 +144,7 @@ def _is_independent(element: Element, cib: Cib, planned: Collection[str], world:
     taken = {value for each in others for key, value in read_parameters(each).items() if key in _EXCLUSIVE}
     taken |= {*world.network.hosts, *(address for link in world.network.links for address in link.addresses.values())}
     claimed = {value for key, value in read_parameters(element).items() if key in _EXCLUSIVE}
-    if element.get("type") in _OBSERVERS or element.get("type") in ADDRESS_AGENTS:
+    if element.get("type") in _OBSERVERS or element.get("type") in FLOATING_IPV4_AGENTS:
         return not claimed & taken and bool(find_running(world).get(element.id) or not claimed)
     return False
 

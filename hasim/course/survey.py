@@ -17,6 +17,7 @@ from hasim.cluster.corosync.conf import CorosyncConf
 from hasim.cluster.sbd.state import parse_devices, read_sysconfig
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
+from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
@@ -370,7 +371,7 @@ class Survey:
             if nodes := running.get(name):
                 yield Aspect("running", name), len(nodes) if leaf.in_clone else 1
         for leaf in self._services.values():
-            address = get_parameters(leaf).get("ip") if leaf.type in http_client.ADDRESS_AGENTS else None
+            address = get_parameters(leaf).get("ip") if leaf.type in FLOATING_IPV4_AGENTS else None
             if address and http_client.request_page(Simulation(self.world), address).seen == http_client.OK:
                 yield Aspect("served", address), True
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, unpack_cached
-from hasim.cluster.status.service_availability import WEB_AGENT_PREFIXES
+from hasim.cluster.status.service_availability import WEB_AGENT_PREFIXES, find_website
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
@@ -21,17 +21,20 @@ from hasim.linux.services.httpd import HttpRequest, find_listeners
 
 def find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitive, http_client.ClientResponse] | None:
     """Return the address, the web server, and the response if there is a website whose client gets no page."""
+    if (website := find_website(viewpoint.cib)) is None:
+        return None
     sim, running = Simulation(world), find_running(world)
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     leaves = [leaf for leaf in cluster.leaves() if not leaf.removed]
-    address = next((leaf for leaf in leaves if leaf.type in http_client.ADDRESS_AGENTS), None)
-    server = next((leaf for leaf in leaves if leaf.type.startswith(http_client.WEB_SERVER_PREFIXES)), None)
+    address = next((leaf for leaf in leaves if leaf.configured_id == website.address_id), None)
+    servers = (leaf for name in website.servers for leaf in leaves if leaf.configured_id == name)
+    server = next((leaf for leaf in servers if leaf.type.startswith(http_client.WEB_SERVER_PREFIXES)), None)
     if address is None or server is None:
         return None
     response = http_client.probe_website(sim)
     if response is None and not (running.get(server.configured_id) and running.get(address.configured_id)):
-        response = http_client.request_page(sim, http_client.find_floating_address(sim))
-    if response is None or response.seen == http_client.OK or not response.address:
+        response = http_client.request_page(sim, website.address)
+    if response is None or response.seen == http_client.OK:
         return None
     return address, server, response
 

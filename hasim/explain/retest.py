@@ -10,8 +10,8 @@ from hasim.cib.duration import parse_duration
 from hasim.cluster.agents import ocf
 from hasim.cluster.observation import Observation
 from hasim.cluster.status.cluster_status import unpack_cached
-from hasim.cluster.status.http_client import ADDRESS_AGENTS
 from hasim.cluster.status.records import OperationResultRecord
+from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import World
 from hasim.core.node import Node
@@ -147,7 +147,7 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
 def _find_address_resource(leaf: Primitive, text: str) -> str:
     """Return the resource whose floating address an error message names, or ""."""
     named = re.findall(r"\d+(?:\.\d+){3}", text)
-    addresses = (other for other in leaf.cluster.leaves() if other.type in ADDRESS_AGENTS)
+    addresses = (other for other in leaf.cluster.leaves() if other.type in FLOATING_IPV4_AGENTS)
     return next((other.configured_id for other in addresses if get_parameters(other).get("ip") in named), "")
 
 

@@ -210,7 +210,7 @@ class TimeChart:
         above = [heights[0] - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
         name, error = translate("plot.client", self.lang), self.palette.error
         scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
-        fills = {"served": self.served_fill, "down": error, "": self.palette.surface}
+        fills = {"served": self.served_fill, "down": error, "address": self.palette.surface, "": self.palette.surface}
         for period in reversed(client.status.list_periods()):
             is_down, is_current = period.value == "down", period.end == inf
             gid = f"{'current-' * is_current}client:{period.value}"
@@ -221,8 +221,8 @@ class TimeChart:
                 texts = self._label_status(client, period.value, is_named=is_named)
                 texts += self._label_status(client, period.value, is_named=False)
                 self.label_bar(scene, rect, texts, self.background if is_down else None, gid="status")
-            elif period.value == "served":
-                self.label_bar(scene, rect, [translate("plot.client.served", self.lang)], self.palette.muted)
+            elif period.value in ("served", "address"):
+                self.label_bar(scene, rect, [translate(f"plot.client.{period.value}", self.lang)], self.palette.muted)
         self._label_outages(scene, scale, client, above)
 
     def _label_outages(self, scene: Scene, scale: TimeScale, client: ClientSeries, rows: Sequence[float]) -> None:
@@ -254,9 +254,9 @@ class TimeChart:
         outages = [period for period in client.status.list_periods() if period.value == "down"]
         seconds = format_seconds(sum(min(period.end, end) - max(period.start, start) for period in outages))
         key = "plot.downtime.open" if client.status.current == "down" else "plot.downtime"
-        return [KeyEntry(translate(key, self.lang, seconds=seconds), self.palette.error, gid="downtime")] * bool(
-            outages
-        )
+        service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
+        text = translate(key, self.lang, service=service, seconds=seconds)
+        return [KeyEntry(text, self.palette.error, gid="downtime")] if outages else []
 
     # The actions
 

@@ -219,8 +219,8 @@ class _LaneChart(TimeChart):
         super().__init__(ax, timeline, lang, indent)
         self.series, self.legend = series, legend
         palette, configuration = self.palette, timeline.configuration
-        service = configuration.website if series.client.service == WEBSITE else series.client.service
-        self.is_named = series.resource not in configuration.members.get(service, [series.resource])
+        measured = configuration.members.get(configuration.website, [series.resource])
+        self.is_named = series.client.service != WEBSITE or series.resource not in measured
         _, purple, teal, pink, *_ = palette.series
         self.state_fills = {
             "off": blend(ax, palette.muted, 0.52),

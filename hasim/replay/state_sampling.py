@@ -6,10 +6,9 @@ report. Each step is replayed when its samples are first needed.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from itertools import takewhile
 
 from hasim.cib import Cib, Element
 from hasim.cluster import Simulation, World
@@ -30,10 +29,12 @@ from hasim.cluster.status.service_availability import (
     ServiceState,
     ServingPrimitives,
     assess_service,
+    find_website,
     has_same_resources,
     read_activity,
     read_clone_max,
     read_part,
+    select_required_parts,
 )
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
@@ -53,7 +54,8 @@ class SampledConfiguration:
 
     `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
     have clients, and `disabled` lists the services whose target role is Stopped. `website` is the service that
-    contains the web server, if there is exactly one. `members` lists the primitives of each resource.
+    contains the website's server, and `website_services` also has those of its address and any other servers.
+    `members` lists the primitives of each resource.
     """
 
     primitives: tuple[str, ...] = ()
@@ -64,6 +66,7 @@ class SampledConfiguration:
     promotable: frozenset[str] = frozenset()
     thresholds: Mapping[str, int] = field(default_factory=dict)
     website: str = ""
+    website_services: tuple[str, ...] = ()
     members: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
 
@@ -125,10 +128,8 @@ class StateSampler:
                 request = response if name == catalog.website else None
                 if request.seen == OK if request else served.is_available:
                     self._providers[name] = request.servers if request else served.by
-                elif request and served.is_available and any(part.is_web_server for part in service.parts):
+                elif request and served.is_available:
                     self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
-                elif served.is_available:  # The rest of a group is running, but its web server is disabled.
-                    self._down[name] = "not running"
                 else:
                     self._down[name] = _explain_outage(service, served, activity)
         counts, states = read_fail_counts(world), self._node_states.read(world)
@@ -232,9 +233,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         for element in (element for element in top.walk() if element.tag in _RESOURCE_TAGS):
             members = _list_members(element)
             primitives[element.id] = tuple(members)
-            # A disabled group member also stops the members after it; the rest of the group still serves.
-            wanted = list(takewhile(enabled.__contains__, members)) or members
-            selected = _select_parts(map(parts.get, wanted))
+            selected = select_required_parts({name: parts.get(name) for name in members}, enabled)
             resources[element.id] = Service(element.id, selected, is_clone, promoted, clone_max)
         members = _list_members(top)
         promotable.update(members if promoted else ())
@@ -242,9 +241,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
             services.append(top.id)
             if members[0] not in enabled:
                 disabled.add(top.id)
-    servers = {part.id for part in parts.values() if part and part.is_web_server}
-    websites = [name for name in services if any(part.is_web_server for part in resources[name].parts)]
-    websites = websites or [name for name in services if servers.intersection(primitives[name])]  # It is disabled.
+    website = find_website(cib)
     return SampledConfiguration(
         primitives=configured,
         parts=tuple(filter(None, parts.values())),
@@ -253,7 +250,8 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         disabled=frozenset(disabled),
         promotable=frozenset(promotable),
         thresholds=read_thresholds(cib, int(world.now), world.timezone),
-        website=websites[0] if len(websites) == 1 else "",
+        website=website.services[0] if website and website.servers else "",
+        website_services=website.services if website else (),
         members=primitives,
     )
 
@@ -262,15 +260,6 @@ def _list_members(resource: Element) -> list[str]:
     """Return the IDs of a resource's parts. A bundle without a primitive is a single part with the bundle's ID."""
     members = [element.id for element in resource.walk() if element.tag == "primitive"]
     return members or ([resource.id] if resource.tag == "bundle" else [])
-
-
-def _select_parts(members: Iterable[ServicePart | None]) -> tuple[ServicePart, ...]:
-    """Return the parts that must run. If an agent is missing, return no parts so that the resource counts as down."""
-    members = tuple(members)
-    installed = tuple(filter(None, members))
-    if len(installed) < len(members):
-        return ()
-    return tuple(part for part in installed if part.has_clients) or installed
 
 
 class _SampledWorld(Simulation):

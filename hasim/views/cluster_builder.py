@@ -13,6 +13,7 @@ from hasim.cluster import Simulation, World
 from hasim.cluster.sbd.state import list_sbd_storage
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
+from hasim.cluster.status.service_availability import find_website
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
@@ -246,12 +247,11 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
 def _collect_client(world: World, cib: Cib | None, running: Mapping[str, Sequence[str]]) -> ClientView | None:
     """Simulate a client request now, because the last periodic result may contradict the rest of the view."""
     response = probe_website(Simulation(world))
-    if response is None or cib is None:
+    if response is None or cib is None or (website := find_website(cib)) is None:
         return None
     client = ClientView(response.address, response.seen, response.servers)
-    names = [
-        item.id for item in list_primitives(cib) if (item.element.get("type") or "").startswith(WEB_SERVER_PREFIXES)
-    ]
+    servers = (item for item in list_primitives(cib) if item.id in website.servers)
+    names = [item.id for item in servers if (item.element.get("type") or "").startswith(WEB_SERVER_PREFIXES)]
     if not names or any(node in running.get(name, ()) for name in names for node in response.servers):
         return client
     if response.seen == REFUSED:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Cib, Element
-from hasim.cluster.status.http_client import ADDRESS_AGENTS
+from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.core.scheduler.remote import is_connection
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 
@@ -37,7 +37,7 @@ class ConfiguredPrimitive:
     @property
     def kind(self) -> str:
         """The value of `ResourceView.kind`."""
-        if self.element.get("type") in ADDRESS_AGENTS:
+        if self.element.get("type") in FLOATING_IPV4_AGENTS:
             return ADDRESS
         if self.element.get("class") == "stonith":
             return FENCE

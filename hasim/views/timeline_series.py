@@ -102,7 +102,10 @@ class NodeSeries(NamedTuple):
 
 
 class ClientSeries(NamedTuple):
-    """The history of a service: whether it is "served", "down" or not offered (""), and why it is down."""
+    """The history of a service: whether it is "served", "down" or not offered (""), and why it is down.
+
+    An IP address alone serves nobody, so its status is "address" instead of "served".
+    """
 
     service: str
     status: StepSeries[str]
@@ -188,9 +191,15 @@ def choose_resource(timeline: Timeline, selection: ResourceSelection | None = No
     with_clients = {name for service in configuration.services for name in members[service]}
     failed = list_failed(timeline)
     order = {name: rank for rank, name in enumerate(_list_by_importance(timeline))}
+    ongoing = (row.resource for row in timeline.select_outages(configuration.services) if row.end is None)
+    down = {name for service in ongoing for name in members[service]}
 
     def choose(names: Collection[str]) -> str:
-        return min(names, key=lambda name: (name not in selected, name not in failed, order[name]), default="")
+        return min(
+            names,
+            key=lambda name: (name not in selected, name not in down, name not in failed, order[name]),
+            default="",
+        )
 
     is_complete = len(timeline.actions) < RECENT_ACTIONS
     actions = [ActionMarker(-inf, "")] * is_complete + list(timeline.actions[-RECENT_ACTIONS:])
@@ -230,7 +239,8 @@ def _list_by_importance(timeline: Timeline) -> list[str]:
             parts = configuration.resources[service].parts[::-1]
             ranked = sorted(parts, key=lambda part: (not part.is_web_server, part.kind is ServicePartKind.ADDRESS))
             names += [part.id for part in ranked if part.id in configuration.primitives]
-    return list(dict.fromkeys([*names, *configuration.primitives]))
+    shown = set(timeline.primitives)
+    return [name for name in dict.fromkeys([*names, *configuration.primitives]) if name in shown]
 
 
 def list_failed(timeline: Timeline, view: ClusterView | None = None) -> list[str]:
@@ -242,15 +252,34 @@ def list_failed(timeline: Timeline, view: ClusterView | None = None) -> list[str
     return [name for name in timeline.configuration.primitives if name in failed]
 
 
-def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
-    """Return the history of the website or, if there is none, of the service that contains `resource`."""
+def _choose_service(timeline: Timeline, resource: str) -> str:
+    """Return the service of a primitive, or the main service for one that has no clients, such as a fence device.
+
+    The diagram and the captions report on the website. Another service therefore replaces it only if it has an address
+    or data of its own, and never hides an outage of the website after the last action by being up.
+    """
     configuration, website = timeline.configuration, timeline.spans.get(WEBSITE, ())
-    own = (
-        name for name in configuration.services if resource in configuration.members[name] and name in timeline.spans
-    )
-    service = WEBSITE if website and website[-1].is_current else next(own, timeline.main_resource)
+    own = (name for name in configuration.services if resource in configuration.members[name])
+    service = next((name for name in own if name in timeline.spans), timeline.main_resource)
+    if service == WEBSITE or not (website and website[-1].is_current):
+        return service
+    is_auxiliary = all(part.kind is ServicePartKind.PROGRAM for part in configuration.resources[service].parts)
+    if is_auxiliary or service in configuration.website_services:
+        return WEBSITE
+    since = timeline.actions[-1].time if timeline.actions else timeline.start
+    has_outage = any(not span.nodes and (span.is_current or span.end / 1000 > since) for span in website)
+    is_up = any(span.nodes for span in timeline.spans[service][-1:])
+    return WEBSITE if has_outage and is_up else service
+
+
+def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
+    """Return the Client strip for a primitive, by default the one from `choose_resource`."""
+    configuration = timeline.configuration
+    service = _choose_service(timeline, resource or choose_resource(timeline))
+    parts = configuration.resources[service].parts if service in configuration.resources else ()
+    up = "address" if {part.kind for part in parts} == {ServicePartKind.ADDRESS} else "served"
     spans = (
-        ("served" if span.nodes else "down", span.start / 1000, None if span.is_current else span.end / 1000)
+        (up if span.nodes else "down", span.start / 1000, None if span.is_current else span.end / 1000)
         for span in timeline.spans.get(service, ())
     )
     reasons = (row[1:] for row in timeline.outage_reasons if row.resource == service)

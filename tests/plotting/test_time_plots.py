@@ -364,7 +364,7 @@ def test_history_and_timeline_describe_service_alike() -> None:
     assert len(read_labels(history, "duration")) == 3
     for gid in ("duration", "downtime"):
         assert read_labels(history, gid) == read_labels(timeline, gid)
-    assert read_labels(history, "downtime") == [f"all outages: {session.downtime()['seconds'].sum():.1f} s"]
+    assert read_labels(history, "downtime") == [f"Website downtime: {session.downtime()['seconds'].sum():.1f} s"]
 
 
 @pytest.mark.slow

@@ -1,8 +1,7 @@
-"""A simulated HTTP client that requests the web page from the cluster's floating address once a second.
+"""A simulated HTTP client that requests the web page from the website's floating address once a second.
 
 Requests are dormant events, so idle time is free to simulate. A `ClientRecord` is written whenever the response
-changes. The client switches to another configured address only once that address serves the page and the old one does
-not.
+changes. If the website gets another address, the client switches to it only once it serves the page.
 
 `probe_website` defines whether the website is available. Downtime is measured by calling it whenever the state changes,
 because the records are accurate only to a second.
@@ -10,16 +9,14 @@ because the records are accurate only to a second.
 
 from __future__ import annotations
 
-from collections import deque
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib import Element
 from hasim.cluster.agents.ipaddr2 import list_shares
 from hasim.cluster.daemons import events
-from hasim.cluster.primitive_lookup import list_primitives_in, read_parameters
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.records import ClientRecord
+from hasim.cluster.status.service_availability import CLIENT_ADDRESS, Website, find_website
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
 from hasim.linux.network.reachability import accept_connection
@@ -31,14 +28,12 @@ if TYPE_CHECKING:
 
 REQUEST_INTERVAL_MS = 1000
 """The interval between requests, in milliseconds."""
-ADDRESS = "192.168.0.10"
+ADDRESS = CLIENT_ADDRESS
 """The client's IP address."""
 PORT, PATH = 80, "/"
 OK, REFUSED, TIMEOUT, ERROR, DOUBLE = "ok", "connection refused", "timeout", "error page", "double address"
-ADDRESS_AGENTS = ("IPaddr2", "IPaddr")
 WEB_SERVER_PREFIXES = ("apache", "httpd", "nginx")
 """The name prefixes of agent types that serve pages."""
-_LAST_SITE: deque[tuple[Element, tuple[str, bool]]] = deque(maxlen=1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,8 +48,7 @@ class ClientResponse:
 def start_client(world: World) -> World:
     """Return the world with a client that sends requests."""
     sim = Simulation(world)
-    address = find_floating_address(sim)
-    first = request_page(sim, address) if address else None
+    first = _get_response(sim, _find_current_website(sim), None)
     served = first if first is not None and first.seen == OK else None
     sim.schedule_dormant(
         REQUEST_INTERVAL_MS, events.ClientRequestDue(last=served), "", first=REQUEST_INTERVAL_MS, wide=True
@@ -75,7 +69,7 @@ def stop_client(world: World) -> World:
 def poll(sim: Simulation, event: ScheduledEvent[events.ClientRequestDue]) -> None:
     """Send one request, and write a record if the response differs from the previous one."""
     last = event.data.last
-    answer = _get_response(sim, last)
+    answer = _get_response(sim, _find_current_website(sim), last)
     # An address that has never responded is not in service yet, so this is not an outage.
     new = answer if answer is not None and (last is not None or answer.seen == OK) else last
     if new is not None and new != last:
@@ -85,63 +79,44 @@ def poll(sim: Simulation, event: ScheduledEvent[events.ClientRequestDue]) -> Non
     )
 
 
-def _get_response(sim: Simulation, last: ClientResponse | None) -> ClientResponse | None:
+def _find_current_website(sim: Simulation) -> Website | None:
+    cib = get_current_cib(sim)
+    return find_website(cib) if cib is not None else None
+
+
+def _get_response(sim: Simulation, website: Website | None, last: ClientResponse | None) -> ClientResponse | None:
     retried = request_page(sim, last.address) if last is not None else None
-    if retried is not None and retried.seen == OK:
+    if website is None or (retried and retried.address == website.address):
         return retried
-    address = find_floating_address(sim)
-    response = request_page(sim, address) if address else None
-    return response if retried is None or (response is not None and response.seen == OK) else retried
+    if retried and retried.seen == OK and retried.address in website.aliases:
+        return retried
+    response = request_page(sim, website.address)
+    return response if retried is None or response.seen == OK else retried
 
 
 def probe_website(sim: Simulation) -> ClientResponse | None:
     """Return the response that the client would get now, or None if the cluster has no website.
 
-    A cluster has a website if its floating address has served the page, or if it has a running web server and a single
-    floating address, which are then assumed to belong together.
+    The result of `find_website` counts once its address has served the page, or if it is certain and a server listens.
     """
-    cib = get_current_cib(sim)
-    address, is_website = _read_site(cib.resources) if cib is not None else ("", False)
-    if not address:
+    if (website := _find_current_website(sim)) is None:
         return None
     pending = (event.data for event in sim.list_events())
     last = next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
-    if last is not None and last.address != address:
-        return _get_response(sim, last)
-    response = request_page(sim, address)
-    if last is not None or response.seen == OK:
+    if last is not None:
+        return _get_response(sim, website, last)
+    response = request_page(sim, website.address)
+    if response.seen == OK:
         return response
     # A stub or a server on another port could never answer, so its silence is not an outage.
-    is_listening = is_website and any(find_listeners(machine, address, PORT) for machine in sim.machines.values())
-    return response if is_listening else None
-
-
-def _read_site(resources: Element) -> tuple[str, bool]:
-    """Return the first floating address, and whether it is the only one and a web server is configured."""
-    for cached, site in tuple(_LAST_SITE):
-        if cached is resources:
-            return site
-    primitives = [read_parameters(primitive) for primitive in list_primitives_in(resources)]
-    addresses = [item.get("ip", "") for item in primitives if item["#type"] in ADDRESS_AGENTS]
-    has_server = any(item["#type"].startswith(WEB_SERVER_PREFIXES) for item in primitives)
-    site = next(iter(addresses), ""), has_server and len(addresses) == 1
-    _LAST_SITE.append((resources, site))
-    return site
+    is_listening = any(find_listeners(machine, website.address, PORT) for machine in sim.machines.values())
+    return response if website.is_certain and is_listening else None
 
 
 def _record_response(sim: Simulation, answer: ClientResponse) -> None:
     who = " and ".join(answer.servers) or "none"
     text = f"client request to {answer.address}: {answer.seen.replace('double', 'duplicate')} (server: {who})"
     sim.record(ClientRecord(sim.time, "", text, answer.address, answer.seen, list(answer.servers)))
-
-
-def find_floating_address(sim: Simulation) -> str:
-    """Return the first floating address in any node's CIB, or ""."""
-    for node in sim.nodes:
-        cib = sim.stacks[node].cib
-        if cib is not None and (address := _read_site(cib.resources)[0]):
-            return address
-    return ""
 
 
 def request_page(sim: Simulation, address: str, client: str = ADDRESS) -> ClientResponse:

@@ -1,29 +1,32 @@
-"""Whether a service is up, judged by its resources. A website can also be tested with `http_client.probe_website`.
+"""What a service is, and whether it is up.
 
 A service is a top-level resource: a group, a clone, a bundle, or a primitive outside these. Fence devices and agents
-that only monitor the cluster are not services. `assess_service` implements the definition.
+that only monitor the cluster are not services. The service that contains the website's server (`find_website`) is up
+while a client's request succeeds. Any other is up while a machine runs its required parts (`assess_service`).
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections import defaultdict, deque
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 from itertools import takewhile
+from math import inf
 from typing import Final, NamedTuple
 
 from hasim.cib import Cib, Element
 from hasim.cluster.agents import ResourceAgent, find_agent, resolve_agent
 from hasim.cluster.agents.filesystem import CLUSTER_AWARE
-from hasim.cluster.primitive_lookup import list_instance_parameters, list_primitives
+from hasim.cluster.primitive_lookup import list_instance_parameters, list_primitives, read_parameters
 from hasim.cluster.status.cluster_status import get_current_cib, read_unique_instances, unpack_cached
-from hasim.cluster.status.http_client import ADDRESS as CLIENT_ADDRESS
 from hasim.cluster.world import World
 from hasim.core.resource import Clone
 from hasim.core.roles import Role
 from hasim.linux.machine import Machine
 from hasim.linux.network.state import Network
 
+CLIENT_ADDRESS: Final = "192.168.0.10"
 MONITORING_AGENTS: Final = frozenset(
     {
         *("ping", "pingd", "ifspeed", "attribute", "SysInfo", "ClusterMon", "MailTo"),
@@ -31,7 +34,8 @@ MONITORING_AGENTS: Final = frozenset(
     }
 )
 """Agent types that only report to the cluster or its administrators."""
-ADDRESS_AGENTS: Final = frozenset({"IPaddr2", "IPaddr", "IPv6addr", "IPsrcaddr"})
+FLOATING_IPV4_AGENTS: Final = ("IPaddr2", "IPaddr")
+ADDRESS_AGENTS: Final = frozenset({*FLOATING_IPV4_AGENTS, "IPv6addr", "IPsrcaddr"})
 STORAGE_AGENTS: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "VirtualDomain", "Xen"})
 """Agent types that give a machine write access to a disk that may be shared."""
 IGNORED_DIRECTORIES: Final = ("/var/log/", "/var/lib/pacemaker/")
@@ -50,8 +54,9 @@ DATABASE_AGENT_PREFIXES: Final = (
 """The name prefixes of agent types whose programs write their own data."""
 WEB_AGENT_PREFIXES: Final = ("apache", "httpd", "nginx", "haproxy")
 """The name prefixes of agent types whose programs have simulated sockets."""
-SERVER_AGENT_PREFIXES: Final = (*WEB_AGENT_PREFIXES, "lighttpd", "tomcat", "squid", "nfsserver")
+SERVER_AGENT_PREFIXES: Final = (*WEB_AGENT_PREFIXES, "lighttpd", "tomcat", "squid", "nfsserver", "oralsnr")
 """The name prefixes of agent types, other than databases, whose programs accept connections from clients."""
+_LAST_WEBSITE: deque[tuple[Element, Website | None]] = deque(maxlen=1)
 
 
 class ServicePartKind(StrEnum):
@@ -122,6 +127,114 @@ class ServiceState:
     def is_available(self) -> bool:
         """Whether the service is working for its users."""
         return bool(self.by) and self.twice not in (ServicePartKind.ADDRESS, ServicePartKind.DATA)
+
+
+@dataclass(frozen=True, slots=True)
+class Website:
+    """A floating address and the web servers behind it.
+
+    Attributes
+    ----------
+    address, address_id : str
+        The IP address that the client requests, and its primitive.
+    aliases : tuple of str
+        Other IP addresses that are tied to the server equally closely.
+    servers : tuple of str
+        The primitives, starting with the closest to the address. A server that is not a resource may also answer.
+    services : tuple of str
+        The top-level resources that contain the servers and the address, in this order.
+    is_certain : bool
+        Whether there is a server, and no server could belong to another address.
+    """
+
+    address: str
+    address_id: str
+    aliases: tuple[str, ...]
+    servers: tuple[str, ...]
+    services: tuple[str, ...]
+    is_certain: bool
+
+
+def find_website(cib: Cib) -> Website | None:
+    """Pair a web server with the address in its group or, failing that, the closest one that is colocated with it.
+
+    A server with neither is paired with an address that belongs to no other kind of server, such as a database. Of
+    several websites, the client visits the most closely tied one, and then the first.
+    """
+    for configuration, website in tuple(_LAST_WEBSITE):
+        if configuration is cib.configuration:
+            return website
+    website = _read_website(cib)
+    _LAST_WEBSITE.append((cib.configuration, website))
+    return website
+
+
+def _read_website(cib: Cib) -> Website | None:
+    primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
+    types = {name: primitive.get("type") or "" for name, primitive in primitives.items()}
+    addresses = [name for name in types if types[name] in FLOATING_IPV4_AGENTS]
+    if not addresses:
+        return None
+    top_level = {element.id: top.id for top in cib.resources.children for element in top.walk()}
+    neighbors: dict[str, set[str]] = defaultdict(set)
+    for names in _list_colocated(cib):
+        together = {top_level[name] for name in names if name in top_level}
+        for name in together:
+            neighbors[name] |= together
+
+    def find_closest(server: str) -> tuple[float, list[str]]:
+        """Return the number of colocations between a server and its closest addresses, and those addresses."""
+        distance, current, visited = 0, {top_level[server]}, set()
+        while current:
+            if found := [name for name in addresses if top_level[name] in current]:
+                return distance, found
+            visited |= current
+            current = {other for name in current for other in neighbors[name]} - visited
+            distance += 1
+        return inf, []
+
+    closest = {name: find_closest(name) for name in types if is_server(types[name])}
+    servers = [name for name in closest if types[name].startswith(WEB_AGENT_PREFIXES)]
+    servers.sort(key=lambda name: closest[name][0])
+    taken = {address for name, (_, found) in closest.items() if name not in servers for address in found}
+    free = [name for name in addresses if name not in taken]
+    candidates = {name: closest[name][1] or free for name in servers}
+    chosen = next(iter(candidates.values()), free)
+    if not chosen:
+        return None
+    address, *aliases = (read_parameters(primitives[name]).get("ip", "") for name in chosen)
+    behind = tuple(name for name in servers if chosen[0] in candidates[name])
+    services = tuple(dict.fromkeys(top_level[name] for name in (*behind, chosen[0])))
+    is_certain = {name for found in candidates.values() for name in found} == {chosen[0]}
+    return Website(address, chosen[0], tuple(aliases), behind, services, is_certain) if address else None
+
+
+def _list_colocated(cib: Cib) -> Iterator[list[str]]:
+    """Yield the resources of each colocation that has a positive score."""
+    for colocation in cib.constraints.all("rsc_colocation"):
+        scores = [score for element in colocation.walk() if (score := element.get("score"))]
+        if any(score != "0" and not score.startswith("-") for score in scores):
+            in_sets = [element.id for element in colocation.walk() if element.tag == "resource_ref"]
+            yield in_sets or [colocation.get("rsc") or "", colocation.get("with-rsc") or ""]
+
+
+def select_required_parts(
+    members: Mapping[str, ServicePart | None], enabled: Collection[str]
+) -> tuple[ServicePart, ...]:
+    """Return the members that must run for a resource to be up, or none if an agent is missing (None).
+
+    A disabled member of a group also stops those after it. The group can do without them only if they include no
+    server, address or data, and a known server remains.
+    """
+    installed = {name: part for name, part in members.items() if part}
+    servers = {name for name, part in installed.items() if is_server(part.instances[0]["#type"])}
+    essential = servers | {name for name, part in installed.items() if part.kind is not ServicePartKind.PROGRAM}
+    remaining = list(takewhile(enabled.__contains__, members))
+    required = remaining if servers and essential.issubset(remaining) else list(members)
+    if any(name not in installed for name in required):
+        return ()
+    parts = tuple(installed[name] for name in required)
+    return tuple(part for part in parts if part.has_clients) or parts
 
 
 def find_services(world: World) -> tuple[Service, ...]:
