@@ -14,6 +14,7 @@ from hasim.cluster.status.event_text import describe_record
 from hasim.explain.live_cluster import explain_problems
 from hasim.export.templating import render_table, render_template
 from hasim.i18n import translate
+from hasim.i18n.display import format_duration
 from hasim.i18n.notices import translate_notices
 from hasim.linux.time_formats import to_local_time
 from hasim.plotting.rendering import render_plot
@@ -149,7 +150,7 @@ def _summarize(session: Replay, lang: str) -> dict[str, object]:
         "dialect": session.dialect,
         "nodes": ", ".join(session.nodes),
         "start_time": f"{to_local_time(world.now, world.timezone):%Y-%m-%d %H:%M:%S} ({world.timezone})",
-        "duration": translate("report.seconds", lang, seconds=f"{session.time:,.0f}"),
+        "duration": format_duration(session.time, lang),
         "inputs": len(session.history),
         "events": len(session.records()),
     }

@@ -1,7 +1,13 @@
 """Plain-text display of objects in IPython and Jupyter."""
 
-from typing import Any
+from typing import Any, Final
 from unicodedata import east_asian_width
+
+from hasim.i18n import translate
+
+UNIT_SECONDS: Final = {"seconds": 1, "minutes": 60, "hours": 3600, "days": 86_400}
+_MIN_COUNTS: Final = {"days": 2, "hours": 2, "minutes": 5}
+"""The least value in each unit. A recovery stays in seconds, like the intervals and timeouts that it consists of."""
 
 
 def display_text(value: object, printer: Any, cycle: bool) -> None:
@@ -30,3 +36,21 @@ def format_seconds(seconds: float) -> str:
     milliseconds = round(seconds * 1000)  # Sums that differ by a floating-point error must round alike.
     tenths = max((milliseconds + 50) // 100, 1) if milliseconds else 0
     return f"{tenths / 10:.1f}".removesuffix(".0")
+
+
+def choose_time_unit(seconds: float) -> str:
+    """Return the key of `UNIT_SECONDS` in which a duration is easiest to read."""
+    return next((unit for unit, count in _MIN_COUNTS.items() if seconds >= count * UNIT_SECONDS[unit]), "seconds")
+
+
+def format_duration(seconds: float, lang: str) -> str:
+    """Format a duration to a tenth of a suitable unit.
+
+    Examples
+    --------
+    >>> [format_duration(seconds, "en") for seconds in (0.01, 130, 900, 119_054.9, 2_000_000)]
+    ['0.1 s', '130 s', '15 min', '33.1 h', '23.1 d']
+    """
+    seconds = float(format_seconds(seconds))  # Captions pass rounded values, and must agree with the plots.
+    unit = choose_time_unit(seconds)
+    return translate(f"duration.{unit}", lang, number=format_seconds(seconds / UNIT_SECONDS[unit]))

@@ -20,7 +20,7 @@ from matplotlib.transforms import Affine2D
 
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
-from hasim.i18n.display import format_seconds
+from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_duration
 from hasim.linux.time_formats import to_local_time
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
@@ -43,7 +43,7 @@ from hasim.views.timeline_series import (
     CONFLICTS,
     ClientSeries,
     format_action,
-    format_duration,
+    format_outage,
     format_reason,
     format_service,
 )
@@ -182,13 +182,15 @@ class TimeChart:
         reason = measure_label(format_reason(client.reason.current, self.lang))
         for outage, following in zip(outages, [*outages[1:], None], strict=False):
             if outage.end < inf:
-                width = measure_label(format_duration(outage, self.timeline.start, self.lang)) + 0.9
+                width = measure_label(format_outage(outage, self.timeline.start, self.lang)) + 0.9
                 seconds = outage.end - max(outage.start, self.timeline.start)
-                yield Span(outage.start, outage.end, 0.5 + 0.55 * log1p(seconds), is_rigid=True)
+                yield Span(outage.start, outage.end, 0.5 + 0.55 * log1p(seconds), is_outage=True)
                 if following and following.end < inf:
                     yield Span(outage.start, following.start, width)
                 else:  # The reason for the current outage shares the row of the durations.
                     yield Span(outage.start, inf, width + reason)
+            else:
+                yield Span(outage.start, inf, 0, is_outage=True)
         yield from (Span(start, end, 0.3) for start, end, _ in periods)
         status = measure_label(self._label_status(client, periods[-1].value, is_named=is_named)[-1])
         yield Span(periods[-1].start, inf, status + 2 * PADDING_EM)
@@ -237,7 +239,7 @@ class TimeChart:
             del outages[-1]
             reason = format_reason(client.reason.current, self.lang)
             scene.place(Label(scale.width, y, reason, error, "right", gid="reason") for y in rows if reason)
-        texts = [format_duration(outage, self.timeline.start, self.lang) for outage in outages]
+        texts = [format_outage(outage, self.timeline.start, self.lang) for outage in outages]
         for index, (start, end, _) in reversed(list(enumerate(outages))):
             left, right, width = scale.locate(start), scale.locate(end), measure_label(texts[index])
             places = [(left + right - width) / 2, left, right - width]
@@ -252,10 +254,10 @@ class TimeChart:
         """Return the total downtime of the session as an entry of the key, if there was any."""
         start, end = self.timeline.start, self.timeline.end
         outages = [period for period in client.status.list_periods() if period.value == "down"]
-        seconds = format_seconds(sum(min(period.end, end) - max(period.start, start) for period in outages))
+        seconds = sum(min(period.end, end) - max(period.start, start) for period in outages)
         key = "plot.downtime.open" if client.status.current == "down" else "plot.downtime"
         service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
-        text = translate(key, self.lang, service=service, seconds=seconds)
+        text = translate(key, self.lang, service=service, duration=format_duration(seconds, self.lang))
         return [KeyEntry(text, self.palette.error, gid="downtime")] if outages else []
 
     # The actions
@@ -305,7 +307,8 @@ class TimeChart:
         yield from (Span(early.time, late.time, 0.3, is_period=False) for early, late in pairwise(actions))
 
     def _format_clock(self, time: float) -> str:
-        return f"{to_local_time(self.timeline.origin + time, self.timeline.timezone):%H:%M:%S}"
+        clock = to_local_time(self.timeline.origin + time, self.timeline.timezone)
+        return f"{clock:%H:%M:%S}" if self.timeline.end < UNIT_SECONDS["days"] else f"{clock:%m-%d %H:%M}"
 
     def add_actions(
         self,
@@ -391,17 +394,23 @@ class TimeChart:
 
 
 def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> None:
-    """Label the x axis in seconds. The `margin` after the current time has no ticks, because it shows that time."""
+    """Set up an x axis whose data is in seconds. The `margin` after the current time shows that time, without ticks."""
     width = get_size(ax)[0] / get_font_size()
     used = max(0.5, 1 - margin / width)
     left = timeline.start - _LEAD_IN_FRACTION * max(timeline.end - timeline.start, _MIN_SECONDS)
     limits = left, left + (timeline.end - left) / used, *(() if ax.get_autoscalex_on() else ax.get_xlim())
     ax.set_xlim(min(limits), max(limits))  # The axis may be shared.
-    label_width = measure_text(
-        f"{timeline.end:.0f}000", get_font_size(mpl.rcParams["xtick.labelsize"]) / get_font_size()
-    )
+    label_width = measure_text("000 min0", get_font_size(mpl.rcParams["xtick.labelsize"]) / get_font_size())
     ax.xaxis.set_major_locator(_SessionLocator(timeline.end, max(2, min(8, int(width / label_width)))))
-    ax.xaxis.set_major_formatter("{x:.10g}")
+
+    def format_tick(seconds: float, _: object) -> str:
+        # Each tick names its unit, because zooming or sharing the axis can change it.
+        start, end = sorted(ax.get_xlim())
+        unit = choose_time_unit(end - start)
+        return translate(f"duration.{unit}", lang, number=f"{seconds / UNIT_SECONDS[unit]:.10g}")
+
+    ax.xaxis.set_major_formatter(format_tick)
+    select_fonts(ax.get_xticklabels())
     ax.set_xlabel(translate("plot.time", lang))
     ax.set_yticks([])
     ax.spines[["top", "right", "left"]].set_visible(False)
@@ -409,14 +418,16 @@ def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> Non
 
 
 class _SessionLocator(MaxNLocator):
-    """A locator that has ticks only between the start and the end of a session."""
+    """A locator that has ticks at round numbers of a suitable unit, between the start and the end of a session."""
 
     def __init__(self, end: float, bins: int) -> None:
         super().__init__(bins, steps=[1, 2, 5, 10])
         self._end = end
 
     def tick_values(self, vmin: float, vmax: float) -> list[float]:
-        return [time for time in super().tick_values(vmin, vmax) if 0 <= time <= self._end]
+        seconds = UNIT_SECONDS[choose_time_unit(abs(vmax - vmin))]
+        times = (seconds * value for value in super().tick_values(vmin / seconds, vmax / seconds))
+        return [time for time in times if 0 <= time <= self._end]
 
 
 class ChartUpdater(Artist):

@@ -12,21 +12,25 @@ _MIN_GAP_EM: Final = 0.08
 _LEAD_IN_EM: Final = 2.0
 _MAX_SQUEEZE: Final = 1.6
 """By how much the labels since the last action may exceed the width before the axis begins after that action."""
+_REACTION_SECONDS: Final = 120
+"""The time after an action within which changes are drawn as the cluster's reaction to it."""
+_MIN_DISTANCE_RATIO: Final = 1.5
+"""How many times farther the start of an outage is from the next action than from the previous one."""
 MILLISECOND: Final = 0.001
 
 
 class Span(NamedTuple):
     """The width that a label needs between two times. An `end` of inf is the right edge.
 
-    With `is_period`, the label is also needed if only the end of the span is visible. With `is_rigid`, the span
-    grows beyond `width` only as far as the labels within it require, so that outages can be compared.
+    With `is_period`, the label is also needed if only the end of the span is visible. An outage that ends before the
+    next action grows beyond `width` only as far as the labels within it require, so that recoveries can be compared.
     """
 
     start: float
     end: float
     width: float
     is_period: bool = True
-    is_rigid: bool = False
+    is_outage: bool = False
 
 
 class TimeScale(NamedTuple):
@@ -62,24 +66,24 @@ def compress_time(
     """Return a scale that ends at `end` and begins at the earliest of the `actions` for which all `spans` fit.
 
     `changes` are the times at which anything is drawn. An action at -inf stands for the whole history. The space that
-    no label needs is shared in proportion to the logarithm of each duration, so quiet periods shrink most.
+    no label needs goes mostly to the state that each action led to, so that an effect stays next to its cause.
     """
     times = sorted({time for time in (*changes, *actions) if -inf < time <= end})
     starts = sorted({bisect_left(times, time) for time in actions}, reverse=True)
-    best = _allocate(times[len(times) :], spans, end)
+    best = _allocate(times[len(times) :], spans, actions, end)
     first = len(times)
     for index in starts:
-        widths = _allocate(times[index:], spans, end) if len(times) - index < 20 * width else [inf]
+        widths = _allocate(times[index:], spans, actions, end) if len(times) - index < 20 * width else [inf]
         if sum(widths) > width * (_MAX_SQUEEZE if index == starts[0] else 1):
             break
         first, best = index, widths
     for index in range(len(times) - 1, -1, -1) if first == len(times) else ():
-        widths = _allocate(times[index:], spans, end)
+        widths = _allocate(times[index:], spans, actions, end)
         if sum(widths) > width and first < len(times):
             break
         first, best = index, widths
     times, needed = times[first:], sum(best)
-    weights = _weigh(times, spans, end)
+    weights = _weigh(times, spans, actions, end)
     slack = max(0, width - needed) / sum(weights)
     widths = [each + slack * weight for each, weight in zip(best, weights, strict=True)]
     if needed > width:  # The current state matters most, so it is squeezed last.
@@ -89,19 +93,41 @@ def compress_time(
     return TimeScale(knots, (0, *accumulate(widths)), width, end, is_squeezed=needed > width)
 
 
-def _weigh(times: Sequence[float], spans: Sequence[Span], end: float) -> list[float]:
-    """Return the weight of the lead-in and of the period after each time."""
-    weights = [0.05 + log1p(late - early) for early, late in pairwise([*times, end])]
-    weights = [1.5, *weights[:-1], *(weight + 2 for weight in weights[-1:])]
-    for span in (span for span in spans if span.is_rigid):
-        for index in range(bisect_right(times, span.start), bisect_right(times, span.end)):
-            weights[index] /= 10_000
-    return weights
+def _weigh(times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float) -> list[float]:
+    """Return the weight of the lead-in and of the period after each time. Long periods shrink logarithmically."""
+    finished = (span for span in spans if span.is_outage and span.end < inf)
+    recoveries = [span for span in finished if not any(span.start < time <= span.end for time in actions)]
+    weights, last_action = [1.0], -inf
+    for early, late in pairwise([*times, inf]):
+        weight = 0.05 + log1p(min(late, end) - early)
+        if early in actions:
+            last_action = early
+        if late == inf or late in actions:  # This is the state that the last action led to.
+            weight += 2
+        elif any(span.start <= early < span.end for span in recoveries):
+            weight /= 10_000
+        elif late - last_action < _REACTION_SECONDS:
+            weight /= 5
+        weights.append(weight)
+    return _pad_after_outages(weights, times, spans, actions)
 
 
-def _allocate(times: Sequence[float], spans: Sequence[Span], end: float) -> list[float]:
+def _pad_after_outages(
+    widths: Sequence[float], times: Sequence[float], spans: Sequence[Span], actions: Sequence[float]
+) -> list[float]:
+    """Widen the period before each action until no earlier outage seems to begin with that action."""
+    padded = list(widths)
+    onsets = [bisect_right(times, span.start) for span in spans if span.is_outage]
+    for cause, following in pairwise(bisect_right(times, time) for time in actions):
+        for onset in (onset for onset in onsets if 0 < cause < onset < following):
+            lack = _MIN_DISTANCE_RATIO * sum(padded[cause:onset]) - sum(padded[onset:following])
+            padded[following - 1] += max(0, lack)
+    return padded
+
+
+def _allocate(times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float) -> list[float]:
     """Return the least width of the lead-in and of the period after each time."""
-    widths, weights, ranges = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times), _weigh(times, spans, end), []
+    widths, weights, ranges = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times), _weigh(times, spans, actions, end), []
     for span in spans:
         first, last = bisect_right(times, span.start), len(widths) if span.end == inf else bisect_right(times, span.end)
         if first < last and (first or span.is_period):
@@ -110,4 +136,4 @@ def _allocate(times: Sequence[float], spans: Sequence[Span], end: float) -> list
         if (lack := needed - sum(widths[first:last])) > 0:
             share = lack / sum(weights[first:last])
             widths[first:last] = [widths[index] + share * weights[index] for index in range(first, last)]
-    return widths
+    return _pad_after_outages(widths, times, spans, actions)

@@ -174,7 +174,8 @@ class PlotAccessor:
         Returns
         -------
         matplotlib.axes.Axes
-            x is in simulated seconds. The y axis has no scale; `Session.failcounts` returns the numbers.
+            x is in simulated seconds, even if the ticks show minutes, hours, or days.
+            The y axis has no scale; `Session.failcounts` returns the numbers.
 
         Raises
         ------
@@ -202,7 +203,8 @@ class PlotAccessor:
         Returns
         -------
         matplotlib.axes.Axes
-            x is in simulated seconds. The y axis has no scale.
+            x is in simulated seconds, even if the ticks show minutes, hours, or days.
+            The y axis has no scale.
         """
         return self._draw("history", self._select_timeline(resource), ax, **kwargs)
 

@@ -444,6 +444,10 @@ class _LaneChart(TimeChart):
             rect = self.add_bar(scene, scale, (start, end), (lane.top, lane.bottom), fill, gid, zorder)
             if rect is None:
                 continue
+            if state == "online":
+                next_run = min((run.start for run in runs if run.end > start), default=inf)
+                self._label_return(scene, scale, start, next_run, lane)
+                continue
             # Where the resource does not run, the label takes the place of its bar.
             busy = max([start, *(run.end for run in runs if run.start < end)])
             idle = scale.locate(busy), rect.x + rect.width / 2
@@ -451,6 +455,16 @@ class _LaneChart(TimeChart):
             for place, align in product([*places, rect._replace(y=lane.label_y)], ("left", "center", "right")):
                 if self.label_bar(scene, place, [self._label_state(state)], align=align, gid="state"):
                     break
+
+    def _label_return(self, scene: Scene, scale: TimeScale, time: float, next_run: float, lane: _Lane) -> None:
+        """Write "online" as close as possible to the `time` of a node's return, because that state has no color."""
+        left = scale.locate(time)
+        places = [(left, scale.locate(next_run), (lane.floor + lane.bottom) / 2)] if self.is_roomy else []
+        places += [(left + step / 4, scale.width, lane.label_y) for step in range(int(4 * (scale.width - left)))]
+        for start, end, y in places:
+            rect = Rect((start + end) / 2, y, end - start, 1)
+            if self.label_bar(scene, rect, [self._label_state("online")], align="left", gid="state"):
+                return
 
     def list_links(self, scale: TimeScale, later: TimeScale | None) -> list[Mark]:
         """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds."""

@@ -104,6 +104,11 @@ class StateSampler:
         self._down: dict[str, str] = {}
         self._providers: dict[str, tuple[str, ...]] = {}
 
+    @property
+    def recheck_by(self) -> float:
+        """The epoch time at which the last sample can become outdated without an event, or inf."""
+        return self._node_states.recheck_by
+
     def sample(self, world: World | Simulation) -> StateSample:
         """Return the current state."""
         self._update_catalog(world)
@@ -280,12 +285,13 @@ class _SampledWorld(Simulation):
 
     @time.setter
     def time(self, value: int) -> None:
-        if value != self._time:
+        while value != self._time:
             with BudgetPause():
                 sample = self._sampler.sample(self)
             if self.samples[-1:] != [sample]:
                 self.samples.append(sample)
-        self._time = value
+            recheck = self._time + max(1, 1000 * (self._sampler.recheck_by - self.now))
+            self._time = round(min(value, recheck))
 
     def step(self) -> bool:
         self.detect_intervention()

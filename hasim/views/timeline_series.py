@@ -14,7 +14,7 @@ from typing import Final, Generic, NamedTuple, Self, TypeVar
 
 from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import format_list, has_message, translate
-from hasim.i18n.display import format_seconds
+from hasim.i18n.display import format_duration
 from hasim.replay.action_markers import ActionMarker
 from hasim.replay.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.views.cluster import ClusterView
@@ -374,9 +374,9 @@ def format_action(action: ActionMarker, lang: str) -> str:
     return translate(key, lang) if has_message(key := f"plot.action.{action.name}") else action.name
 
 
-def format_duration(period: Period[str], start: float, lang: str) -> str:
+def format_outage(period: Period[str], start: float, lang: str) -> str:
     """Return the length of a finished outage in a timeline that begins at `start` seconds."""
-    return translate("plot.seconds", lang, seconds=format_seconds(period.end - max(period.start, start)))
+    return format_duration(period.end - max(period.start, start), lang)
 
 
 def format_reason(reason: str, lang: str) -> str:
@@ -442,7 +442,7 @@ def _describe_roles(series: ResourceSeries, lang: str) -> str:
 
 def _describe_client(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
     *finished, current = client.status.list_periods()
-    if durations := [format_duration(period, start, lang) for period in finished if period.value == "down"]:
+    if durations := [format_outage(period, start, lang) for period in finished if period.value == "down"]:
         shown = ["…"] * (len(durations) > _MAX_DESCRIBED) + durations[-_MAX_DESCRIBED:]
         yield translate("plot.alt.outages", lang, durations=translate("list.separator", lang).join(shown))
     if current.value:

@@ -13,11 +13,12 @@ from hasim import Session
 from hasim.course.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons import LESSONS
 from hasim.i18n import LANGUAGES, translate
+from hasim.i18n.display import format_duration
 from hasim.lab import Board
 from hasim.plotting._axes import measure_text
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import format_fail_count
-from hasim.views.service import format_seconds, list_service_spans
+from hasim.views.service import list_service_spans
 from tests.lab.board_inspection import iter_visible, request_plot
 
 pytestmark = pytest.mark.slow
@@ -33,7 +34,7 @@ LANE_STATES = {
     "fenced": ["off", *ABSENT],
 }
 """The states of the diagram that a lane may show under another name."""
-NUMBER = r"\d+(?:\.\d+)?"
+DURATION = r"\d+(?:\.\d+)? \w+"
 
 
 def find_label_defects(svg: Element, index: int) -> Iterator[str]:
@@ -112,13 +113,13 @@ def find_disagreements(board: Board) -> Iterator[str]:
         problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]
         problems += compare_lanes(svg, index, view, is_resting=index == len(frames) - 1)
         finished = [span for span in spans if not span.nodes and not span.is_current and span.end <= view.time]
-        known = {format_seconds((span.end - span.start) / 1000) for span in finished}
-        plotted = {re.findall(NUMBER, text)[0] for text in read_labels(svg, index, "duration")[""]}
+        known = {format_duration((span.end - span.start) / 1000, data["lang"]) for span in finished}
+        plotted = set(read_labels(svg, index, "duration")[""])
         if scene["client"] and not plotted <= known:
             problems.append(f"the plot shows outages of {plotted}, not {known}")
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
     left = 1000 * reply["axes"][0]["times"][0]
-    remark = re.escape(translate("caption.impact.downtime", data["lang"], seconds="@")).replace("@", f"({NUMBER})")
+    remark = re.escape(translate("caption.impact.downtime", data["lang"], duration="@")).replace("@", f"({DURATION})")
     outages = [span for span in spans if not span.nodes and span.end > frames[0]["time"]]
     if (
         (stated := re.search(remark, data["summary"]))
@@ -126,7 +127,7 @@ def find_disagreements(board: Board) -> Iterator[str]:
         and outages[0].start >= max(frames[0]["time"], left)
     ):
         labels = read_labels(svg, len(frames) - 1, "duration")[""]
-        if translate("plot.seconds", data["lang"], seconds=stated[1]) not in labels:
+        if stated[1] not in labels:
             yield f"{data['summary']}: the plot shows {labels}"
 
 

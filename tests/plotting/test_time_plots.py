@@ -11,7 +11,6 @@ from matplotlib.axes import Axes
 from hasim import Session
 from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message, translate
-from hasim.i18n.display import format_seconds
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.history import plot_history
 from hasim.plotting.overview import plot_recent
@@ -61,7 +60,7 @@ def test_bars_match_tables() -> None:
     rows = session.placement().query("resource == 'httpd'")
     for bars in (read_extents(timeline, "=running"), read_extents(history, "placement:httpd")):
         assert [max(0, start) for start, _ in bars] == approx(rows["start"])
-    assert {"Simulated time (s)", "Fail count timeline: httpd", "threshold 3"} <= set(read_texts(timeline.figure))
+    assert {"Simulated time", "0 s", "Fail count timeline: httpd", "threshold 3"} <= set(read_texts(timeline.figure))
 
 
 @pytest.mark.slow
@@ -256,7 +255,7 @@ def test_recent_view_keeps_earlier_fail_counts_and_whole_length_of_outage() -> N
     session.settle()
     ax = plot_board(session)
     assert read_current(ax, "count") == {"node1": "3"}
-    assert read_labels(ax, "duration") == [f"{format_seconds(session.downtime()['seconds'].iloc[-1])} s"]
+    assert read_labels(ax, "duration") == [f"{session.downtime()['seconds'].iloc[-1] / 60:.2g} min"]
 
 
 @pytest.mark.slow
@@ -379,3 +378,53 @@ def test_reused_figure_keeps_nothing_of_earlier_session() -> None:
     expected = render("settled")
     assert render("failover") != expected
     assert render("settled") == expected
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("seconds", "lang", "tick", "duration"),
+    [(1500, "en", "20 min", "25 min"), (90_000, "ja", "20 時間", "25 時間"), (25 * 86_400, "en", "20 d", "25 d")],
+)
+def test_long_session_uses_larger_units(seconds: int, lang: str, tick: str, duration: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm -w resource stop httpd")
+    session.wait(seconds - 2)
+    session.run("node1", "crm -w resource start httpd")
+    for ax in (session.plot.failcounts(lang=lang), session.plot.history(lang=lang)):
+        assert {tick, duration} <= set(read_texts(ax.figure))
+        assert read_labels(ax, "downtime")[0].endswith(duration)
+        assert find_defects(ax.figure) == []
+        ax.set_xlim(0, 50)
+        assert translate("duration.seconds", lang, number=20) in read_texts(ax.figure)
+
+
+@pytest.mark.slow
+def test_online_is_written_where_node_returned() -> None:
+    session = Session.from_config("property stonith-enabled=false\nprimitive job ocf:pacemaker:Dummy")
+    session.standby("node2")
+    session.run("node1", "crm node online node2")
+    returned = session.time
+    for node in ("node2", "node1"):
+        session.wait(100)
+        session.move("job", node)
+    session.wait(100)
+    ax = session.plot.failcounts()
+    (label,) = (text for text in ax.texts if text.get_text() == "online")
+    assert label.get_window_extent().transformed(ax.transData.inverted()).x0 == pytest.approx(returned, abs=10)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("dialect", ["1.1", "2.1"])
+def test_standby_ends_when_its_failure_expires(dialect: str) -> None:
+    session = Session("two-servers", dialect=dialect)
+    create = "resource create job ocf:pacemaker:Dummy op monitor interval=10s on-fail=standby meta failure-timeout=30s"
+    for line in ("property set stonith-enabled=false", create):
+        session.run("node1", f"pcs {line}")
+        session.settle()
+    session.kill("job", settle=False)
+    probe = session.fork()
+    session.wait(300)
+    ((_, end),) = read_extents(session.plot.failcounts(), "=standby")
+    for time in (end - 1, end + 1):
+        probe.wait(round(time - probe.time, 3))
+        assert ("standby" in probe.run("node1", "crm_mon -1").stdout) == (time < end)

@@ -198,6 +198,7 @@ class Evidence:
             "killed": lambda: any(
                 not self._is_operating(record) for record in find("killed", node=node, process=values["process"])
             ),
+            "killed.resource": lambda: self._was_killed(name, node, until),
             "killed.daemon": lambda: find("killed", node=node, process=values["process"], died=False),
             "died": lambda: find("killed", node=node, process=values["process"], died=True),
             "fault.crash": lambda: find("fault", node=node, fault="crash"),
@@ -238,6 +239,16 @@ class Evidence:
             return bool(checks[key]())
         changes = pairwise(self.worlds)
         return any(_has_changed(claim, name, node, old, new) for old, new in changes if old.time <= until)
+
+    def _was_killed(self, name: str, node: str, until: float) -> bool:
+        """Return whether a resource ended during a command, on a running machine and without a stop operation."""
+        for old, step in zip(self.worlds, self.steps, strict=False):
+            runs = [node in find_running(world).get(name, ()) for world in (old, step.world)]
+            stops = self.select("operation", node=node, resource=name, operation="stop")
+            is_command = "run" in step.input.to_json() and old.time <= until and step.world.machines[node].on
+            if is_command and runs == [True, False] and not any(stop in step.records for stop in stops):
+                return True
+        return False
 
     def _is_operating(self, kill: Any) -> bool:
         """Return whether an agent was starting or stopping an ordinary resource on the node of a killed process."""

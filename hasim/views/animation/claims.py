@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from hasim.i18n import translate
+from hasim.i18n.display import format_duration
 from hasim.views.animation.caption_context import CaptionContext, abbreviate, format_nodes
 
 CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
@@ -57,6 +58,8 @@ class Claim:
             name: format_nodes(value, lang, context.max_names) if isinstance(value, tuple) else abbreviate(str(value))
             for name, value in self.values.items()
         }
+        if "seconds" in self.values:
+            values["duration"] = format_duration(float(self.values["seconds"]), lang)
         nodes = format_nodes(self.nodes, lang, context.max_names)
         return {
             "what": context.format_resources(self.resources, lang),

@@ -11,7 +11,7 @@ from typing import Final
 from hasim.cluster import World
 from hasim.cluster.status.records import MembershipRecord
 from hasim.i18n import translate
-from hasim.i18n.display import measure_width
+from hasim.i18n.display import format_duration, measure_width
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.captions import drop_outdated_count
@@ -322,7 +322,7 @@ def _format_frame_text(
     def format_text(selected: Sequence[Claim]) -> str:
         text = format_sentences((claim for claim in claims if claim in selected), context, lang)
         return (
-            translate("caption.later", lang, seconds=round(gap / 1000), text=text)
+            translate("caption.later", lang, duration=format_duration(round(gap / 1000), lang), text=text)
             if gap >= MIN_REPORTED_GAP_MS
             else text
         )

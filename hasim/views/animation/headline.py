@@ -261,7 +261,7 @@ def _find_combined_key(earlier: Claim, later: Claim) -> str:
         return f"{later.key}s"
     if later.key.startswith("failure"):
         is_covered = (is_same_object and earlier.key.startswith("failure")) or (
-            earlier.key == "killed" and earlier.nodes == later.nodes
+            earlier.key in ("killed", "killed.resource") and earlier.nodes == later.nodes
         )
     elif earlier.key == "fencing.failed" and later.key in ("fenced", "fenced.confirmed"):
         is_covered = is_same_object

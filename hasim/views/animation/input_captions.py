@@ -13,9 +13,10 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.cib.secrets import mask_value
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster import World
+from hasim.cluster import World, primitive_lookup
 from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import get_node_cib
+from hasim.cluster.status.cluster_status import find_running, get_current_cib, get_node_cib
+from hasim.cluster.status.service_availability import read_part
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.support.settings import SettingScope, SettingUse
 from hasim.data import load_table, split_toml
@@ -23,11 +24,13 @@ from hasim.linux.events import ShutdownCheckDue
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
 from hasim.replay.partitions import find_partition_changes
+from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
 from hasim.views.animation.caption_context import CaptionContext
 from hasim.views.animation.claims import CAUSE, Claim
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 
 MAX_DESCRIBED_CHANGES: Final = 2
@@ -59,6 +62,44 @@ SCOPES: Final = {
 def caption_input(before: World, step: Step, context: CaptionContext, step_index: int) -> Iterator[Claim]:
     """Caption the effects of one step's input."""
     make = partial(Claim, priority=CAUSE, time=before.time, step=step_index, event_count=1 if step.records else None)
+    claims = list(_caption_changes(before, step, context, make))
+    # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
+    yield from claims or _caption_kills(before, step, make)
+
+
+def _caption_kills(before: World, step: Step, make: Callable[..., Claim]) -> Iterator[Claim]:
+    """Caption the resources that a command took down without the cluster's knowledge, unless an event reports it."""
+    after = step.world
+    if not isinstance(step.input.action, RunAction):
+        return
+    was_running, running = find_running(before), find_running(after)
+    ended = {(name, node) for name, nodes in running.items() for node in was_running.get(name, ()) if node not in nodes}
+    if not ended or any(isinstance(record, records.KillRecord) for record in step.records):
+        return
+    for instance in build_cluster_view(after).instances:
+        name, node = instance.resource.id, instance.node.name
+        if instance.state != "dead" or (name, node) not in ended or not _has_died(before, after, name, node):
+            continue
+        time, count = before.time, None
+        if after.time - before.time > MAX_COMMAND_MS:  # The kill may have followed a pause.
+            samples, _ = StateSampler().sample_step(before, step)
+            time = next((round(1000 * each.time) for each in samples if (name, node) not in each.roles), after.time)
+            count = next((count for count, record in enumerate(step.records, 1) if record.time > time), None)
+        yield make("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
+
+
+def _has_died(before: World, after: World, resource: str, node: str) -> bool:
+    """Return whether a resource no longer serves on a machine that stayed on. A daemon outlives its PID file."""
+    old, new, cib = before.machines.get(node), after.machines.get(node), get_current_cib(after)
+    if old is None or new is None or cib is None or not new.on or new.booted != old.booted:
+        return False
+    primitives = (each for each in primitive_lookup.list_primitives(cib) if each.id == resource)
+    parts = (read_part(each, after.stub_agents, ()) for each in primitives)
+    return not any(part.is_serving(new) for part in parts if part)
+
+
+def _caption_changes(before: World, step: Step, context: CaptionContext, make: Callable[..., Claim]) -> Iterator[Claim]:
+    """Caption a fault, or the changes to the machines and the configuration."""
     action, after = step.input.action, step.world
     if isinstance(action, FaultAction) and _has_effect(before, action, after):
         yield from _caption_fault(before, action, after, context, make)

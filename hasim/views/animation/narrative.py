@@ -47,7 +47,7 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
             if cause.key != "machine.restarted" or cause.nodes[0] not in captioner.rebooting
         ]
         captioner.leaving |= {node for claim in causes if claim.key in SHUTDOWN_KEYS for node in claim.nodes}
-        if any(cause.time == world.time and not cause.key.startswith("fault") for cause in causes):
+        if any(cause.time == world.time and not cause.key.startswith(("fault", "killed")) for cause in causes):
             captioner.failures.clear()  # The command may be the reason for the next move.
         if any(isinstance(record, FailCountRecord) for record in step.records):
             old = build_cluster_view(world) if number else first

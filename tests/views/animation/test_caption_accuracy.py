@@ -20,7 +20,7 @@ from tests.views.animation.helpers import animate, run_and_settle
 pytestmark = pytest.mark.slow
 
 LOCATION_KEYS: Final = ("also_started", "started", "restarted", "failed_over", "moved")
-LATER: Final = re.compile(r"^\d+ s later: ")
+LATER: Final = re.compile(r"^[\d.]+ (?:s|min|h|d) later: ")
 STOP: Final = "systemctl stop pacemaker corosync"
 
 

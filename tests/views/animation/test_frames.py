@@ -9,6 +9,8 @@ from hypothesis import strategies as st
 
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
+from hasim.views.animation.frames import build_first_frame
+from tests.support.caption_oracle import check_narration
 from tests.support.input_strategies import Data, inputs, resolve_nodes, start_session, worlds
 from tests.support.untranslated_text import find_english
 from tests.views.animation.helpers import animate, check_invariants, run_and_settle
@@ -35,6 +37,41 @@ def test_kill_summary_reports_failure_and_restart() -> None:
         animation.summary,
     )
     assert [frame.to_json("en")["client"]["served"] for frame in animation.frames] == [False, False, True]
+
+
+@pytest.mark.parametrize(
+    "agent",
+    [
+        "ocf:pacemaker:Dummy",
+        "IPaddr2 params ip=192.168.0.150 cidr_netmask=24",
+        "Filesystem params device=/dev/sdb1 directory=/srv/data fstype=xfs",
+        "mysql",
+        "nfsserver",
+    ],
+)
+def test_kill_of_any_resource_is_shown_before_its_detection(agent: str) -> None:
+    session = Session.from_config(f"property stonith-enabled=false\nprimitive job {agent} op monitor interval=20s")
+    session.kill("job")
+    before, steps = session.initial_world, session.history
+    animation = check_narration(before, steps, "en")
+    for frame in (animation.frames[0], build_first_frame(before, steps[:1], "en")):
+        assert frame.text.startswith("job was killed on node1.")
+    assert animation.summary.startswith("job failed on node1")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "crm -w resource stop vip",
+        "crm resource param vip set ip 192.168.0.77",
+        "systemctl stop pacemaker",
+        "rm /var/run/httpd/httpd.pid /var/run/httpd.pid",
+        "rm /etc/httpd/conf/httpd.conf",
+    ],
+)
+def test_other_commands_are_not_called_kills(line: str) -> None:
+    animation = animate(Session("tutorial"), *run_and_settle(line))
+    assert not any("killed" in frame.text for frame in animation.frames)
 
 
 def test_third_kill_explains_failover() -> None:
