@@ -6,6 +6,8 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import ipywidgets as widgets
+
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
@@ -23,10 +25,11 @@ if TYPE_CHECKING:
     import pandas as pd
 
 
-class Board:
+class Board(widgets.Box):  # type: ignore[misc]
     """An animated diagram of a session's cluster, with controls to operate, break, and repair it.
 
     Make it the last expression of a cell to display it. The cell magics use the session of the newest Board.
+    A Board is a widget, so ``ipywidgets.HBox([Board(a), Board(b)])`` shows two clusters side by side in the cell.
 
     Like the buttons, the methods apply a command, let the cluster settle, and update the diagram. One `undo` reverts
     the whole call. A rejected command raises the same error as the `Session` method of that name.
@@ -52,7 +55,7 @@ class Board:
     controller : BoardController
         The state and commands that the widgets share. For use within hasim.
     view : BoardView
-        The widgets. ``view.widget`` can be placed in a container such as :class:`~ipywidgets.widgets.widget_box.Box`.
+        The widgets. For use within hasim.
 
     Raises
     ------
@@ -85,6 +88,10 @@ class Board:
         if script is not None:
             controller.lecture.load(script)
         self.view = view = BoardView(controller, title or find_variable_name(session, session.name or session.scenario))
+        super().__init__([view.widget])
+        self.add_class("hasim-embedded")  # Only a container renders this box. The dock renders its child.
+        self._has_placeholder = False
+        view.observe_embedding(self._on_embedded)
         # Observers run in this order: a step is drawn, then saved, and then the result of saving is reported.
         if path := choose_autosave_path(autosave, session.header):
             controller.enable_autosave(path)
@@ -198,7 +205,7 @@ class Board:
         self.session.why(name)  # Raises for an unknown name.
         self.controller.explain(name)
 
-    def open(self, session: Session, *, note: str = "") -> None:
+    def open(self, session: Session | None = None, *, note: str = "") -> None:
         """Show another session and discard the predictions.
 
         The autosave file of the current session is kept under another name. Notebook variables that hold the current
@@ -206,12 +213,16 @@ class Board:
 
         Parameters
         ----------
-        session : Session
-            The session to show. It can have different nodes than the current session.
+        session : Session, optional
+            The session to show. It can have different nodes than the current session. Without it, this method only
+            connects the widget to the page, as it does for every widget.
         note : str, optional
             The text for the status bar.
         """
-        self.controller.open(session, note=note)
+        if session is None:
+            super().open()
+        else:
+            self.controller.open(session, note=note)
 
     def predictions(self) -> pd.DataFrame:
         """Return the predictions that have been revealed.
@@ -230,7 +241,15 @@ class Board:
             DOCK.show(self.view)
         kernel.schedule_refresh()
 
+    def _on_embedded(self) -> None:
+        if not self._has_placeholder:  # A placeholder refers the reader to the dock.
+            DOCK.remove(self.view)
+
+    def __repr__(self) -> str:
+        return f"<Board {self.view.title!r}>"
+
     def _ipython_display_(self) -> None:
+        self._has_placeholder = True
         view = self.view
         DOCK.add(view)
         text = translate("board.side_panel", self.lang)

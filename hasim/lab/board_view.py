@@ -1,5 +1,6 @@
 """The widget tree of a Board, and the handling of clicks and keys on its diagram."""
 
+from collections.abc import Callable
 from functools import cached_property
 from html import escape
 from typing import Any
@@ -110,6 +111,10 @@ class BoardView:
         from hasim.lab.panels.registry import PANEL_CLASSES
 
         return PANEL_CLASSES[key](self.controller, self.controller.lang)
+
+    def observe_embedding(self, callback: Callable[[], None]) -> None:
+        """Call `callback` when the page first shows the Board inside an ipywidgets container."""
+        self._listener.observe(lambda _: callback(), "embedded")
 
     def refresh_if_stale(self) -> None:
         """Refresh the Board if it is on screen and its session was changed elsewhere."""

@@ -11,7 +11,7 @@ from weakref import WeakValueDictionary
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
-from hasim.lab.notebook import PAGE, send_to_page
+from hasim.lab.notebook import PAGE, get_cell_id, send_to_page
 
 COMM_TARGET = "hasim.dock"
 """The name of the comm, which the page listens for."""
@@ -35,6 +35,10 @@ class DockState(TypedDict):
     boards: list[DockedBoard]
     front: str
     large: bool
+    cells: dict[str, str]
+    """The key of the Board that each cell used last, by cell ID."""
+    has_boards: bool
+    """Whether the kernel has any Board, docked or not."""
 
 
 class BoardPlaceholder(TypedDict):
@@ -52,6 +56,7 @@ class BoardDock:
     def __init__(self) -> None:
         self._views: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         self._front = ""
+        self._cells: dict[str, str] = {}
         self.resuming = False
         """Whether new Boards resume the saved session of their cell."""
 
@@ -62,6 +67,13 @@ class BoardDock:
                 del self._views[key]
         self._views[view.name] = view
         self._bring_to_front(view)
+
+    def remove(self, view: BoardView) -> None:
+        """Remove a Board that is shown elsewhere."""
+        self._views.pop(view.name, None)
+        if self._front == view.name:
+            self._front = next(reversed(list(self._views)), "")
+        self.send_state()
 
     def show(self, view: BoardView) -> None:
         """Bring a Board to the front, unless it was replaced or merely shares the front Board's session."""
@@ -79,7 +91,11 @@ class BoardDock:
             self._bring_to_front(view)
 
     def _bring_to_front(self, view: BoardView) -> None:
-        if self._front != view.name:
+        cell_id = get_cell_id()
+        is_new_cell = bool(cell_id) and self._cells.get(cell_id) != view.name
+        if is_new_cell:
+            self._cells[cell_id] = view.name
+        if is_new_cell or self._front != view.name:
             self._front = view.name
             self.send_state()
 
@@ -96,7 +112,13 @@ class BoardDock:
             if view.widget.comm is not None  # Skip closed Boards.
         ]
         front = self._views.get(self._front)
-        return {"boards": boards, "front": self._front, "large": front is not None and front.controller.large}
+        return {
+            "boards": boards,
+            "front": self._front,
+            "large": front is not None and front.controller.large,
+            "cells": {cell: key for cell, key in self._cells.items() if key in self._views},
+            "has_boards": bool(kernel.VIEWS),
+        }
 
     def _get_tab_title(self, view: BoardView) -> str:
         """Return the tab label. Lessons name their variable ``session``, which is shown as "Lesson"."""

@@ -12,9 +12,10 @@ from hasim.lab.notebook import PAGE, get_parent_message
 from hasim.lab.widgets.base import ALERT_STYLE
 
 _ERROR: Final = ".jupyter-widgets-error-widget"
+_BOARD_OUTPUT: Final = ":is(.jp-OutputArea, .output):has(.hasim-controls)"  # JupyterLab or nbclassic
 # These rules are not in the style sheet, which a page without anywidget cannot load.
 _STYLE: Final = f"""<style>
-@media screen {{ .hasim-result[data-hasim-on-board] > img {{ display: none; }} }}
+@media screen {{ {_BOARD_OUTPUT} .hasim-result[data-hasim-on-board] > img {{ display: none; }} }}
 .hasim-inline-board > .hasim-install-note, .hasim-inline-board > :has({_ERROR}), .hasim-live {_ERROR}
 {{ display: none !important; }}
 .hasim-inline-board > :has({_ERROR}) + .hasim-install-note {{ display: block !important; }}</style>"""

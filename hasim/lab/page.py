@@ -36,6 +36,17 @@ def choose_board(key: str) -> None:
             DOCK.activate(view)
 
 
+def follow_text(key: str) -> None:
+    """Show the Board of the text in view.
+
+    A lesson's cells select their own cluster. Elsewhere, scrolling must not change what the cell magics act on.
+    """
+    select = DOCK.activate if kernel.CURRENT.lesson else DOCK.show
+    for view in tuple(kernel.VIEWS):
+        if view.name == key:
+            select(view)
+
+
 def skip_card() -> None:
     """Run the cell of the open question without an answer, and skip the open step."""
     run_pending_cell()  # A question that is open together with a step comes before it.

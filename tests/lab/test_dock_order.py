@@ -6,9 +6,11 @@ import asyncio
 from weakref import WeakSet
 
 import pytest
+from ipywidgets import HBox
 
-from hasim.lab import Board, exercise, kernel
+from hasim.lab import Board, exercise, kernel, page
 from hasim.lab.dock import DOCK
+from hasim.lab.notebook import impersonate_cell
 from hasim.session import Session
 
 pytestmark = pytest.mark.slow
@@ -33,6 +35,26 @@ def test_tab_titles_distinguish_lesson_from_exercises(start: Session, lang: str,
     boards = [Board(start.fork(""), title="session", lang=lang), exercise("failover/bring-back", lang=lang).board]
     titles = {each["key"]: each["title"] for each in DOCK.get_state()["boards"]}
     assert [titles[each.view.name] for each in boards] == tabs
+
+
+def test_scrolling_does_not_redirect_magics_outside_lessons(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(kernel.CURRENT, "lesson", None)
+    with impersonate_cell("first"):
+        one = Board(start.fork(""), title="one")
+    other = Board(start.fork(""), title="other")
+    page.follow_text(DOCK.get_state()["cells"]["first"])
+    assert DOCK.get_state()["front"] == one.view.name
+    assert kernel.get_session() is other.session
+
+
+def test_board_in_a_container_leaves_the_dock_unless_a_cell_refers_to_it(start: Session) -> None:
+    one, other = (Board(start.fork(""), title=title) for title in ("one", "other"))
+    one._ipython_display_()
+    for board in HBox([one, other]).children:
+        board.view._listener.embedded = True
+    other.standby("node1")
+    assert DOCK.get_state()["front"] == one.view.name
+    assert other.view.name not in [each["key"] for each in DOCK.get_state()["boards"]]
 
 
 def test_rerunning_cell_replaces_its_board(start: Session) -> None:

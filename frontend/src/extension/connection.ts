@@ -98,7 +98,14 @@ export class Connection {
 
   /** Call a function of `hasim.lab.page`, in order with the notebook's cells. */
   call(
-    name: "connect" | "choose_board" | "set_resuming" | "resend_widgets" | "check_autorun" | "skip_card",
+    name:
+      | "connect"
+      | "choose_board"
+      | "follow_text"
+      | "set_resuming"
+      | "resend_widgets"
+      | "check_autorun"
+      | "skip_card",
     ...args: unknown[]
   ): void {
     const request = { code: formatCall(name, args), silent: true, store_history: false, stop_on_error: false };

@@ -8,19 +8,28 @@ import type { DockState } from "../generated/messages";
 import { isMissingModelError } from "../private_api";
 import { chooseLanguage, TEXTS } from "../texts";
 import { BoardFrame } from "./board_frame";
+import { findBoardInView } from "./board_in_view";
+import { CellQueue } from "./cell_queue";
 import type { Connection } from "./connection";
 import type { DockPanel } from "./dock_panel";
+import { readProgress } from "./lesson_flow";
 import { createCloseSignal, getLanguage } from "./notebooks";
 import { listPlaceholders } from "./placeholder";
 
 const DOCK_TARGET = "hasim.dock";
+const SCROLL_REST_MS = 150;
+const READ_FRACTION = 0.25; // a cell that ends in this upper part of the viewport has been read
 
 export class Dock {
-  private state: DockState = { boards: [], front: "", large: false };
+  private state: DockState = { boards: [], front: "", large: false, cells: {}, has_boards: false };
   /** Whether the kernel that had the Boards has ended. Their last view stays on the screen. */
   private hasEnded = false;
   private isRestoring = false;
   private hasState = false;
+  /** The Board that belonged to the text when the notebook last scrolled. */
+  private boardInView = "";
+  private scrollTimer: ReturnType<typeof setTimeout> | undefined;
+  private readonly queue: CellQueue;
   private readonly frames = new Map<string, BoardFrame>();
   private readonly bar = createElement("div", "hasim-dock-bar");
 
@@ -39,6 +48,11 @@ export class Dock {
       this.hasEnded = true;
       this.render();
     });
+    this.queue = new CellQueue(panel, connection, () => {
+      this.boardInView = "";
+      this.scheduleFollow();
+    });
+    panel.content.outerNode.addEventListener("scroll", () => this.scheduleFollow(), { passive: true });
     // A model that has missed one of its children ignores all later updates.
     const onRejection = ({ reason }: PromiseRejectionEvent) => {
       if (panel.isVisible && isMissingModelError(reason)) this.frames.get(this.state.front)?.setStatus("failed");
@@ -88,11 +102,46 @@ export class Dock {
     await notebook.scrollToItem(activeIndex, "smart").catch(() => {}); // rejected if another scroll replaces it
   }
 
+  private scheduleFollow(): void {
+    clearTimeout(this.scrollTimer);
+    this.scrollTimer = setTimeout(() => {
+      this.scrollTimer = undefined;
+      this.followText();
+    }, SCROLL_REST_MS);
+  }
+
+  /** Show the Board of the text in view. A tab that the learner has chosen stays until the text is about another one. */
+  private followText(): void {
+    const { panel, state } = this;
+    if (panel.isDisposed || this.hasEnded || !this.queue.isEmpty || state.large || state.boards.length < 2) return;
+    const key = this.locateBoard();
+    if (key !== this.boardInView && key !== state.front) this.connection.call("follow_text", key);
+    this.boardInView = key;
+  }
+
+  private locateBoard(): string {
+    const notebook = this.panel.content;
+    const viewport = notebook.outerNode.getBoundingClientRect();
+    const cells = notebook.widgets.map((cell) => {
+      const { top, bottom } = cell.node.getBoundingClientRect();
+      return {
+        board: this.state.cells[cell.model.id],
+        visibleHeight:
+          Math.min(bottom, viewport.bottom) - Math.max(top, viewport.top + READ_FRACTION * viewport.height),
+        isExercise: readProgress(cell).kind === "exercise",
+        hasHeading: cell.model.type === "markdown" && /^#+ /m.test(cell.model.sharedModel.getSource()),
+      };
+    });
+    return findBoardInView(cells, this.state.front);
+  }
+
   private receive(state: DockState): void {
     const isReload = !this.hasState;
     this.hasState = true;
-    this.hasEnded = !state.boards.length;
+    this.hasEnded = !state.has_boards;
     if (!this.hasEnded) this.state = state;
+    const isAtRest = this.queue.isEmpty && !this.scrollTimer;
+    this.boardInView = isAtRest && state.boards.length > 1 ? this.locateBoard() : "";
     for (const [key, frame] of this.frames) {
       if (this.state.boards.some((board) => board.key === key)) continue;
       frame.widget.dispose();
@@ -116,7 +165,7 @@ export class Dock {
     panel.toggleClass("hasim-offline", isOffline);
     const front = state.boards.find(({ key }) => key === state.front);
     const origin = front ?? (this.hasEnded ? listPlaceholders(panel.context.model)[0] : undefined);
-    if (!origin) return;
+    if (!origin) return void area.conceal();
     const isLive = !this.hasEnded && !isOffline;
     area.sidebar.node.lang = chooseLanguage(origin.lang, getLanguage(panel));
     area.sidebar.toggleClass("hasim-disconnected", !isLive);

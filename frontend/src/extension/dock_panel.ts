@@ -53,6 +53,12 @@ export class DockPanel {
     this.updateOrientation();
   }
 
+  conceal(): void {
+    this.setFullscreen(false);
+    this.panel.removeClass("hasim-docked");
+    this.sidebar.hide();
+  }
+
   /** Move the notebook into the split panel. The browser resets the focus and the scroll position of a moved element. */
   private moveNotebook(): void {
     const { content } = this.panel;

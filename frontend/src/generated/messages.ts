@@ -130,6 +130,8 @@ export interface DockState {
   boards: DockedBoard[];
   front: string;
   large: boolean;
+  cells: Record<string, string>;
+  has_boards: boolean;
 }
 
 export interface DockedBoard {
@@ -192,6 +194,7 @@ export interface InactiveData {
 
 export interface InputListenerState {
   board: string;
+  embedded: boolean;
   known_keys: string[];
   large: boolean;
   visible: boolean;

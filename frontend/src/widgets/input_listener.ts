@@ -89,6 +89,10 @@ function revealInlineBoard(root: HTMLElement): void {
 export function render(context: ViewContext<InputListenerState>): void {
   const root = context.el.parentElement;
   if (!root) return;
+  if (root.closest(".hasim-embedded")) {
+    context.model.set("embedded", true);
+    context.model.save_changes();
+  }
   revealInlineBoard(root);
   observeBoard(root, context);
   listen(root, context);

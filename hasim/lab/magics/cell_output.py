@@ -1,7 +1,7 @@
 """The caption and the figure at the end of a cell that changed the cluster, which are saved with the notebook.
 
 ``caption.ts`` hides a caption while the live diagram shows the same headline, and ``dock.css`` hides a figure that
-the docked Board showed when the cell ran.
+the learner has watched on the docked Board. After Run All, the figures are visible.
 """
 
 from __future__ import annotations

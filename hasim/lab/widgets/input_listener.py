@@ -25,6 +25,8 @@ class InputListener(FrontendWidget):
     board = traitlets.Unicode().tag(sync=True)
     known_keys = traitlets.List(traitlets.Unicode()).tag(sync=True)
     large = traitlets.Bool(False).tag(sync=True)
+    embedded = traitlets.Bool().tag(sync=True)
+    """Whether the page has shown the Board inside a container of the user's."""
     visible = traitlets.Bool(True).tag(sync=True)
 
     def __init__(self, board: str, keys: Sequence[str], on_input: Callable[[dict[str, str]], None]) -> None:

@@ -40,6 +40,9 @@
   .hasim-controls:not(.hasim-large) .hasim-stepper { right: 2px; gap: 0; }
   .hasim-controls:not(.hasim-large) .hasim-stepper button { min-width: 2em; }
 }
+/* A Board in an ipywidgets container shares the width with its siblings, unless its \`layout\` sets a size. */
+.hasim-embedded { width: 100%; min-width: 0; height: clamp(500px, 100vh - 180px, 760px); }
+.hasim-embedded > .hasim-controls:not(.hasim-large) { height: 100%; }
 /* Without the extension, the Board is below a card, and both must fit on a laptop's screen. */
 .hasim-inline-board { container: hasim-inline-board / inline-size; }
 @container hasim-inline-board (width >= 800px) {
@@ -485,9 +488,9 @@
 .hasim-disconnected > :not(.hasim-dock-bar), .hasim-offline .hasim-live:not(.hasim-live *) { filter: grayscale(1); opacity: .45; pointer-events: none; }
 .hasim-disconnected .jupyter-widgets-disconnected::before { display: none !important; }
 .hasim-dock-top { border-left: 0; border-bottom: 1px solid var(--jp-border-color2); }
-.hasim-docked .jp-OutputArea .hasim-controls { display: none; }
-/* A cell keeps its figure for export, but does not repeat what the Board shows. */
-@media screen { .hasim-connected .hasim-result[data-hasim-on-board] > :is(img, small) { display: none; } }
+.hasim-docked .jp-OutputArea :not(.hasim-embedded) > .hasim-controls { display: none; }
+/* A cell keeps its figure for export, but does not repeat what the learner has watched on the Board; see cell_queue.ts. */
+@media screen { .hasim-connected .hasim-watched .hasim-result[data-hasim-on-board] > :is(img, small) { display: none; } }
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
 @media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }

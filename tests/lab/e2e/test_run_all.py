@@ -1,0 +1,97 @@
+"""Browser tests for what a reader sees after running a whole notebook."""
+
+import pytest
+
+from scripts import browser
+from tests.lab.lab_page import LAPTOP, RESTART, LabPage
+
+pytestmark = pytest.mark.browser
+
+EXAMPLE = """from hasim import Cluster
+from hasim.lab import Board
+
+cluster = Cluster(["node1", "node2", "node3"])
+cluster.add_resource("vip")
+cluster.add_resource("web", migration_threshold=3)
+cluster.add_colocation("web", "vip")
+for _ in range(3):
+    cluster.kill("web")
+cluster.plot()
+Board(cluster)"""
+LAYOUT = """from ipywidgets import HBox
+from hasim import Session
+from hasim.lab import Board
+a, b = Session("tutorial"), Session("tutorial")
+HBox([Board(a), Board(b)])"""
+SCROLL_TO_TEXT = """async (text) => {
+  const notebook = window.jupyterapp.shell.currentWidget.content;
+  const cell = notebook.widgets.find(({model}) => model.sharedModel.source.includes(text));
+  await notebook.scrollToCell(cell, 'center');
+}"""
+
+
+@pytest.mark.parametrize(
+    ("lesson", "figure_count", "tabs"),
+    [
+        pytest.param(
+            "01-failover", 6, {"bring-back": "Exercise 1", "%%predict": "Lesson"}, marks=pytest.mark.exhaustive
+        ),
+        (
+            "07-quorum",
+            7,
+            {"%%predict": "Lesson", '"unplug"': "three", "quorum/five": "Exercise 1", "## Further": "pair"},
+        ),
+    ],
+)
+def test_run_all_shows_plots_and_board_follows_text(
+    lab_page: LabPage, lesson: str, figure_count: int, tabs: dict[str, str]
+) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lesson(f"{lesson}.ipynb", "en")
+    page.evaluate(RESTART)
+    browser.run_all(page)
+    lab_page.save_screenshot(f"run-all-{lesson}")
+    for text, tab in tabs.items():
+        page.evaluate(SCROLL_TO_TEXT, text)
+        lab_page.wait_for_text(".hasim-dock-bar [aria-pressed=true]", tab)
+        page.wait_for_selector(".hasim-dock .hasim-plot svg:visible")
+        lab_page.save_screenshot(f"run-all-{lesson}-{tab}")
+    assert page.locator("figure.hasim-result img:visible").count() == figure_count
+
+
+def test_buttons_act_on_the_cluster_of_the_example(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lab(EXAMPLE)
+    for is_rerun in (False, True):
+        if is_rerun:
+            lab_page.run_cell("c0")
+        lab_page.wait_for_resource("web", "node2")
+        lab_page.save_screenshot("example-rerun" if is_rerun else "example")
+        assert page.locator(".jp-OutputArea img:visible").count() == 1
+        assert page.locator(".hasim-controls").count() == 1
+        counts = "[cluster.fail_count('web', node) for node in cluster.nodes]"
+        lab_page.click(".hasim-action-kill")
+        assert browser.evaluate_in_kernel(page, counts) == [3, 1, 0]
+        lab_page.click(".hasim-action-cleanup")
+        assert browser.evaluate_in_kernel(page, counts) == [0, 0, 0]
+        target = page.inner_text(".hasim-action-move").split()[-1]
+        assert browser.evaluate_in_kernel(page, "cluster.running()['web']") != [target]
+        lab_page.click(".hasim-action-move")
+        assert browser.evaluate_in_kernel(page, "cluster.running()['web']") == [target]
+
+
+def test_boards_can_be_placed_in_a_layout(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lab(LAYOUT)
+    page.locator(".jp-OutputArea .hasim-plot svg").nth(1).wait_for()
+    page.wait_for_selector(".hasim-dock", state="hidden")
+    left, right = page.locator(".hasim-controls").all()
+    assert left.bounding_box()["y"] == right.bounding_box()["y"]
+    left.locator(".hasim-action-kill").click()
+    left.locator(".hasim-headline", has_text="restarted").wait_for()
+    assert browser.evaluate_in_kernel(page, "[len(each.timeline().fail_counts) for each in (a, b)]") == [1, 0]
+    left.scroll_into_view_if_needed()
+    lab_page.save_screenshot("layout")
