@@ -6,6 +6,7 @@ from hasim.core.resource import Primitive
 from hasim.linux.process import Process
 from hasim.replay.admin_node import read_resources
 from hasim.session import Session
+from hasim.views import timeline_series
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 
@@ -61,6 +62,8 @@ def choose_move_target(session: Session, resource: str) -> str:
 def choose_resource(session: Session, selected: str) -> str | None:
     """Return the resource to select after the list has changed, choosing a fence device only as a last resort."""
     options, resources = list_movable(session), read_resources(session.world)
+    if options and not selected and session.history:  # Start with the resource that the timeline shows.
+        selected = timeline_series.choose_resource(session.timeline())
     devices = {name for name, resource in resources.items() if all(leaf.is_fence_device for leaf in resource.leaves())}
     candidates = [name for name in (selected, *list_killable(session, *session.nodes), *options) if name in options]
     return min(candidates, key=lambda name: name in devices, default=None)
