@@ -60,6 +60,7 @@ if TYPE_CHECKING:
     import networkx as nx
     import pandas as pd
 
+    from hasim.comparison import Comparison
     from hasim.explain import ScoreBreakdown
     from hasim.explain.explanation import Explanation
     from hasim.explain.remedies import Remedy
@@ -1344,6 +1345,50 @@ class Session(Replay):
         from hasim.plotting.accessor import PlotAccessor
 
         return PlotAccessor(self)
+
+    def what_if(self, resource: str | None = None, **settings: Any) -> Comparison[Self]:
+        """Repeat everything that was done to this cluster with other settings, and compare the results.
+
+        The settings are in force from the start, or from the creation of the resource. A kill hits the resource
+        wherever it then runs. Waits keep their length, and where this session waited for recovery, so does the
+        alternative. This session is not changed.
+
+        Parameters
+        ----------
+        resource : str, optional
+            The resource to change. By default, all resources.
+        **settings
+            The settings of `configure`, and ``node_count`` (1 to 16). Added nodes join the largest side of a
+            partition, or the last of equal sides.
+
+        Returns
+        -------
+        hasim.comparison.Comparison
+            Both sessions, with ``plot()`` and ``summary()``. Its ``notes`` name the actions that were no longer
+            possible and the commands that overrode a setting.
+
+        Raises
+        ------
+        ValueError
+            If a name or value is invalid, or if a setting cannot be applied to this cluster. For example, the number of
+            nodes is fixed if the cluster was imported or installed on bare servers.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> for _ in range(3):
+        ...     session.kill("httpd")
+        >>> comparison = session.what_if(migration_threshold=1)
+        >>> comparison.original.running()["httpd"], comparison.alternative.running()["httpd"]
+        (['node2'], [])
+        """
+        from hasim.comparison import Comparison
+        from hasim.replay.alternative import AlternativeBuilder, SettingChange
+
+        builder = AlternativeBuilder(self, [SettingChange(name, value, resource) for name, value in settings.items()])
+        for _ in builder.build():
+            pass
+        return Comparison(builder)
 
     # Explanations
 

@@ -25,6 +25,8 @@ class MutableWorld(EventLoop):
 
     logs = True
     """Whether logs are written. They do not affect the simulation, so bulk runs can disable them."""
+    has_latency = True
+    """Whether programs take time to start and to exit."""
 
     def __init__(self, world: World) -> None:
         super().__init__(world.time, world.number, world.agenda, world.dormant)

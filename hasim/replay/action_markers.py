@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from typing import Final, NamedTuple
 
 from hasim.cluster import World
-from hasim.replay.inputs import FaultAction, RunAction, WriteAction
+from hasim.replay.inputs import SKIPPED_KEY, FaultAction, RunAction, SessionInput, WriteAction
 from hasim.replay.partitions import Sides
 from hasim.replay.state_sampling import StateSample
 from hasim.replay.steps import Step
@@ -42,6 +42,16 @@ class ActionMarker(NamedTuple):
     time: float
     name: str
     targets: tuple[str, ...] = ()
+    is_skipped: bool = False
+    """Whether the action was repeated from another session, and was not possible in this one."""
+
+
+def read_skipped(session_input: SessionInput, time: float) -> ActionMarker | None:
+    """Return the impossible action that an input stands for, if any."""
+    match session_input.metadata.get(SKIPPED_KEY):
+        case {"name": str(name), "targets": list(targets), "input": dict()}:
+            return ActionMarker(time, name, tuple(map(str, targets)), is_skipped=True)
+    return None
 
 
 def mark_action(before: World, step: Step, previous: StateSample, samples: list[StateSample]) -> ActionMarker | None:
@@ -53,6 +63,8 @@ def mark_action(before: World, step: Step, previous: StateSample, samples: list[
     if isinstance(action, WriteAction):
         return None if step.result.exit else ActionMarker(time, "edit")
     if not isinstance(action, RunAction):
+        return read_skipped(step.input, time)
+    if step.input.is_instant:
         return None
     names = {*previous.catalog.members, *samples[-1].catalog.members, *step.world.machines}
     commands = list(_split_commands(action))

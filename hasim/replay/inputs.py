@@ -35,6 +35,10 @@ ECHO_KEY = "echo"
 """The input key that makes the node's terminals show a command that was not typed in them."""
 INITIAL_KEY = "initial"
 """The input key that marks an input as part of the initial configuration. The timeline starts after these inputs."""
+INSTANT_KEY = "instant"
+"""The input key for a command that starts and exits without delay, so that it does not shift the inputs after it."""
+SKIPPED_KEY = "skipped"
+"""The key of a wait that stands for an impossible action. It holds its ``name``, ``targets`` and ``input``."""
 DEFAULTS_KEY = "defaults"
 """The input key for the settings that `Session.configure` gave to all resources, including those added later."""
 SOLUTION_KEY = "solution"
@@ -120,6 +124,11 @@ class SessionInput:
     def is_initial(self) -> bool:
         """Whether this input is part of the initial configuration."""
         return self.metadata.get(INITIAL_KEY) is True
+
+    @property
+    def is_instant(self) -> bool:
+        """Whether the programs of this input start and exit without delay."""
+        return self.metadata.get(INSTANT_KEY) is True
 
     def with_joined(self, joined: bool) -> SessionInput:
         """Return a copy that continues the previous undo group or starts a new one."""

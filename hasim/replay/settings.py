@@ -42,7 +42,7 @@ class Setting:
         Where the CIB stores the value. Only a property belongs to the whole cluster.
     option : str
         The name in Pacemaker.
-    unit : {"failures", "seconds", "score", ""}
+    unit : {"failures", "seconds", "score", "nodes", ""}
         The unit of a whole number from `minimum` to `maximum`. Without a unit, the value is a node or in `choices`.
     typical : sequence
         The values that a control offers.

@@ -193,6 +193,7 @@ class _SnapshotWorld(Simulation):
 
 def apply_input(sim: Simulation, session_input: SessionInput) -> tuple[CommandResult, bool]:
     """Apply an input in place; return its result and whether the cluster settled in time."""
+    sim.has_latency = not session_input.is_instant
     match session_input.action:
         case RunAction(node, line, typed):
             return run_line(sim, node, line, None if typed is None else Tty(typed)), True

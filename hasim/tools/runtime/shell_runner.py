@@ -181,6 +181,8 @@ def _list_components(sim: Simulation) -> list[object]:
 class _PreviewCluster(Simulation):
     """A temporary simulation in which programs start instantly, so that their output reflects the current time."""
 
+    has_latency = False
+
 
 def render_live_output(world: World, wait: TerminalWait) -> str:
     """Return all output that a continuously running program has produced up to the state in `world`."""
@@ -367,7 +369,7 @@ class MachineHost:
 
     def spend_latency(self, seconds: float) -> None:
         """Advance simulated time by a program's startup or exit latency."""
-        if not isinstance(self.sim, _PreviewCluster):
+        if self.sim.has_latency:
             self.pause(seconds)
 
     def write(self, path: str, text: str, *, append: bool) -> None:

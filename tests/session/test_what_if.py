@@ -1,0 +1,218 @@
+"""Tests of `Session.what_if`, which compare it with sessions that were configured by hand."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import pytest
+
+from hasim import INFINITY, Cluster, Session
+from hasim.course import checkpoints
+from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings, read_first_values
+from hasim.replay.settings import get_settings
+from hasim.views.comparison import measure_outage_range
+from tests.support import generate_seeds
+
+pytestmark = pytest.mark.filterwarnings("ignore:.*did not move")
+RECORDINGS = sorted(checkpoints.FOLDER.glob(f"*{checkpoints.SUFFIX}"))
+
+
+def kill_three_times() -> Session:
+    session = Session("tutorial")
+    for _ in range(3):
+        session.kill("httpd")
+    return session
+
+
+def read_state(session: Session) -> object:
+    return session.to_dataframe().to_dict("records"), [session.has_quorum(node) for node in session.nodes]
+
+
+def assert_unchanged_values_reproduce(session: Session) -> None:
+    first = {name: set(read_first_values(session, name).values()) for name in get_alternative_settings()}
+    uniform = {name: values.pop() for name, values in first.items() if len(values) == 1}
+    comparison = session.what_if(**{name: value for name, value in uniform.items() if value is not None})
+    assert comparison.alternative.dumps() == session.dumps()
+    assert comparison.alternative.records() == session.records()
+
+
+def test_threshold_of_one_turns_three_kills_into_stopped_website() -> None:
+    session = kill_three_times()
+    saved = session.dumps()
+    comparison = session.what_if(migration_threshold=1)
+    assert comparison.outcomes == ("httpd runs on node2, 3 outages", "httpd is stopped, 2 outages")
+    assert comparison.commands == ("crm configure rsc_defaults migration-threshold=1",)
+    assert comparison.notes == ("“kill httpd” no. 3 was not possible: httpd is not running.",)
+    assert comparison.summary()["skipped"].tolist() == [0, 1]
+    assert session.dumps() == saved
+    # The alternative is an ordinary session, which remembers the kill that had no target.
+    restored = Session.loads(comparison.alternative.dumps())
+    assert restored.replay_mismatch is None
+    assert restored.what_if(migration_threshold=3).alternative.downtime().equals(session.downtime())
+
+
+def load_recording(path: Path) -> Iterator[Session]:
+    cells = checkpoints.parse_cells(path.read_text(encoding="utf-8"))
+    session = None
+    for cell in cells:
+        if cell.header:
+            if session:
+                yield session
+            session = Session.from_header(cell.header)
+        for data in cell.inputs:
+            session.apply(data)
+    yield session
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=3)
+@pytest.mark.parametrize("path", RECORDINGS, ids=lambda path: path.name.removesuffix(checkpoints.SUFFIX))
+def test_lesson_is_reproduced_and_matches_configuration_by_hand(path: Path) -> None:
+    for session in load_recording(path):
+        assert_unchanged_values_reproduce(session)
+        by_hand = session.fork()
+        by_hand.reset()
+        if not by_hand.running():
+            continue  # There is nothing to configure before the lesson has built it.
+        by_hand.configure(migration_threshold=1)
+        for step in session.history:
+            data = step.input.to_json()
+            if "kill -9" in data.get("run", "") and "httpd" in data["run"] and by_hand.running()["httpd"]:
+                if data["at"] not in by_hand.running()["httpd"] or data["run"].startswith("ssh"):
+                    data |= {"at": by_hand.running()["httpd"][0], "run": data["run"].removeprefix("ssh node2 ")}
+            by_hand.apply(data)
+        assert read_state(session.what_if(migration_threshold=1).alternative) == read_state(by_hand)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=7)
+@pytest.mark.parametrize("seed", generate_seeds(60))
+def test_random_session_is_reproduced_and_matches_configuration_by_hand(seed: int) -> None:
+    random = Random(seed)
+    if seed % 2:
+        session = Session("tutorial")
+    else:
+        session = Cluster(["node1", "node2", "node3"], stickiness=10)
+        session.add_resource("vip")
+        session.add_resource("httpd", migration_threshold=2)
+        session.add_colocation("httpd", "vip")
+    session.tools = random.choice(["crm", "pcs"])
+    # A short failure timeout would make the result depend on the phase of the monitors, which `configure` shifts.
+    choices = {name: setting.typical or session.nodes for name, setting in get_settings().items()}
+    choices["failure_timeout"] = [3000]
+    settings = {name: random.choice(choices[name]) for name in random.sample(sorted(choices), 2)}
+    by_hand = session.fork()
+    by_hand.configure(**settings)
+    for _ in range(5):
+        node = random.choice(session.nodes)
+        episodes: list[list[tuple[Any, ...]]] = [
+            *[[("kill", "httpd")]] * 3,
+            [("cleanup", "httpd")],
+            [("wait", 4000)],
+            [("standby", node), ("online", node)],
+            [("power", node, False), ("power", node, True)],
+            [("partition", [node]), ("heal",)],
+        ]
+        for verb, *arguments in random.choice(episodes):
+            with suppress(ValueError):
+                getattr(session, verb)(*arguments)
+                getattr(by_hand, verb)(*arguments)
+    assert_unchanged_values_reproduce(session)
+    assert read_state(session.what_if(**settings).alternative) == read_state(by_hand), settings
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "command", ["kill -9 {pids}", "killall -9 httpd; sleep 15", "ssh node1 pkill -9 httpd", "apachectl stop"]
+)
+def test_typed_kill_follows_resource(command: str) -> None:
+    session = Session("tutorial")
+    for _ in range(2):
+        session.run("node1", command.format(pids=session.run("node1", "pidof httpd").stdout.strip()))
+        session.settle()
+    if session.fail_count("httpd", "node1") == 2:
+        assert session.what_if(migration_threshold=1).alternative.fail_count("httpd", "node2") == 1
+
+
+@pytest.mark.slow
+def test_cut_between_two_nodes_is_partition_of_three() -> None:
+    session = Session("tutorial")
+    session.partition(["node1"])
+    assert "No difference. Each of the two nodes keeps quorum" in str(session.what_if(no_quorum_policy="stop"))
+    assert "node1 lost quorum, but no-quorum-policy=ignore" in str(session.what_if(node_count=3))
+    assert session.what_if(node_count=3, no_quorum_policy="stop").alternative.running()["httpd"] == ["node2"]
+    fenced = session.what_if(fencing=True)
+    assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
+    fenced.alternative.heal()
+    larger = fenced.alternative.what_if(node_count=3, no_quorum_policy="stop").alternative
+    larger.power("node1", on=True)
+    larger.power("node3", on=False)
+    assert larger.timeline().fencings[-1].node == "node3"
+
+
+@pytest.mark.slow
+def test_action_on_removed_node_is_marked() -> None:
+    cluster = Cluster(["a", "b", "c"])
+    cluster.add_resource("web")
+    cluster.partition(["a"])
+    cluster.power("c", on=False)
+    comparison = cluster.what_if(node_count=2)
+    assert comparison.alternative.running() == {"web": ["a", "b"]}
+    assert comparison.notes == ("“power off c” was not possible: There is no c.",)
+
+
+@pytest.mark.slow
+def test_failback_needs_preference() -> None:
+    session = Session("tutorial")
+    session.power("node1", on=False)
+    session.power("node1", on=True)
+    assert "No difference. node2 and node1 tie at a score of 0" in str(session.what_if(stickiness=0))
+    assert "INFINITY on node2 and only 100 on node1" in str(session.what_if(preferred_node="node1"))
+    assert session.what_if(stickiness=0, preferred_node="node1").alternative.running()["httpd"] == ["node1"]
+
+
+@pytest.mark.slow
+def test_range_covers_every_phase_of_monitor() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    low, high = measure_outage_range(session, "httpd")
+    outages = []
+    for half_seconds in range(21):
+        session.reset()
+        session.wait(half_seconds / 2)
+        session.kill("httpd")
+        outages.append(session.downtime("web")["seconds"].sum())
+    assert (min(outages), max(outages)) == pytest.approx((low, high), abs=0.6)
+    assert "to 30." in session.what_if(monitor_interval=30).outcomes[1]
+
+
+@pytest.mark.slow
+def test_setting_applies_from_creation_until_it_is_overridden() -> None:
+    session = Session("tutorial")
+    session.add_resource("db", migration_threshold=5)
+    session.kill("db")
+    session.configure("db", migration_threshold=INFINITY)
+    session.kill("db")
+    comparison = session.what_if("db", migration_threshold=1)
+    assert comparison.alternative.failcounts()["node"].tolist() == ["node2", "node1"]
+    assert "set migration-threshold INFINITY” overrides" in comparison.notes[0]
+    builder = AlternativeBuilder(session, [SettingChange("migration_threshold", 1, "db")], enforce=True)
+    list(builder.build())
+    assert builder.alternative.running()["db"] == []
+
+
+@pytest.mark.parametrize(
+    ("scenario", "settings", "message"),
+    [
+        ("bare", {"node_count": 3}, "installed by hand"),
+        ("bare", {"fencing": True}, "not running on any node"),
+        ("two-servers", {"stickiness": 1}, "no resource"),
+        ("two-servers", {"node_count": 0}, "1 to 16 nodes"),
+        ("two-servers", {"nodes_count": 3}, "Did you mean 'node_count'"),
+    ],
+)
+def test_impossible_setting_gives_reason(scenario: str, settings: dict[str, Any], message: str) -> None:
+    with pytest.raises(ValueError, match=message):
+        Session(scenario).what_if(**settings)
