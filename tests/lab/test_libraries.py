@@ -31,7 +31,7 @@ def test_status_names_only_missing_library(monkeypatch: pytest.MonkeyPatch, lang
 def test_methods_that_return_library_objects_wait_for_download(cls: type) -> None:
     names = [
         name
-        for name, member in inspect.getmembers(cls)
+        for name, member in inspect.getmembers_static(cls)
         if inspect.isfunction(function := getattr(member, "fget", member))
         and not name.startswith("_")
         and re.search(r"\b(pd|nx)\.|Axes|Figure|Plot", str(function.__annotations__.get("return")))
