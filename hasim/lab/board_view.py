@@ -66,6 +66,7 @@ class BoardView:
         controller.observe(self._on_progress, "progress")
         controller.observe(self._on_tick, "ticks")
         controller.observe(self._on_branches_replaced, "branches")
+        controller.observe(lambda _: self.panels.reset(), "nodes")
         controller.observe(self._on_mode_change, ["large", "investigating", "panel"])
         controller.observe(self._on_investigating, "investigating")
         self._listener.observe(lambda _: self.refresh_if_stale(), "visible")

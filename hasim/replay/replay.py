@@ -94,6 +94,11 @@ class Replay:
     tools = ""
     """The tool whose commands remedies show, "crm" or "pcs"; by default, both. A lesson sets it to its edition."""
 
+    _before_adoption: tuple[Replay, tuple[Step, ...]] | None = None
+    """The session that `adopt` last replaced, and the history that replaced it."""
+    _undone_adoption: tuple[Replay, World] | None = None
+    """The adopted session that `undo` last reverted, and the world to which that returned."""
+
     def __init__(self, header: Mapping[str, Any]) -> None:
         self.header = mask_header(header)
         self.name = ""
@@ -553,6 +558,7 @@ class Replay:
             yield draft
         self._steps = draft._steps
         self._undone.clear()
+        self._undone_adoption = None
         self._notify_listeners()
 
     def _run_input(self, session_input: SessionInput) -> Step:
@@ -566,6 +572,7 @@ class Replay:
     def _append(self, step: Step) -> Step:
         self._steps.append(step)
         self._undone.clear()
+        self._undone_adoption = None
         self._notify_listeners()
         return step
 
@@ -632,12 +639,12 @@ class Replay:
     @property
     def can_undo(self) -> bool:
         """Whether `undo` would revert anything."""
-        return bool(self._steps)
+        return bool(self._steps) or self._find_undo_target() is not None
 
     @property
     def can_redo(self) -> bool:
         """Whether `redo` would restore anything."""
-        return bool(self._undone)
+        return bool(self._undone) or self._find_redo_target() is not None
 
     def undo(self) -> bool:
         """Revert the last action (such as `kill`), click, `undo_group` block, or single input.
@@ -656,6 +663,11 @@ class Replay:
         >>> session.undo(), session.view().failcounts
         (True, {})
         """
+        if (earlier := self._find_undo_target()) is not None:
+            adopted = self._take_over(earlier)
+            self._undone_adoption = adopted, self.world
+            self._notify_listeners()
+            return True
         before = len(self._steps)
         self.seek(find_last_group(self._steps))
         return len(self._steps) < before
@@ -675,6 +687,10 @@ class Replay:
         >>> session.undo(), session.redo(), session.time
         (True, True, 5.0)
         """
+        if (adopted := self._find_redo_target()) is not None:
+            self._take_over(adopted)
+            self._notify_listeners()
+            return True
         before = len(self._steps)
         self.seek(before + 1 + count_joined(self.redo_stack[1:]))
         return len(self._steps) > before
@@ -741,7 +757,56 @@ class Replay:
         if not has_same_start(self.header, checkpoint.header):
             raise ValueError("checkpoint has another initial state; create it with fork()")
         self._steps, self._undone = list(checkpoint.history), []
+        self._before_adoption = self._undone_adoption = None
         self._notify_listeners()
+
+    def adopt(self, other: Replay) -> None:
+        """Continue with the cluster and the history of another session, such as the alternative of `what_if`.
+
+        One `undo` returns to the present cluster. A saved file contains only the adopted history.
+
+        Parameters
+        ----------
+        other : Session
+            The session to copy. It may have other nodes.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.adopt(session.what_if(migration_threshold=1).alternative)
+        >>> session.running()["httpd"], session.undo(), session.running()["httpd"]
+        (['node2'], True, ['node1'])
+        """
+        self._before_adoption = self._take_over(other.fork()), other.history
+        self._notify_listeners()
+
+    def _take_over(self, other: Replay) -> Replay:
+        """Take the state of another session, keeping the name and the listeners, and return the previous state."""
+        previous = self.__copy__()
+        previous._before_adoption, previous._undone_adoption = self._before_adoption, self._undone_adoption
+        if not has_same_start(self.header, other.header):  # Otherwise, this header has the newer metadata.
+            self.header = dict(other.header)
+        self._scenario_world, self._initial_world = other._scenario_world, other._initial_world
+        self._setup_steps, self._timeline = other._setup_steps, other._timeline
+        self._steps, self._undone = list(other._steps), list(other._undone)
+        self._before_adoption, self._undone_adoption = other._before_adoption, other._undone_adoption
+        return previous
+
+    def _find_undo_target(self) -> Replay | None:
+        """Return the session before the last adoption, unless a later action must be undone first."""
+        if self._before_adoption is None:
+            return None
+        earlier, adopted = self._before_adoption
+        # A running clock replaces its last wait with a longer one.
+        kept, current = ([id(step) for step in steps if not step.input.is_tick] for steps in (adopted, self._steps))
+        return earlier if kept == current else None
+
+    def _find_redo_target(self) -> Replay | None:
+        if self._undone_adoption is None:
+            return None
+        adopted, world = self._undone_adoption
+        return adopted if world is self.world else None
 
     def fork(self, name: str = "") -> Self:
         """Return an independent session with the same history.

@@ -10,6 +10,7 @@ import pytest
 
 from hasim import INFINITY, Cluster, Session
 from hasim.course import checkpoints
+from hasim.lab import Board
 from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings, read_first_values
 from hasim.replay.settings import get_settings
 from hasim.views.comparison import measure_outage_range
@@ -132,8 +133,7 @@ def test_typed_kill_follows_resource(command: str) -> None:
     for _ in range(2):
         session.run("node1", command.format(pids=session.run("node1", "pidof httpd").stdout.strip()))
         session.settle()
-    if session.fail_count("httpd", "node1") == 2:
-        assert session.what_if(migration_threshold=1).alternative.fail_count("httpd", "node2") == 1
+    assert session.what_if(migration_threshold=1).alternative.fail_count("httpd", "node2") == 1
 
 
 @pytest.mark.slow
@@ -216,3 +216,23 @@ def test_setting_applies_from_creation_until_it_is_overridden() -> None:
 def test_impossible_setting_gives_reason(scenario: str, settings: dict[str, Any], message: str) -> None:
     with pytest.raises(ValueError, match=message):
         Session(scenario).what_if(**settings)
+
+
+@pytest.mark.slow
+def test_adoption_is_saved_and_can_be_undone(tmp_path: Path) -> None:
+    session = kill_three_times()
+    board, states = Board(session, autosave=str(tmp_path)), [session.dumps()]
+    for settings in ({"node_count": 4}, {"migration_threshold": 1}):
+        board.controller.adopt(session.what_if(**settings).alternative)
+        assert not board.controller.outcome.error
+        states.append(session.dumps())
+    assert Session.load(board.controller.autosave.journal.path).running()["httpd"] == ["node4"]
+    board.kill("httpd")
+    states.append(session.dumps())
+    for state in reversed(states[:-1]):
+        board.undo()
+        assert session.dumps() == state
+    for state in states[1:]:
+        board.redo()
+        assert session.dumps() == state
+    assert not session.can_redo

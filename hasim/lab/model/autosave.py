@@ -258,7 +258,8 @@ def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosav
     """Convert the branches to the form in which they are saved."""
     logs = {name: _build_branch_log(name, session) for name, session in branches.sessions.items()}
     shown = logs.pop(branches.name)
-    others = (log for name, log in logs.items() if not _is_replay(branches.sessions[name], branches))
+    same_nodes = [name for name in logs if branches.sessions[name].nodes == branches.current.nodes]
+    others = (logs[name] for name in same_nodes if not _is_replay(branches.sessions[name], branches))
     return autosave_journal.SavedState(header, shown, tuple(others))
 
 

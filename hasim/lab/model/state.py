@@ -4,7 +4,7 @@ import gc
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 
-from traitlets import Bool, HasTraits, Instance, Int, Unicode
+from traitlets import Bool, HasTraits, Instance, Int, Tuple, Unicode
 
 from hasim.cib import Unsupported
 from hasim.i18n import translate
@@ -33,6 +33,8 @@ class ObservableBoardState(HasTraits):
     session = Instance(Session)
     """The session of the current branch."""
     branches = Instance(BranchSet)
+    nodes = Tuple()
+    """The nodes of the session at the last refresh. Adopting an alternative can change them."""
     revision = Int()
     """Incremented when the widgets must be updated from the session."""
     progress = Int()
@@ -61,7 +63,7 @@ class ObservableBoardState(HasTraits):
     """The resource or node that is explained instead of the selected resource, or ""."""
 
     def __init__(self, session: Session, lang: str) -> None:
-        super().__init__(session=session, branches=BranchSet(session, lang))
+        super().__init__(session=session, branches=BranchSet(session, lang), nodes=session.nodes)
         self.lang = lang
         self.outcome = StepOutcome()
         self._shown_world = self._last_revealed_world = session.world
@@ -115,6 +117,7 @@ class ObservableBoardState(HasTraits):
         self._shown_world = self.session.world
         if self.followed and self.followed.time > self.session.time:  # The time has gone back.
             self.followed = self.followed._replace(time=self.session.time)
+        self.nodes = self.session.nodes
         self.revision += 1
 
     def select(self, resource: str) -> None:
