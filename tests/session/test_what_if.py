@@ -126,7 +126,8 @@ def test_random_session_is_reproduced_and_matches_configuration_by_hand(seed: in
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "command", ["kill -9 {pids}", "killall -9 httpd; sleep 15", "ssh node1 pkill -9 httpd", "apachectl stop"]
+    "command",
+    ["kill -9 {pids}", "killall -9 httpd; sleep 15", "ssh node1 pkill -9 httpd", "crm_resource --force-stop -r httpd"],
 )
 def test_typed_kill_follows_resource(command: str) -> None:
     session = Session("tutorial")
