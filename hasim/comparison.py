@@ -13,6 +13,7 @@ from hasim.views import comparison
 
 if TYPE_CHECKING:
     import pandas as pd
+    from matplotlib.figure import Figure
 
 
 class Comparison(Generic[ReplayT]):
@@ -75,6 +76,38 @@ class Comparison(Generic[ReplayT]):
 
     def __str__(self) -> str:
         return "\n".join([*self.titles, self.explanation, *self.notes])
+
+    def plot(self, *, figsize: tuple[float, float] | None = None) -> Figure:
+        """Plot the two fail count timelines one above the other, followed by the `explanation` and the `notes`.
+
+        The last ten actions are shown. Corresponding actions are aligned, so the time axis is not to scale. An action
+        that was not possible has a dashed line and a cross.
+
+        Parameters
+        ----------
+        figsize : tuple of float, optional
+            The width and height in inches. By default, the height fits the clusters. A smaller figure omits the nodes
+            on which least happened, and grows if that is not enough.
+
+        Returns
+        -------
+        matplotlib.figure.Figure
+            A figure with one Axes.
+
+        Raises
+        ------
+        ValueError
+            If `figsize` is negative or not finite.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> figure = session.what_if(migration_threshold=1).plot()
+        """
+        from hasim.plotting.comparison import plot_comparison
+
+        return plot_comparison(self, figsize)
 
     def summary(self) -> pd.DataFrame:
         """Return the outcome of each session.

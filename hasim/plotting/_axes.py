@@ -216,11 +216,23 @@ def shorten_names(names: Iterable[str], width: float, size: float, *, bold: bool
         if count > 1:  # Start these labels where the names differ.
             alike = [name for name in short if short[name] == label]
             shared = len(_find_shared_prefix(alike))
-            short |= {name: _truncate(f"…{name[shared:]}", width, size, bold) for name in alike}
+            short |= {name: truncate_text(f"…{name[shared:]}", width, size, bold=bold) for name in alike}
     return short
 
 
-def _truncate(text: str, width: float, size: float, bold: bool) -> str:
+def wrap_text(text: str, width: float, size: float, *, bold: bool = False) -> list[str]:
+    """Break text into lines of `width` points, at spaces or between Japanese characters."""
+    lines = [""]
+    for word in re.findall(r"[（「]?(?:[!-~]+|[ァ-ー]+|\S)[、。）」:]* ?", " ".join(text.split())):
+        for part in [word] if measure_text(word, size, bold=bold) <= width else word:
+            if lines[-1] and measure_text(lines[-1] + part.rstrip(), size, bold=bold) > width:
+                lines.append("")
+            lines[-1] += part
+    return [line.strip() for line in lines if line.strip()]
+
+
+def truncate_text(text: str, width: float, size: float, *, bold: bool = False) -> str:
+    """Shorten text to `width` points by eliding its end, but keep at least two characters."""
     forms = (text, *(f"{text[:length]}…" for length in range(len(text) - 2, 1, -1)))
     return next((form for form in forms if measure_text(form, size, bold=bold) <= width), text[:2])
 

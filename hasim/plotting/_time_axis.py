@@ -33,6 +33,7 @@ from hasim.plotting._axes import (
     select_fonts,
     shorten_names,
     shorten_text,
+    truncate_text,
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks
 from hasim.plotting._time_scale import Span, TimeScale
@@ -54,6 +55,7 @@ MIN_BAR_EM: Final = 0.25
 MAX_PRESENT_EM: Final = 12
 """The largest width of the margin that shows the current state on a linear axis."""
 NAME_GAP_EM: Final = 0.5
+SKIPPED_SIGN: Final = "✕"
 _ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 7.5, 14, 1.1
 _MAX_NAME_EM: Final = 6.5
 _MIN_SECONDS: Final = 20
@@ -80,6 +82,7 @@ class _ActionLabel(NamedTuple):
     time: float
     verb: str
     targets: tuple[str, ...]
+    is_skipped: bool
 
 
 def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timeline, str]:
@@ -111,6 +114,9 @@ class TimeChart:
 
     `indent` is the space left of the Axes that names and the key may use, or None if the figure will make room.
     """
+
+    labels_every_action = False
+    """Whether each action has its own label, which is abbreviated if necessary."""
 
     def __init__(self, ax: Axes, timeline: Timeline, lang: str, indent: float | None = None) -> None:
         self.ax, self.timeline, self.lang, self.indent = ax, timeline, lang, indent
@@ -271,11 +277,16 @@ class TimeChart:
         """
         runs: list[list[ActionMarker]] = []
         for previous, action in pairwise([ActionMarker(-inf, ""), *actions]):
-            if previous.name != action.name or (previous.targets != action.targets and action is actions[-1]):
+            is_same = (previous.name, previous.is_skipped) == (action.name, action.is_skipped)
+            if (
+                self.labels_every_action
+                or not is_same
+                or (previous.targets != action.targets and action is actions[-1])
+            ):
                 is_shared = False
             elif scale and scale.is_linear:
                 distance = scale.locate(action.time) - scale.locate(previous.time)
-                is_shared = distance < measure_label(format_action(action, self.lang)) + 2 * PADDING_EM
+                is_shared = distance < measure_label(self.label_verb(action)) + 2 * PADDING_EM
             else:
                 is_shared = not any(previous.time <= time < action.time for time in changes)
             if is_shared or previous.time == action.time:
@@ -284,14 +295,21 @@ class TimeChart:
                 runs.append([action])
         return [self._label_actions(run) for run in runs]
 
+    def label_verb(self, action: ActionMarker) -> str:
+        """Return the verb of an action, after a sign if it was not possible."""
+        verb = format_action(action, self.lang)
+        return f"{SKIPPED_SIGN} {verb}" if action.is_skipped else verb
+
     def _label_actions(self, run: Sequence[ActionMarker]) -> _ActionLabel:
-        verbs = [format_action(action, self.lang) for action in run]
+        verbs = [self.label_verb(action) for action in run]
         counts = [(verb, len(list(same))) for verb, same in groupby(verbs)][-2:]
         text = translate("list.separator", self.lang).join(verb if n == 1 else f"{verb} ×{n}" for verb, n in counts)
+        if run[-1].is_skipped:
+            return _ActionLabel(run[-1].time, text, (translate("plot.skipped", self.lang),), is_skipped=True)
         shared = [name for name in run[-1].targets if len(counts) > 1 or all(name in each.targets for each in run)]
         shared = [self.node_names.get(name, name) for name in shared]
         targets = (" ".join(shared[:count]) for count in range(len(shared), 0, -1))
-        return _ActionLabel(run[-1].time, text, tuple(targets))
+        return _ActionLabel(run[-1].time, text, tuple(targets), is_skipped=False)
 
     def list_action_spans(
         self, actions: Sequence[ActionMarker], changes: Sequence[float], *, has_clock: bool
@@ -333,25 +351,30 @@ class TimeChart:
             x, is_last = scale.locate(label.time), label is labels[-1]
             verb = shorten_text(label.verb if visible else f"… {label.verb}", self.width - 1, SMALL_FONT_SCALE)
             left = min(x + PADDING_EM, self.width - measure_label(verb) - 0.01 if is_last else inf)
+            if self.labels_every_action and not is_last:
+                verb = truncate_text(verb, limits[0] - left, SMALL_FONT_SCALE)
             row = next((row for row, limit in enumerate(limits) if left + measure_label(verb) <= limit), None)
             if row is None:
                 continue
             room = limits[row] - left
-            if scale.is_linear:
+            if scale.is_linear or rows == 1:
                 lines = {row: [*(f"{verb} {text}" for text in label.targets), verb]}
             else:
                 lines = dict(enumerate(([verb], list(label.targets), [self._format_clock(label.time)])[:rows]))
             for row, texts in lines.items():
                 if text := next((text for text in texts if measure_label(text) <= room), ""):
-                    color = self.palette.muted if row == 2 and not scale.is_linear else None
+                    color = self.palette.error if label.is_skipped else None
+                    color = self.palette.muted if row == 2 and not scale.is_linear else color
                     scene.add(
                         Label(left, ys[row], text, color, "left", gid="last-action" if is_last else "action-label")
                     )
             if visible and left > x:
                 ends[round(x, 2)] = ys[row] + 0.4
             limits[: row + 1] = [min(x, left) - 0.25] * (row + 1)
+        skipped = {round(scale.locate(action.time), 2) for action in visible if action.is_skipped}
         scene.marks += [
-            Rule((x, top), (x, end), self.palette.border, zorder=1.8, gid="action") for x, end in ends.items()
+            Rule((x, top), (x, end), self.palette.border, is_dashed=x in skipped, zorder=1.8, gid="action")
+            for x, end in ends.items()
         ]
 
     def add_present(self, scene: Scene, scale: TimeScale, heights: tuple[float, float]) -> None:

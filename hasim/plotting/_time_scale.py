@@ -70,19 +70,26 @@ def compress_time(
     """
     times = sorted({time for time in (*changes, *actions) if -inf < time <= end})
     starts = sorted({bisect_left(times, time) for time in actions}, reverse=True)
-    best = _allocate(times[len(times) :], spans, actions, end)
     first = len(times)
     for index in starts:
         widths = _allocate(times[index:], spans, actions, end) if len(times) - index < 20 * width else [inf]
         if sum(widths) > width * (_MAX_SQUEEZE if index == starts[0] else 1):
             break
-        first, best = index, widths
+        first = index
     for index in range(len(times) - 1, -1, -1) if first == len(times) else ():
         widths = _allocate(times[index:], spans, actions, end)
         if sum(widths) > width and first < len(times):
             break
-        first, best = index, widths
-    times, needed = times[first:], sum(best)
+        first = index
+    return fit_time(times[first:], spans, actions, end, width)
+
+
+def fit_time(
+    times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float, width: float
+) -> TimeScale:
+    """Return a scale that shows all the sorted `times`, even if it must be squeezed. See `compress_time`."""
+    best = _allocate(times, spans, actions, end)
+    needed = sum(best)
     weights = _weigh(times, spans, actions, end)
     slack = max(0, width - needed) / sum(weights)
     widths = [each + slack * weight for each, weight in zip(best, weights, strict=True)]

@@ -30,6 +30,7 @@ from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Sce
 from hasim.plotting._time_axis import (
     NAME_GAP_EM,
     PADDING_EM,
+    SKIPPED_SIGN,
     STRIP_HEIGHT_EM,
     ChartUpdater,
     KeyEntry,
@@ -68,7 +69,7 @@ _BRIEF_SECONDS: Final = 1
 """A shorter overlap of two instances gets no room for a label, which would make it look like a split brain."""
 
 
-class _State(NamedTuple):
+class LaneState(NamedTuple):
     """The history up to a moment, and the primitives that have a fail count then."""
 
     series: ResourceSeries
@@ -132,8 +133,8 @@ def plot_failcounts(
     set_time_axis(axes, timeline, lang, _PRESENT_EM)
 
     def draw_chart() -> list[Artist]:
-        chart = _LaneChart(axes, timeline, lang, indent, series, legend=legend)
-        scale, moment = chart.get_linear_scale(), _State(series, tuple(list_failed(timeline)))
+        chart = LaneChart(axes, timeline, lang, indent, series, legend=legend)
+        scale, moment = chart.get_linear_scale(), LaneState(series, tuple(list_failed(timeline)))
         chart.arrange_rows(scale, [moment])
         return chart.draw([chart.list_marks(scale, moment)])
 
@@ -160,11 +161,11 @@ def plot_recent_failcounts(
     resource = choose_resource(timeline, selection)
     views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
     ax.set_axis_off()
-    chart = _LaneChart(ax, timeline, lang, indent, build_resource_series(timeline, resource))
+    chart = LaneChart(ax, timeline, lang, indent, build_resource_series(timeline, resource))
     scales = [chart.compress(timeline.end)]
     alt_text = describe_failcounts(timeline, lang, chart.series.crop(scales[0].start, timeline.end))
     if timeline.is_partial and any(moment.time / 1000 < scales[0].start for moment in moments):
-        chart = _LaneChart(ax, session.timeline(), lang, indent, build_resource_series(session.timeline(), resource))
+        chart = LaneChart(ax, session.timeline(), lang, indent, build_resource_series(session.timeline(), resource))
     times = chart.locate_moments(moments) or [timeline.end]
     while min(times) < scales[-1].start and chart.has_earlier(scales[-1]):
         scales.append(chart.compress(scales[-1].start - MILLISECOND / 2))
@@ -174,7 +175,7 @@ def plot_recent_failcounts(
     for number in sorted(set(numbers)):
         scale = scales[number]
         shown = {
-            index: _State(chart.series.crop(scale.start, time, view), tuple(list_failed(timeline, view)))
+            index: LaneState(chart.series.crop(scale.start, time, view), tuple(list_failed(timeline, view)))
             for index, (time, view) in enumerate(zip(times, views, strict=True))
             if numbers[index] == number
         }
@@ -203,7 +204,7 @@ def _add_title(ax: Axes, resource: str, alt_text: str, lang: str, indent: float,
     return finish_axes(ax, title, alt_text)
 
 
-class _LaneChart(TimeChart):
+class LaneChart(TimeChart):
     """The layout of the timeline. `arrange_rows` sets the heights that the moments of one page share."""
 
     def __init__(
@@ -237,10 +238,11 @@ class _LaneChart(TimeChart):
         )
         self.count_fills = blend(ax, palette.warning, 0.38), blend(ax, palette.error, 0.27)
         self.lane_fill = blend(ax, palette.muted, 0.09)
-        self.nodes = self._select_nodes(int((self.height - 7.5) / _MIN_LANE_EM))
+        capacity, total = int((self.height - 7.5) / _MIN_LANE_EM), len(series.nodes)
+        self.nodes = self.select_nodes(total if total <= max(capacity, 2) else max(capacity - 1, 1))
         self.has_clock = self.width >= _MIN_CLOCK_WIDTH_EM and self.height - 8.2 >= _ROOMY_LANE_EM * len(self.nodes)
 
-    def _select_nodes(self, capacity: int) -> list[str]:
+    def select_nodes(self, capacity: int) -> list[str]:
         """Return the nodes that fit, preferring those on which something happened most recently."""
 
         def rank(node: NodeSeries) -> tuple[bool, float]:
@@ -250,7 +252,7 @@ class _LaneChart(TimeChart):
             )
 
         nodes = self.series.nodes
-        kept = nodes if len(nodes) <= max(capacity, 2) else sorted(nodes, key=rank)[: max(capacity - 1, 1)]
+        kept = sorted(nodes, key=rank)[:capacity]
         return [node.name for node in nodes if node in kept]
 
     # The time scale
@@ -261,17 +263,21 @@ class _LaneChart(TimeChart):
         is_first = len(actions) <= RECENT_ACTIONS and not self.timeline.is_partial
         starts = [-inf] * is_first + actions[-RECENT_ACTIONS:]
         series = self.series.crop(starts[0] if starts else -inf, end)
-        changes = self._list_changes(series)
-        spans = [
+        changes = self.list_changes(series)
+        spans = self.list_spans(series)
+        return compress_time([*changes, *(action.time for action in series.actions)], spans, starts, end, self.width)
+
+    def list_spans(self, series: ResourceSeries) -> list[Span]:
+        """Return the room that the labels need."""
+        return [
             *self.list_client_spans(series.client, is_named=self.is_named),
-            *self.list_action_spans(series.actions, changes, has_clock=self.has_clock),
+            *self.list_action_spans(series.actions, self.list_changes(series), has_clock=self.has_clock),
             *(span for node in series.nodes if node.name in self.nodes for span in self._list_lane_spans(series, node)),
         ]
-        return compress_time([*changes, *(action.time for action in series.actions)], spans, starts, end, self.width)
 
     def locate_moments(self, moments: Sequence[Moment]) -> list[float]:
         """Return the time of each moment in seconds."""
-        changes = self._list_changes(self.series)
+        changes = self.list_changes(self.series)
         return [min(moment.locate(changes, self.series.actions), self.timeline.end) for moment in moments]
 
     def has_earlier(self, scale: TimeScale) -> bool:
@@ -284,7 +290,8 @@ class _LaneChart(TimeChart):
         lanes = (each for node in series.nodes if node.name in self.nodes for each in node[1:])
         return [series.client.status, series.threshold, *lanes]
 
-    def _list_changes(self, series: ResourceSeries) -> list[float]:
+    def list_changes(self, series: ResourceSeries) -> list[float]:
+        """Return the times at which the strip or a visible lane changes."""
         return sorted({time for each in self._list_series(series) for time, _ in each.changes[1:]})
 
     def _list_lane_spans(self, series: ResourceSeries, node: NodeSeries) -> Iterator[Span]:
@@ -320,13 +327,13 @@ class _LaneChart(TimeChart):
 
     # The rows
 
-    def arrange_rows(self, scale: TimeScale, moments: Collection[_State]) -> None:
+    def arrange_rows(self, scale: TimeScale, moments: Collection[LaneState]) -> None:
         """Divide the height among the key, the strip, the lanes and the actions, dropping details if it is small."""
         lanes = max(len(self.nodes), 1)
         full = (True, 2, min(3, len(self.series.actions))) if scale.is_linear else (True, 1, 2 + self.has_clock)
         for layout in (full, (True, 1, 2), (False, 1, 2)):
             self.is_roomy, self.duration_rows, self.action_rows = layout
-            self.key_rows = max(len(self.wrap_key(self._list_key(scale, *moment))) for moment in moments)
+            self.key_rows = max(len(self.wrap_key(self.list_key(scale, *moment))) for moment in moments)
             if self._measure_lanes() / lanes >= _ROOMY_LANE_EM:
                 break
         if self._measure_lanes() / lanes < _MIN_LANE_EM:
@@ -334,7 +341,11 @@ class _LaneChart(TimeChart):
         if self._measure_lanes() / lanes < _MIN_LANE_EM:
             self.key_rows = max(0, self.key_rows + int((self._measure_lanes() - lanes * _MIN_LANE_EM) // LINE_HEIGHT))
         self.lane_height = max(1.2, min(self._measure_lanes() / lanes, inf if scale.is_linear else _MAX_LANE_EM))
-        self.strip_top = self.key_rows * LINE_HEIGHT + 0.2
+        self.place_rows(self.key_rows * LINE_HEIGHT + 0.2)
+
+    def place_rows(self, top: float) -> None:
+        """Stack the durations, the strip and the lanes below `top`."""
+        self.strip_top = top
         self.lanes_top = self.strip_top + self.duration_rows * LINE_HEIGHT + STRIP_HEIGHT_EM + _LANE_GAP_EM
         self.lanes_bottom = self.lanes_top + len(self.nodes) * self.lane_height
 
@@ -347,7 +358,7 @@ class _LaneChart(TimeChart):
         top = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM
         return top / self.height, min(1, (self.lanes_bottom + 0.3 + self.action_rows * LINE_HEIGHT) / self.height)
 
-    def _list_key(self, scale: TimeScale, series: ResourceSeries, failed: Sequence[str]) -> list[KeyEntry]:
+    def list_key(self, scale: TimeScale, series: ResourceSeries, failed: Sequence[str]) -> list[KeyEntry]:
         """Return the notes, and an entry for each color that may appear without a label."""
         entries, lang, may_lack_room = [], self.lang, scale.is_linear or scale.is_squeezed
         nodes = [node for node in series.nodes if node.name in self.nodes]
@@ -366,6 +377,8 @@ class _LaneChart(TimeChart):
             entries += [
                 KeyEntry(self._label_state(key), fill) for key, fill in self.state_fills.items() if key in states
             ]
+        if self.legend and any(action.is_skipped for action in series.actions):
+            entries.append(KeyEntry(f"{SKIPPED_SIGN} {translate('plot.skipped', lang)}", gid="skipped"))
         if scale.is_linear and self.legend:
             entries += self.format_downtime(series.client)
         if not scale.is_linear and len(scale.times) > 2:
@@ -377,16 +390,20 @@ class _LaneChart(TimeChart):
 
     # The marks
 
-    def list_marks(self, scale: TimeScale, moment: _State) -> list[Mark]:
-        """Return the marks of one moment."""
+    def find_highest_count(self, scale: TimeScale) -> int:
+        """Return the highest finite fail count or threshold on a page."""
+        whole = self.series.crop(scale.start, scale.end)  # The heights of the counts must not change during a step.
+        counts = [count for node in whole.nodes for _, count in node.fail_count.changes if count < INFINITY]
+        return max([*counts, *(threshold or 3 for _, threshold in whole.threshold.changes)])
+
+    def list_marks(self, scale: TimeScale, moment: LaneState, highest: int | None = None) -> list[Mark]:
+        """Return the marks of one moment. `highest` is the fail count that fills a lane."""
         scene, series = Scene(self.width, self.height), moment.series
-        self.add_key(scene, self.wrap_key(self._list_key(scale, *moment))[: self.key_rows], 0)
+        self.add_key(scene, self.wrap_key(self.list_key(scale, *moment))[: self.key_rows], 0)
         self.add_client(scene, scale, series.client, self.strip_top, self.duration_rows, is_named=self.is_named)
         tops = {name: self.lanes_top + index * self.lane_height for index, name in enumerate(self.nodes)}
         height = self.lane_height - _LANE_GAP_EM * (1 if self.is_roomy else 0.5)
-        whole = self.series.crop(scale.start, scale.end)  # The heights of the counts must not change during a step.
-        counts = [count for node in whole.nodes for _, count in node.fail_count.changes if count < INFINITY]
-        highest = max([*counts, *(threshold or 3 for _, threshold in whole.threshold.changes)])
+        highest = highest or self.find_highest_count(scale)
         for node in (node for node in series.nodes if node.name in tops):
             top = tops[node.name]
             floor = top + height - (_BAR_HEIGHT_EM if self.is_roomy else _THIN_BAR_HEIGHT_EM)
@@ -400,7 +417,7 @@ class _LaneChart(TimeChart):
             self._add_states(scene, scale, node, lane)
         heights = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM, self.lanes_bottom - _LANE_GAP_EM
         self.add_present(scene, scale, heights)
-        self.add_actions(scene, scale, series.actions, self._list_changes(series), heights, self.action_rows)
+        self.add_actions(scene, scale, series.actions, self.list_changes(series), heights, self.action_rows)
         return scene.marks
 
     def _add_roles(self, scene: Scene, scale: TimeScale, node: NodeSeries, lane: _Lane) -> None:

@@ -20,6 +20,7 @@ from hasim.views.palette import LIGHT, Palette
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
+    from hasim.plotting.comparison import ComparisonLike
     from hasim.plotting.failcounts import Page
     from hasim.replay.replay import Replay
     from hasim.views.timeline_series import Moment, ResourceSelection
@@ -159,10 +160,32 @@ def render_moments(
         _LAST_FIGURE.clear()
         _LAST_FIGURE[key] = figure
         alt_text, axes = get_alt_text(figure), [_locate_time_axis(figure, page) for page in pages]
+    return _prepare_inline(svg), alt_text, axes
+
+
+def render_comparison(comparison: ComparisonLike, size_px: tuple[float, float], palette: Palette) -> str:
+    """Return an inline SVG element of both timelines and their titles, with alternative text.
+
+    It has a size of `size_px` CSS pixels, or is taller if the titles and two lanes each would not fit.
+    """
+    with open_figure(palette=palette) as figure:
+        from matplotlib import rcParams
+
+        from hasim.plotting._axes import get_alt_text
+        from hasim.plotting._svg import render_svg
+        from hasim.plotting.comparison import plot_comparison
+
+        rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans"})
+        plot_comparison(comparison, (size_px[0] / CSS_DPI, size_px[1] / CSS_DPI), figure=figure, with_notes=False)
+        figure.set_frameon(False)
+        svg = _prepare_inline(render_svg(figure))
+    return svg.replace("<svg", f'<svg role="img" aria-label="{escape(get_alt_text(figure))}"', 1)
+
+
+def _prepare_inline(svg: str) -> str:
     # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
     svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", svg, flags=re.DOTALL)
-    svg = re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
-    return svg, alt_text, axes
+    return re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
 
 
 def render_overview(

@@ -398,7 +398,7 @@ def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | 
     """Return the alternative text of the timeline, which shows `series` or else the default resource."""
     series = series or build_resource_series(timeline, choose_resource(timeline))
     resource, clauses = series.resource, []
-    if actions := [" ".join([format_action(action, lang), *action.targets]) for action in series.actions]:
+    if actions := [_describe_action(action, lang) for action in series.actions]:
         clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
     nodes = sorted(series.nodes, key=lambda node: not any(count for _, count in node.fail_count.changes))
     if resource:
@@ -418,6 +418,11 @@ def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | 
     if names := [name for name in list_failed(timeline) if name != resource]:
         clauses.append(translate("plot.other_failures", lang, names=abbreviate_list(names, _MAX_DESCRIBED, lang)))
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
+
+
+def _describe_action(action: ActionMarker, lang: str) -> str:
+    text = " ".join([format_action(action, lang), *action.targets])
+    return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
 
 
 def _describe_counts(resource: str, node: NodeSeries, lang: str) -> str:
@@ -459,6 +464,7 @@ def describe_history(timeline: Timeline, lang: str) -> str:
         for name, series in build_placement_series(timeline).items()
     ]
     clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
+    clauses += _truncate([_describe_action(action, lang) for action in timeline.actions if action.is_skipped], lang)
     clauses += _describe_client(build_client_series(timeline), timeline.start, lang)
     return _join_clauses(translate("plot.history.title", lang), clauses, lang)
 
