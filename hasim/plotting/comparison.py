@@ -18,7 +18,7 @@ from matplotlib.figure import Figure
 
 from hasim.i18n import translate
 from hasim.plotting._axes import create_figure, get_font_size, resolve_figsize, select_fonts, wrap_text
-from hasim.plotting._marks import LINE_HEIGHT, Label, Scene
+from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Rule, Scene
 from hasim.plotting._time_axis import KeyEntry, measure_label
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, fit_time
 from hasim.plotting.failcounts import LaneChart, LaneState, measure_names
@@ -130,7 +130,7 @@ def plot_comparison(
         style = Label(-indent, y, "", palette.accent if side else None, "left", 1, bold=True, gid="title")
         chart.height = height
         chart.place_rows(_add_lines(scene, titles[side], style))
-        scene.marks += chart.list_marks(scale, LaneState(chart.series, ()), highest)
+        scene.marks += _interrupt_thresholds(chart.list_marks(scale, LaneState(chart.series, ()), highest))
         if omitted := len(chart.series.nodes) - len(chart.nodes):
             text = translate("plot.omitted_lanes", lang, number=omitted)
             scene.add(Label(-indent, chart.lanes_bottom + 0.45, text, palette.muted, "left", gid="omitted"))
@@ -152,6 +152,21 @@ def _add_lines(scene: Scene, lines: Sequence[str], style: Label) -> float:
     return style.y + len(lines) * _TEXT_LINE_EM
 
 
+def _interrupt_thresholds(marks: Sequence[Mark]) -> Iterator[Mark]:
+    """Leave gaps for the labels, which the lower of two thresholds would otherwise strike through."""
+    labels = sorted(mark.rect._replace(height=0.9) for mark in marks if isinstance(mark, Label))
+    for mark in marks:
+        if not (isinstance(mark, Rule) and mark.gid.startswith("threshold:")):
+            yield mark
+            continue
+        left, y = mark.start
+        gaps = [rect for rect in labels if rect.is_crossed_by(mark.start, mark.end)]
+        for x, width in [*((rect.x, rect.width) for rect in gaps), (mark.end[0], 0)]:
+            if x - width / 2 > left + 0.3:
+                yield mark._replace(start=(left, y), end=(x - width / 2, y))
+            left = x + width / 2
+
+
 def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
     """Return the scale of each chart, on which corresponding anchors have the same position."""
     periods = [[late - early for early, late in pairwise([*chart.anchors, chart.timeline.end])] for chart in charts]
@@ -161,11 +176,16 @@ def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
     times = sorted({chart.convert_time(time, common) for chart in charts for time in chart.times})
     longest = max((late - early for chart in charts for early, late in chart.list_recoveries()), default=0)
     outage_em_per_second = min(_MAX_OUTAGE_EM, 0.45 * width / len(common)) / max(longest, 10)
+    outages = []
+    for chart in charts:
+        for recovery in chart.list_recoveries():
+            first, last = (chart.convert_time(time, common) for time in recovery)
+            parts = pairwise(time for time in times if first <= time <= last)
+            outages += [Span(early, late, (late - early) * outage_em_per_second) for early, late in parts]
     for is_crowded in (False, True):
-        spans = []
+        spans = list(outages)
         for chart in charts:
             own = list(chart.list_essential_spans() if is_crowded else chart.list_spans(chart.series))
-            own += [Span(early, late, (late - early) * outage_em_per_second) for early, late in chart.list_recoveries()]
             spans += [
                 span._replace(start=chart.convert_time(span.start, common), end=chart.convert_time(span.end, common))
                 for span in own

@@ -1,0 +1,70 @@
+"""The two timelines of a comparison, and the mark of an impossible action."""
+
+from xml.etree import ElementTree
+
+import pytest
+from matplotlib.axes import Axes
+
+from hasim import Session
+from hasim.plotting.comparison import plot_comparison
+from hasim.plotting.rendering import open_figure, render_comparison
+from hasim.views.palette import DARK
+from tests.plotting.inspection import find_defects, read_texts
+
+pytestmark = pytest.mark.slow
+
+
+def kill_httpd(count: int, lang: str = "en") -> Session:
+    session = Session("tutorial", lang=lang)
+    for number in range(1, count + 1):
+        session.kill("httpd")
+        if number % 4 == 0:
+            session.cleanup("httpd")
+    return session
+
+
+def locate_actions(ax: Axes) -> list[float]:
+    return [line.get_path().get_extents().x0 for line in ax.lines if line.get_gid() == "action"]
+
+
+def test_actions_are_aligned_and_longer_outages_are_wider() -> None:
+    comparison = kill_httpd(3).what_if(monitor_interval=60)
+    assert comparison.action_times[-1][1] > comparison.action_times[-1][0] + 60
+    (ax,) = comparison.plot().axes
+    positions = locate_actions(ax)
+    assert positions[:3] == positions[3:] == sorted(set(positions))
+    widths = [patch.get_window_extent().width for patch in ax.patches if patch.get_gid() == "client:down"]
+    assert min(widths[3:]) > 2.5 * max(widths[:3])
+
+
+def test_equal_fail_counts_have_equal_heights() -> None:
+    (ax,) = kill_httpd(1).what_if(migration_threshold=1, node_count=3).plot().axes
+    upper, lower = (patch.get_window_extent().height for patch in ax.patches if patch.get_gid() == "failcount:node1")
+    assert upper == pytest.approx(lower)
+
+
+def test_impossible_action_is_marked_in_every_time_plot() -> None:
+    comparison = kill_httpd(3).what_if(migration_threshold=1)
+    figure, plot = comparison.plot(), comparison.alternative.plot
+    for ax in (figure.axes[0], plot.failcounts(), plot.history()):
+        assert sum(text.get_text().startswith("✕ kill") for text in ax.texts) == 1
+        assert sum(line.is_dashed() for line in ax.lines if line.get_gid() == "action") == 1
+        assert "kill httpd (not possible)" in str(ax.get_label())
+    assert " ".join([comparison.explanation, *comparison.notes]) in " ".join(read_texts(figure))
+    svg = ElementTree.fromstring(render_comparison(comparison, (640, 380), DARK))
+    assert "kill httpd (not possible)" in svg.attrib["aria-label"]
+
+
+@pytest.mark.parametrize(("kills", "nodes", "lang"), [(0, 3, "en"), (3, 5, "ja"), (8, 5, "en"), (10, 2, "ja")])
+def test_small_figures_are_legible(kills: int, nodes: int, lang: str) -> None:
+    comparison = kill_httpd(kills, lang).what_if(migration_threshold=1, node_count=nodes, monitor_interval=30)
+    total = len(comparison.action_times)
+    for size in ((640 / 96, 380 / 96), (700 / 96, 260 / 96)):
+        with open_figure() as figure:
+            (ax,) = plot_comparison(comparison, size, figure=figure, with_notes=False).axes
+            assert find_defects(figure) == []
+        assert tuple(figure.get_size_inches()) == pytest.approx(size)
+        titles = "".join(text.get_text() for text in ax.texts if text.get_gid() == "title")
+        assert titles.replace(" ", "") == "".join(comparison.titles).replace(" ", "")
+        assert locate_actions(ax)[: min(total, 10)] == locate_actions(ax)[min(total, 10) :]
+        assert any(text.get_gid() == "recent" for text in ax.texts) == (total > 10)
