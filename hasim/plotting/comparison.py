@@ -29,6 +29,8 @@ from hasim.views.timeline_series import build_resource_series, describe_failcoun
 MAX_ACTIONS: Final = 10
 _DEFAULT_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM, _MAX_OUTAGE_EM = 50, 0.4, 1.3, 7
 _MIN_LANE_EM, _THIN_LANE_EM, _ROOMY_LANE_EM, _DEFAULT_LANE_EM, _MAX_LANE_EM = 1.4, 1.7, 2.9, 3.4, 4.5
+_WRAP_SHARE: Final = 0.95
+"""Font hinting can make a line a few percent wider than measured."""
 _TIE_SECONDS: Final = 1e-5
 """The offset that separates actions that are simultaneous in only one of the sessions."""
 
@@ -115,9 +117,9 @@ def plot_comparison(
     charts = [_AlignedChart(ax, timeline, comparison, side, indent) for side, timeline in enumerate(timelines)]
     scales, palette = _align_scales(charts), charts[0].palette
 
-    titles = [wrap_text(title, text_width, 1, bold=True) for title in comparison.titles]
+    titles = [wrap_text(title, _WRAP_SHARE * text_width, 1, bold=True) for title in comparison.titles]
     paragraphs = [comparison.explanation, *comparison.notes] if with_notes else []
-    notes = [line for paragraph in paragraphs for line in wrap_text(paragraph, text_width, 1)]
+    notes = [line for paragraph in paragraphs for line in wrap_text(paragraph, _WRAP_SHARE * text_width, 1)]
     text_height = _TEXT_LINE_EM * sum(map(len, [*titles, notes])) + 2 * _MARGIN_EM * bool(notes)
     entries = _list_key(charts, scales, len(comparison.action_times))
     key, gap, height = _arrange_rows(charts, entries, size[1] / em - text_height if size else None)
