@@ -13,7 +13,13 @@ from typing import TYPE_CHECKING, Any, Self, overload
 
 from hasim.cib import INFINITY
 from hasim.cluster import World
-from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, index_resources
+from hasim.cluster.faults.kill_commands import (
+    RunningPrimitive,
+    build_kill_command,
+    can_kill,
+    index_resources,
+    measure_time_to_mid_interval,
+)
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.event_text import describe_record
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
@@ -45,7 +51,7 @@ from hasim.replay.config_summary import (
 )
 from hasim.replay.dataframes import build_frame
 from hasim.replay.fault_arguments import build_fault, build_partition_faults
-from hasim.replay.inputs import DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
+from hasim.replay.inputs import DEFAULTS_KEY, INITIAL_KEY, PAUSE_KEY, FaultAction, RunAction, SettleAction
 from hasim.replay.node_states import NodeStateReader
 from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
@@ -594,9 +600,15 @@ class Session(Replay):
         """
         targets = list_kill_targets(self.world, resource, node, self.lang)
         with self._record(settle) as draft:
+            if settle:
+                draft._pause_before_kill(targets[0])
+                targets = list_kill_targets(draft.world, resource, node, self.lang)
             for target in targets:
                 if can_kill(draft.world, target):  # Killing an earlier target may have stopped this one.
                     run_checked(draft, *build_kill_command(draft.world, target))
+
+    def _pause_before_kill(self, target: RunningPrimitive) -> None:
+        """Let a subclass choose the moment of a failure."""
 
     def cleanup(self, resource: str, node: str | None = None, *, settle: bool = True, tools: str = CRM) -> None:
         """Clear the fail counts and failed operations of a resource.
@@ -1753,6 +1765,9 @@ class Cluster(Session):
     The plots and tables of the history start when the cluster has been built, which is at the first call that does
     not change the configuration, such as `kill` or `wait`.
 
+    `kill` strikes halfway between two monitor operations, so that its downtime is the average one. To choose the moment
+    yourself, call `wait` before it or pass ``settle=False``.
+
     Parameters
     ----------
     nodes : list of str
@@ -1795,6 +1810,12 @@ class Cluster(Session):
         super().__init__("two-servers", nodes=names, configure="property stonith-enabled=false", lang=lang)
         if settings:
             self.configure(**settings)
+
+    def _pause_before_kill(self, target: RunningPrimitive) -> None:
+        # Settling ends just after a monitor, so the downtime would depend on the order in which resources were added.
+        if self._steps and isinstance(self._steps[-1].input.action, SettleAction):
+            if seconds := measure_time_to_mid_interval(self.world, target):
+                self.apply({"wait": seconds, PAUSE_KEY: True})
 
     def __repr__(self) -> str:
         places = [f"{id} on {' and '.join(on)}" if on else f"{id} stopped" for id, on in self.running().items()]

@@ -13,7 +13,14 @@ from hasim.replay.admin_node import require_admin_node
 from hasim.replay.board_actions import choose_installed_tools
 from hasim.replay.config_summary import summarize_constraints
 from hasim.replay.replay import Replay
-from hasim.replay.settings import Setting, add_fence_device, get_settings, has_fence_device, write_setting
+from hasim.replay.settings import (
+    Setting,
+    add_fence_device,
+    get_settings,
+    has_fence_device,
+    read_property,
+    write_setting,
+)
 from hasim.tools.equivalents import CommandLanguage, generate_commands
 from hasim.tools.equivalents.verbs import CRM, LOW
 
@@ -49,6 +56,8 @@ class ConfigEditor:
         session = self._session
         node = require_admin_node(session.world, session.lang)
         tools = choose_installed_tools(session.world, node, session.tools or CRM)
+        if tools == CRM and read_property(cib, "fencing") and not has_fence_device(cib):
+            tools = LOW  # crmsh refuses to commit such a configuration, even if the change is unrelated.
         language = CommandLanguage.LOW_LEVEL if tools == LOW else CommandLanguage(tools)
         for command in generate_commands(self.cib, cib, language, session.world.dialect):
             run_checked(session, node, command.line, **self.metadata)

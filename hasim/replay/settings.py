@@ -116,14 +116,19 @@ def read_setting(world: World, name: str, resource: str | None = None) -> dict[s
     if cib is None:
         return {}
     if setting.scope == "property":
-        pairs = find_pairs(cib.crm_config, "cluster_property_set", setting.option)
-        if name == "fencing":
-            return {"": not pairs or is_true(pairs[0].value)}
-        return {"": pairs[0].value if pairs else "stop"}
+        return {"": read_property(cib, name)}
     resources = read_resources(world)
     targets = [resources[element.id] for element in _select(cib, setting, resource) if element.id in resources]
     leaves = [leaf for target in targets for leaf in target.leaves() if not leaf.removed]
     return {leaf.configured_id: read_resource_setting(cib, leaf, name) for leaf in leaves}
+
+
+def read_property(cib: Cib, name: str) -> Any:
+    """Return the value of a setting that is a cluster property."""
+    pairs = find_pairs(cib.crm_config, "cluster_property_set", get_settings()[name].option)
+    if name == "fencing":
+        return not pairs or is_true(pairs[0].value)
+    return pairs[0].value if pairs else "stop"
 
 
 def read_resource_setting(cib: Cib, resource: Resource, name: str) -> Any:

@@ -227,7 +227,8 @@ def choose_resource(timeline: Timeline, selection: ResourceSelection | None = No
         ):
             if candidates := names & order.keys():
                 return choose(candidates)
-    return choose([name for name in selected if name in order]) or next(iter(order), "")
+    initially_failed = with_clients.intersection(failed, order)
+    return choose([name for name in selected if name in order] or initially_failed) or next(iter(order), "")
 
 
 def _list_by_importance(timeline: Timeline) -> list[str]:

@@ -223,3 +223,16 @@ def test_numpy_arguments_can_be_saved() -> None:
 @pytest.mark.parametrize("kind", ["placement", "failcounts", "history", "constraints", "transition"])
 def test_plot_kind_selects_plot(cluster: Cluster, kind: str) -> None:
     assert cluster.plot(kind=kind).get_title() == getattr(cluster.plot, kind)().get_title() != ""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("names", [["web"], ["vip", "web", "db"]])
+@pytest.mark.parametrize("interval", [4, 10, 30])
+def test_kill_costs_half_of_monitor_interval(names: list[str], interval: int) -> None:
+    cluster = Cluster(["a", "b"], monitor_interval=interval)
+    for name in names:
+        cluster.add_resource(name)
+    for _ in range(3):
+        cluster.kill("web")
+    assert cluster.downtime("web")["seconds"].tolist() == pytest.approx([interval / 2] * 3, abs=0.3)
+    assert "web" in Session.from_config(cluster).plot.failcounts().get_title()

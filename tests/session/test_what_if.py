@@ -83,6 +83,8 @@ def test_lesson_is_reproduced_and_matches_configuration_by_hand(path: Path) -> N
             if "kill -9" in data.get("run", "") and "httpd" in data["run"] and by_hand.running()["httpd"]:
                 if data["at"] not in by_hand.running()["httpd"] or data["run"].startswith("ssh"):
                     data |= {"at": by_hand.running()["httpd"][0], "run": data["run"].removeprefix("ssh node2 ")}
+            if data.get("run", "").startswith("ip address del"):
+                data["at"] = by_hand.running()["vip"][0]
             by_hand.apply(data)
         assert read_state(session.what_if(migration_threshold=1).alternative) == read_state(by_hand)
 

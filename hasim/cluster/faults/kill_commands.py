@@ -76,6 +76,16 @@ def can_kill(world: World, target: RunningPrimitive) -> bool:
     return is_running(world.machines[node], agent, read_parameters(target.element))
 
 
+def measure_time_to_mid_interval(world: World, target: RunningPrimitive) -> float:
+    """Return the seconds until a target is halfway between two runs of its monitor, or 0 if it has none."""
+    executor = world.stacks[target.node].executor if target.node in world.stacks else None
+    for key, monitor in executor.recurring.items() if executor else ():
+        if key.startswith(f"{target.primitive.name}_monitor_"):
+            interval_ms = int(key.rpartition("_")[2])
+            return (monitor.last_run_at + interval_ms // 2 - world.time) % interval_ms / 1000
+    return 0
+
+
 def build_kill_command(world: World, target: RunningPrimitive) -> tuple[str, str]:
     """Return the machine and the command line that take a target down without notifying Pacemaker."""
     name = target.primitive.id

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from hasim.cluster import Simulation
 from hasim.cluster.settle import is_busy
 from hasim.cluster.status.event_text import describe_record
+from hasim.core.configuration import MONITOR_SECONDS
 from hasim.course.notebooks import detect_command_language
 from hasim.course.predictions import PredictionLog
 from hasim.i18n import format_list, translate
@@ -23,7 +24,7 @@ from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_a
 from hasim.replay.board_actions import FREEZE_SBD_COMMAND
 from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
 from hasim.replay.partitions import find_partition_changes
-from hasim.session import CommandResult, Session, SessionError, Step
+from hasim.session import Cluster, CommandResult, Session, SessionError, Step
 from hasim.views.labels import format_sides
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ class BoardController(ObservableBoardState):
         super().__init__(session, lang)
         self.tools = detect_command_language()
         """The command syntax that clicks use: crm or pcs."""
-        self.pause_seconds = 0.0
+        self.pause_seconds = MONITOR_SECONDS / 2 if isinstance(session, Cluster) else 0.0
         """The simulated time that `pause` lets pass."""
         self.can_search = True
         """Whether the outage search is available. It would solve some exercises."""
