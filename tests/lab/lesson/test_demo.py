@@ -62,8 +62,9 @@ def test_demos_are_short_and_have_translated_notes(name: str) -> None:
 @pytest.mark.parametrize("name", ALL)
 def test_every_question_hides_its_result_and_has_checked_answer(name: str) -> None:
     for scene in TABLES[name]["scenes"]:
-        note, is_question = scene["note"], "?" in scene["note"]["en"]
-        assert is_question == note["ja"].endswith("か。") == scene.get("hide", False) == ("answer" in scene), note
+        note, is_question = scene["note"], "?" in scene["note"]["en"].replace("What if?", "")
+        assert is_question == note["ja"].endswith("か。") == scene.get("hide", False), note
+        assert ("answer" in scene) == (is_question or "What if?" in note["en"]), note
         if is_question:
             assert scene.keys() & {"running", "expect"} or re.search("'(prints|fails)'", str(scene["inputs"])), note
             english, japanese = (set(re.findall(r"node\d", scene["answer"][lang])) for lang in ("en", "ja"))
@@ -167,7 +168,7 @@ def test_demo_notebook_starts_first_demo_and_offers_all(monkeypatch: pytest.Monk
     monkeypatch.setattr("hasim.lab.lesson.demo.display", shown.append)
     board = demo(lang="en")
     choice, button, link = shown[0].children
-    assert choice.label.endswith("(14 min)")
+    assert choice.label.endswith("(13 min)")
     assert demo_notes(lang="en").data in b64decode(link.value.partition("base64,")[2].partition('"')[0]).decode()
     assert (choice.value, board.controller.lecture.position) == ("01-failover", 1)
     assert list(dict(choice.options).values()) == ALL

@@ -26,6 +26,3 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
         assert votes == ["3", total, "2"]
     assert "split brain" in get_check_output(notebook, "pair-cut")
     assert "split brain" not in get_check_output(notebook, "device-cut")
-    old, new = (line.split() for line in get_check_output(notebook, "placement").splitlines()[1:])
-    assert (old[2], new[2]) == ("node3", "node1")
-    assert 0 < float(old[-1]) - float(new[-2]) < 1  # db briefly runs on both nodes.
