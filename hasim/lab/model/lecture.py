@@ -85,7 +85,7 @@ def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
 
 def _parse_inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> tuple[Mapping[str, Any], ...]:
     data = {key: value for key, value in row.items() if key not in SCENE_KEYS}
-    if not data and "note" in row:
+    if "note" in row and data.keys() <= {"running"}:  # The expected placement is not an input.
         return ()
     try:
         parse_input(data, nodes)
