@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
 from hasim.cluster.status.cluster_status import find_running
+from hasim.core.resource import Resource
 from hasim.core.scheduler import schedule
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
@@ -106,7 +107,10 @@ def describe_outcome(session: Replay, resource: str, lang: str, *, with_range: b
         return translate("what_if.outcome.empty", lang)
     outcome = measure_outcome(session, resource)
     parts = [_describe_placement(session, resource, outcome.nodes, lang)]
-    if not _is_duplicate(session, resource, outcome.nodes):
+    subject = _schedule_resource(session, resource) if outcome.fail_count else None
+    if subject and subject.failed and subject.blocked and len(outcome.nodes) == 1:
+        parts = [translate("what_if.outcome.blocked", lang, resource=resource, nodes=outcome.nodes[0])]
+    elif not _is_duplicate(session, resource, outcome.nodes):
         key = {0: "none", 1: "one"}.get(outcome.outages, "several")
         parts.append(translate(f"what_if.outages.{key}", lang, number=outcome.outages))
     if outcome.fenced:
@@ -116,6 +120,14 @@ def describe_outcome(session: Replay, resource: str, lang: str, *, with_range: b
             translate("what_if.outcome.range", lang, low=format_seconds(limits[0]), high=format_seconds(limits[1]))
         )
     return translate("list.separator", lang).join(parts)
+
+
+def _schedule_resource(session: Replay, resource: str) -> Resource | None:
+    """Return the scheduler's current view of a resource."""
+    cib = session.cib()
+    if cib is None:
+        return None
+    return schedule(cib, int(session.timestamp()), zone=get_timezone(session.world.timezone)).cluster.resource(resource)
 
 
 def _is_duplicate(session: Replay, resource: str, nodes: tuple[str, ...]) -> bool:
@@ -246,13 +258,8 @@ def _explain_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> I
 
 
 def _explain_scores(session: Replay, resource: str, lang: str) -> Iterator[str]:
-    cib = session.cib()
-    if cib is None or len(session.running().get(resource, ())) != 1:
-        return
-    subject = schedule(cib, int(session.timestamp()), zone=get_timezone(session.world.timezone)).cluster.resource(
-        resource
-    )
-    if subject is None or subject.in_clone:
+    subject = _schedule_resource(session, resource)
+    if subject is None or subject.in_clone or len(session.running().get(resource, ())) != 1:
         return
     # The resource that the others must follow has the scores of them all.
     leader, seen = next(subject.top.leaves()), set()

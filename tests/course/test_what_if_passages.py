@@ -92,7 +92,9 @@ def test_lower_threshold_ends_in_outage(tools: str) -> None:
 def test_db_needs_more_stickiness_than_mail(tools: str) -> None:
     session = replay_to_passage("05-scores-and-constraints", tools)
     for value in get_alternative_settings()["stickiness"].typical:
-        running = compare(session, stickiness=value).alternative.running()
+        comparison = compare(session, stickiness=value)
+        running = comparison.alternative.running()
+        assert comparison.resource == ("mail" if 1 <= value < 100 else "db")
         assert (running["mail"] == ["node3"]) == (value >= 1)
         assert (running["db"] == ["node1"]) == (value >= 100)
 
@@ -100,7 +102,7 @@ def test_db_needs_more_stickiness_than_mail(tools: str) -> None:
 @EACH_EDITION
 def test_fencing_recovers_blocked_resource(tools: str) -> None:
     comparison = compare(replay_to_passage("06-failure-handling", tools), fencing=True)
-    assert comparison.outcomes[1] == "slow runs on node2, 1 outage, node1 fenced"
+    assert comparison.outcomes == ("slow is blocked on node1", "slow runs on node2, 1 outage, node1 fenced")
     assert not comparison.alternative.world.machines["node1"].on
     assert not comparison.notes
 
