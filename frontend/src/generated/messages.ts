@@ -378,13 +378,13 @@ export interface TerminalMessage {
 
 export interface TerminalPaneState {
   earlier_lines: number;
+  focus_request: string;
   labels: TerminalLabels | null;
   nodes: string[];
   pane_id: string;
   reply: TerminalReply | null;
   state: TerminalState | null;
   text: string;
-  wants_focus: boolean;
 }
 
 export interface TerminalReply {

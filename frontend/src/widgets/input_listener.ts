@@ -12,6 +12,7 @@ const LINK = "[data-hasim-link]"; // opens the panel that explains it
 const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
+const TERMINAL_KEY = "m";
 const WAITING = "data-hasim-waiting";
 const MENU_CLOSE_DELAY_MS = 60; // the longest that a menu waits for the first frame of the chosen action
 
@@ -102,6 +103,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   let menu: { box: HTMLElement; selection: string; isChosen?: boolean } | null = null;
   let isActive = false; // whether the last input went to this view, as a Board can be displayed several times
   let focused: string | null = null; // the focused selection, "" for the view itself, null if the focus is elsewhere
+  let isTerminalRequested = false; // until the kernel has answered
   let framesToWatch = 0; // animation frames during which a lost focus is restored
 
   const findView = () => root.querySelector<HTMLElement>(".hasim-board");
@@ -118,10 +120,12 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   /** Send a message, and show that the Board is waiting until the kernel, which may be busy, has answered. */
   function send(message: Record<string, unknown>, button?: Element) {
     for (const element of [root, button]) element?.toggleAttribute(WAITING, true);
+    if (message.key === TERMINAL_KEY || button?.matches(".hasim-action-terminal")) isTerminalRequested = true;
     model.send(message);
   }
 
   function stopWaiting() {
+    isTerminalRequested = false;
     for (const element of [root, ...root.querySelectorAll(`[${WAITING}]`)]) element.removeAttribute(WAITING);
   }
 
@@ -147,8 +151,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     (findElement(selection) || findView())?.focus({ preventScroll: true });
   }
 
-  /** Move the focus out of a panel that is about to close. Large mode has no toolbar. */
-  const leavePanel = () => focus(model.get("large") ? "" : OVERFLOW);
+  /** Move the focus out of a panel that is about to close. */
+  const leavePanel = () => focus(OVERFLOW);
 
   function openMenu(message: MenuMessage) {
     closeMenu(false);
@@ -180,6 +184,12 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     Object.assign(box.style, { left: `${left}px`, top: `${top}px` });
   }
 
+  /** Return whether a key is part of a command. A presenter who sees a terminal types without checking the focus. */
+  function isMeantForTerminal(key: string): boolean {
+    if (!model.get("large") || !/^\S$/.test(key)) return false;
+    return isTerminalRequested || (root.matches(".hasim-terminal-open") && !root.querySelector(".hasim-page-message"));
+  }
+
   function onKey(event: KeyboardEvent) {
     if (menu?.box.contains(getTarget(event))) {
       consume(event);
@@ -203,7 +213,12 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
       consume(event);
       return send({ selection: selectable.dataset.hasimSelection });
     }
-    if (target.closest(TEXT_INPUT) || !model.get("known_keys").includes(event.key)) return;
+    if (target.closest(TEXT_INPUT)) return;
+    if (isMeantForTerminal(event.key)) {
+      event.stopImmediatePropagation();
+      return root.querySelector<HTMLElement>(".hasim-terminal-input")?.focus({ preventScroll: true });
+    }
+    if (!model.get("known_keys").includes(event.key)) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // the cluster view skips the animation
     const isStepping = findView()?.dataset.hasimStepping === "true";
     if (event.key === "Escape" && isStepping && target.closest(".hasim-cluster-view, .hasim-plots")) return; // they return to the present

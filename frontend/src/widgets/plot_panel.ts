@@ -32,7 +32,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   const back = createButton("hasim-step-back", "‹", () => seek({ offset: -1 }));
   const next = createButton("hasim-step-next", "›", () => seek({ offset: 1 }));
   const [clock, counter] = [createElement("time", "hasim-clock"), createElement("span", "hasim-step-counter")];
-  const switcher = createButton("hasim-plot-switch", labels.failcounts, () => {
+  const switcher = createButton("hasim-plot-switch", labels.placement, () => {
     switcher.textContent = labels[largeKind];
     largeKind = largeKind === "placement" ? "failcounts" : "placement";
     update();
@@ -44,7 +44,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   plot.ariaBusy = "true";
   el.append(plot, stepper);
 
-  let largeKind: "placement" | "failcounts" = "placement";
+  let largeKind: "placement" | "failcounts" = "failcounts"; // the diagram already shows the placement
   let box = { width: 0, height: 0, zoom: 1 }; // cached, because measuring would force a layout before the first frame
   let pendingKey = "";
   let timer = 0;

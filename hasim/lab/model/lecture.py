@@ -13,7 +13,6 @@ note is a scene without inputs.
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
@@ -24,8 +23,9 @@ from hasim.i18n.notices import translate_notices
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome
+from hasim.replay.autosave_journal import has_same_start
 from hasim.replay.inputs import FaultAction, SettleAction, WaitAction, parse_input, parse_session_file
-from hasim.replay.steps import Step
+from hasim.session import Session
 
 SCENE_KEYS = ("note", "hide")
 START_KEYS = (
@@ -45,7 +45,6 @@ START_KEYS = (
 """The session header keys that must match the Board's session for the script to apply."""
 
 ScriptRows = Iterable[Mapping[str, Any]]
-History = tuple[Step, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,10 +108,13 @@ class Lecture:
         self.scenes: list[LectureScene] = []
         self.bilingual = False
         """Whether notes are shown in all their languages at once."""
-        self._checkpoints: list[History] = [()]
-        """The session's history before the first scene and after each scene shown so far."""
+        self.position = 0
+        """The number of scenes that were shown and not undone. It does not change during a detour."""
+        self._checkpoints: list[Session] = []
+        """A copy of the session before the first scene and after each scene shown so far."""
         self._outcomes: dict[int, StepOutcome] = {}
         """The commands and the output of each scene shown so far, by position."""
+        state.observe(lambda _: self._update_position(), "revision")
 
     def load(self, script: ScriptRows | str | Path) -> None:
         """Load a script from rows or from the path of a session file. Raises OSError or SessionError."""
@@ -120,7 +122,8 @@ class Lecture:
             self.loads(read_text(str(script)))
         else:
             session = self._state.session
-            self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.history]
+            self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.fork()]
+            self.position = 0
 
     def loads(self, text: str) -> None:
         """Load a script from session file text. Raise SessionError if it is invalid or its initial state differs."""
@@ -132,26 +135,32 @@ class Lecture:
                 raise SessionError(translate("lecture.header_mismatch", self._state.lang, part=key))
         self.load([row for _, row in rows])
 
-    @property
-    def position(self) -> int:
-        """The number of scenes that were shown and not undone."""
-        now = self._state.session.history
-        return max(0, sum(1 for _ in takewhile(lambda then: _starts_with(now, then), self._checkpoints)) - 1)
+    def _update_position(self) -> None:
+        """Follow undo and redo along the script."""
+        session = self._state.session
+        if any(_starts_with(checkpoint, session) for checkpoint in self._checkpoints):
+            reached = (index for index, checkpoint in enumerate(self._checkpoints) if _starts_with(session, checkpoint))
+            self.position = max(reached, default=0)
 
     @property
     def is_off_script(self) -> bool:
-        """Whether inputs outside the script were applied after the last scene."""
-        return bool(self.scenes) and len(self._state.session.history) > len(self._checkpoints[self.position])
+        """Whether inputs were added, undone or replaced since the current scene ended."""
+        if not self.scenes:
+            return False
+        session, checkpoint = self._state.session, self._checkpoints[self.position]
+        return not (_starts_with(session, checkpoint) and _starts_with(checkpoint, session))
 
     @property
     def scene_starts(self) -> list[int]:
         """The index in the session's history at which each scene shown so far starts; empty while off the script."""
-        return [] if self.is_off_script else [len(history) for history in self._checkpoints[: self.position]]
+        return [] if self.is_off_script else [len(each.history) for each in self._checkpoints[: self.position]]
 
     @property
     def note(self) -> Mapping[str, str]:
-        """The note of the last scene, by language; empty before the first scene."""
+        """The note of the last scene, by language. Off the script, where it may be false, a notice replaces it."""
         position, lang = self.position, self._state.lang
+        if self.is_off_script:
+            return {each: translate("lecture.off_script", each) for each in (lang, self.second_language) if each}
         if not position:
             return {}
         note = self.scenes[position - 1].note
@@ -197,11 +206,11 @@ class Lecture:
             if not isinstance(step.input.action, SettleAction | FaultAction):
                 state.outcome.lines.append(describe_input(step, before, state.lang))
             state.outcome.printed += translate_notices(step.result.stdout + step.result.stderr, state.lang)
-        self._checkpoints[position + 1 :] = [state.session.history]
+        self._checkpoints[position + 1 :] = [state.session.fork()]
         self._outcomes[position + 1] = state.outcome
 
     def resume(self) -> None:
-        """Undo the inputs that are not in the script."""
+        """Return to the end of the current scene."""
         self._rewind(self.position)
 
     def previous_scene(self) -> None:
@@ -214,15 +223,25 @@ class Lecture:
 
     def _rewind(self, position: int) -> None:
         """Show a scene again as it ended."""
+        if not self.scenes:
+            return
+        session, checkpoint = self._state.session, self._checkpoints[position]
+        self.position = position
 
         def rewind() -> None:
             self._state.hidden = False
-            self._state.session.seek(len(self._checkpoints[position]))
+            if _starts_with(session, checkpoint):
+                session.seek(len(checkpoint.history))
+            else:
+                session.adopt(checkpoint)
             self._state.outcome = self._outcomes.get(position, StepOutcome())
 
         self._state.run_step("", rewind)
 
 
-def _starts_with(history: History, prefix: History) -> bool:
-    """Return whether `history` starts with `prefix`."""
-    return not prefix or (len(history) >= len(prefix) and history[len(prefix) - 1] is prefix[-1])
+def _starts_with(session: Session, earlier: Session) -> bool:
+    """Return whether `session` has the initial state and all steps of `earlier`."""
+    history, prefix = session.history, earlier.history
+    if not prefix:
+        return has_same_start(session.header, earlier.header)
+    return len(history) >= len(prefix) and history[len(prefix) - 1] is prefix[-1]

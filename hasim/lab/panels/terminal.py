@@ -42,8 +42,8 @@ class TerminalPane(FrontendWidget):
     state: TerminalState | None = create_json_trait()
     reply: TerminalReply | None = create_json_trait()
     """The answer to the last request. Unlike a custom message, a trait arrives together with the new screen."""
-    wants_focus = traitlets.Bool().tag(sync=True)
-    """Whether the pane requests the focus. The browser resets this once the pane is visible and focused."""
+    focus_request = traitlets.Unicode().tag(sync=True)
+    """A unique ID for the latest request for the focus, or "". The page grants each once, when the pane is visible."""
 
     def __init__(
         self,
@@ -102,6 +102,7 @@ class TerminalPane(FrontendWidget):
         reply: TerminalReply = {"id": message["id"]}
         self._replies.append(reply)
         with self.hold_sync():
+            self.focus_request = ""  # A reloaded page must not grant it again.
             try:
                 if completion := self._dispatch(message["request"]):
                     reply["completion"] = completion
@@ -177,7 +178,7 @@ class TerminalPanel:
 
     def focus(self) -> None:
         """Move the keyboard focus to the first pane as soon as it is visible."""
-        self.panes[0].wants_focus = True
+        self.panes[0].focus_request = uuid4().hex
 
     def _on_tick(self, _: object) -> None:
         if self._controller.terminal_open and not self._controller.hidden:

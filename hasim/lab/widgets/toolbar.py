@@ -246,6 +246,8 @@ class LectureBar(ObservingView):
         }  # fmt: skip
         for key, button in parts.items():
             button.add_class(f"hasim-lecture-{key}")
+        for button in (self._both, self._text):  # They show only their icons.
+            button.tooltip = button.description
         self._position = widgets.HTML()
         self._position.add_class("hasim-lecture-position")
         navigation = [self._back, self._next, self._reveal, self._resume, self._position]
@@ -276,5 +278,4 @@ class LectureBar(ObservingView):
         set_disabled(self._back, "" if position or off_script else translate("disabled.first_scene", controller.lang))
         set_disabled(self._next, translate("disabled.last_scene", controller.lang) if position == last else "")
         where = translate("lecture.position", controller.lang, position=position, last=last)
-        warning = f"<b>{escape(translate('lecture.off_script', controller.lang))}</b> " if off_script else ""
-        update_traits(self._position, value=warning + escape(where))
+        update_traits(self._position, value=escape(where))

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from hasim.i18n import translate
 from hasim.lab.lesson.demo import list_demos
 from scripts import browser
 
@@ -33,7 +34,7 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     while (texts.nextNode()) {
       const { data, parentElement: parent } = texts.currentNode, { a, b } = parent.getScreenCTM?.() ?? { a: 1, b: 0 };
       const size = parseFloat(getComputedStyle(parent).fontSize) * Math.hypot(a, b);
-      if (data.trim() && parent.getBoundingClientRect().width > 1 && size < smallest - 0.1) cut.push(parent);
+      if (data.trim() && parent.getBoundingClientRect().width > 1 && size && size < smallest - 0.1) cut.push(parent);
     }
   };
   look();
@@ -73,6 +74,51 @@ def test_demo_is_presented_to_its_end_and_captures_keyboard_until_escape(lab_pag
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
     page.click(".jp-Notebook .cm-content >> nth=0")  # The notebook accepts input again.
     page.wait_for_selector(".jp-Notebook .cm-focused")
+
+
+FIND_OBSCURED_CONTROLS = """() => {
+  const controls = [...document.querySelectorAll(".hasim-large :is(.hasim-toolbar, .hasim-lecture) > *")];
+  return controls.filter((each) => {
+    if (!each.offsetParent) return false;
+    const text = document.createRange();
+    text.selectNodeContents(each.querySelector(".widget-html-content") ?? each);
+    const { left, right, top, height } = (each.matches(".widget-html") ? text : each).getBoundingClientRect();
+    return [left + 2, right - 2].some((x) => !each.contains(document.elementFromPoint(x, top + height / 2)));
+  }).map((each) => each.textContent);
+}"""
+
+
+@pytest.mark.parametrize("lang", ["ja", pytest.param("en", marks=pytest.mark.exhaustive)])
+def test_presenter_can_improvise(lab_page: Any, lang: str) -> None:
+    page, keys = lab_page.page, lab_page.page.keyboard
+    page.set_viewport_size(PROJECTOR)
+    lab_page.open_lab("from hasim.lab import demo")
+    open_demo(lab_page, "01-failover", lang)
+    keys.press("PageDown")
+    page.wait_for_selector(".hasim-scrubber")  # Only the timeline has one.
+    note = page.inner_text(".hasim-note")
+    page.click(".hasim-action-kill")
+    lab_page.wait_for_text(".hasim-note", translate("lecture.off_script", lang))
+    page.wait_for_selector(".hasim-lecture-resume")
+    for size in ({"width": 1024, "height": 768}, {"width": 1920, "height": 1200}, PROJECTOR):
+        page.set_viewport_size(size)
+        assert page.evaluate(FIND_OBSCURED_CONTROLS) == []
+    lab_page.save_screenshot(f"projector-detour-{lang}")
+    for _ in range(2):
+        page.click(".hasim-action-terminal")
+        page.wait_for_selector(".hasim-terminal-input:focus", state="attached")
+        page.click(".hasim-terminal-close:visible")
+        page.wait_for_selector(".hasim-terminal", state="detached")
+    keys.type("m-")  # As a shortcut, the hyphen would end the presentation.
+    page.wait_for_selector(".xterm .hasim-terminal-input:focus", state="attached")
+    keys.press("Backspace")
+    page.click(".hasim-action-undo")
+    lab_page.wait_for_text(".hasim-note", note)
+    keys.type("crm_mon -1\n")
+    lab_page.wait_for_text(".hasim-terminal-log", "Current DC")
+    page.click(".hasim-action-more")
+    page.wait_for_selector(".hasim-menu-large")
+    lab_page.save_screenshot(f"projector-terminal-{lang}")
 
 
 @pytest.fixture(scope="class")

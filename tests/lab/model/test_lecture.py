@@ -1,5 +1,6 @@
 """Tests for lecture scenes, hidden results, and keyboard shortcuts."""
 
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -93,10 +94,42 @@ def test_page_down_advances_reveals_and_returns_to_script(board: Board) -> None:
     board.standby("node1")
     board.kill("httpd", "node2")
     assert board.controller.lecture.is_off_script
-    assert translate("lecture.off_script", board.lang) in board.view._lecture_bar._position.value
+    assert translate("lecture.off_script", board.lang) in board.view._note.value
     assert press() == (2, False, False)
     assert board.session.world is then
     assert press() == (3, False, False)
+
+
+DETOURS: dict[str, Callable[[Board], object]] = {
+    "action": lambda board: board.standby("node1"),
+    "threshold": lambda board: board.controller.adopt(board.session.what_if(migration_threshold=1).alternative),
+    "nodes": lambda board: board.controller.adopt(board.session.what_if(node_count=3).alternative),
+    "open": lambda board: board.open(Session("bare")),
+}
+
+
+@pytest.mark.parametrize("position", [1, 2])
+@pytest.mark.parametrize("detour", DETOURS)
+def test_detour_replaces_note_until_scene_is_restored(board: Board, detour: str, position: int) -> None:
+    lecture = board.controller.lecture
+    for _ in range(position):
+        lecture.next_scene()
+    board.hidden = False
+    note, world = board.view._note.value, board.session.world
+    DETOURS[detour](board)
+    assert (lecture.position, lecture.note) == (position, {"en": "You have left the script."})
+    lecture.advance()
+    assert board.view._note.value == note
+    assert board.session.world is world
+    lecture.advance()
+    assert (lecture.position, lecture.is_off_script) == (position + 1, False)
+
+
+def test_page_up_without_script_keeps_history(start: Session) -> None:
+    board = Board(start.fork(""))
+    board.standby("node1")
+    board.view._handle_input({"key": "PageUp"})
+    assert (board.session.running()["httpd"], board.controller.outcome.error) == (["node2"], "")
 
 
 def test_previous_scene_first_reverts_off_script_steps(board: Board) -> None:

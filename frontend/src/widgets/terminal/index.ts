@@ -35,7 +35,7 @@ export function render({ model, el, signal }: ViewContext<TerminalPaneState>): v
 
   signal.addEventListener("abort", closePane);
   for (const name of ["pane_id", "nodes", "labels"]) model.on(`change:${name}`, openPane);
-  for (const name of ["text", "earlier_lines", "state", "reply", "wants_focus"])
+  for (const name of ["text", "earlier_lines", "state", "reply", "focus_request"])
     model.on(`change:${name}`, () => pane?.input.receive(readUpdate()));
   openPane();
 }

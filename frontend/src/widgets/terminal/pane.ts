@@ -16,6 +16,8 @@ const LIVE_SCREEN_ROWS = 24; // in maintenance mode, the resource list of crm_mo
 const SCROLL_KEYS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 const PAGE_KEYS: Record<string, number> = { PageUp: -1, PageDown: 1 };
 
+const grantedFocusRequests = new Set<string>();
+
 /** One view of the widget: the tabs of the nodes above the screen or the editor. */
 export class Pane implements InputView {
   private readonly labels: Partial<TerminalLabels>;
@@ -118,9 +120,9 @@ export class Pane implements InputView {
     screen.draw(input.getDisplay());
     this.requestHeight();
     el.dataset.hasimMode = mode && this.isLoaded && !input.requests.isAwaitingReply ? mode : "busy";
-    if (this.model.get("wants_focus") && el.offsetParent) {
-      this.model.set("wants_focus", false);
-      this.model.save_changes();
+    const request = this.model.get("focus_request");
+    if (request && !grantedFocusRequests.has(request) && el.offsetParent) {
+      grantedFocusRequests.add(request);
       // The user may already have focused a pane.
       if (!el.closest(".hasim-terminals")?.matches(":focus-within")) this.focus();
     }

@@ -494,7 +494,7 @@
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
 @media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
-`,""]),i.d(a,{},{A:t})},25(e,a,i){var r=i(18),o=i.n(r),s=i(19),t=(i.n(s))()(o());t.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and the Next button fill the window. */
+`,""]),i.d(a,{},{A:t})},25(e,a,i){var r=i(18),o=i.n(r),s=i(19),t=(i.n(s))()(o());t.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
 .hasim-large {
   --hasim-large-font-size: max(20px, min(3.5vh, 2.4vw));
   --hasim-min-font-size: max(20px, .79 * var(--hasim-large-font-size));
@@ -509,10 +509,26 @@
 .hasim-large .hasim-note-bar { grid-area: note; }
 .hasim-large > * { margin: 0; }
 .hasim-large.hasim-controls > :is(.hasim-pictures, .hasim-status-bar) { display: contents; }
-.hasim-large :is(.hasim-autosave, .hasim-toolbar) { display: none !important; }
+.hasim-large :is(.hasim-autosave, .hasim-action-cleanup, .hasim-action-move) { display: none !important; }
 .hasim-large .hasim-diagram-pane { display: flex; }
-.hasim-large .hasim-lecture { grid-area: bar; align-items: center; }
 .hasim-large.hasim-controls .jupyter-button { height: var(--jp-widgets-inline-height); line-height: var(--jp-widgets-inline-height); padding: 0 .8em; }
+/* The toolbar lies over the gap between the lecture's navigation and its two icons. */
+.hasim-large.hasim-controls :is(.hasim-lecture, .hasim-toolbar) {
+  --jp-widgets-font-size: clamp(20px, 1.56vw, var(--hasim-min-font-size));
+  grid-area: bar; align-self: start; justify-content: end; font-size: var(--jp-widgets-font-size);
+  & > .jupyter-button { padding: 0 calc(.5 * var(--jp-widgets-font-size)); border-radius: 5px; }
+}
+.hasim-large.hasim-controls > .hasim-toolbar { z-index: 1; margin: 0 5.2em 0 23em; padding: 0; }
+.hasim-large.hasim-controls > .hasim-toolbar > * { margin: 2px; }
+.hasim-large .hasim-toolbar > .widget-dropdown { flex-basis: 6em; }
+.hasim-large .hasim-lecture > :is(.hasim-lecture-both, .hasim-lecture-text) {
+  display: flex; align-items: center; font-size: 0;
+  & > i { margin: 0; font-size: var(--jp-widgets-font-size); }
+}
+.hasim-large .hasim-lecture > .hasim-lecture-reveal { margin-right: auto; }
+@media (width < 1200px) {
+  .hasim-large.hasim-controls > .hasim-toolbar { margin: calc(var(--jp-widgets-inline-height) + 4px) 0 0; }
+}
 .hasim-large .hasim-lecture-position { flex: 1 1 0; min-width: 6.5em; height: auto; margin-inline: .6em; }
 .hasim-large .hasim-lecture-position > .widget-html-content { align-self: center; line-height: 1.2; }
 .hasim-large .hasim-note { margin: 0; font-size: var(--hasim-large-font-size); line-height: 1.3; }
