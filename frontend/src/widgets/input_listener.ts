@@ -213,7 +213,9 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
       consume(event);
       return send({ selection: selectable.dataset.hasimSelection });
     }
-    if (target.closest(TEXT_INPUT)) return;
+    // A presentation remote must keep working after a choice from a list.
+    const isRemoteKey = model.get("large") && event.key.startsWith("Page") && target.matches("select");
+    if (target.closest(TEXT_INPUT) && !isRemoteKey) return;
     if (isMeantForTerminal(event.key)) {
       event.stopImmediatePropagation();
       return root.querySelector<HTMLElement>(".hasim-terminal-input")?.focus({ preventScroll: true });

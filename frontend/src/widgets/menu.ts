@@ -14,10 +14,13 @@ interface Position {
   top: number;
 }
 
-/** Return the position of a menu that overlaps its anchor and, if it fits, stays inside the viewport. */
+/** Return the position of a menu that touches its anchor and, if it fits, stays inside the viewport. */
 export function computeMenuPosition(anchor: Position & Size, menu: Size, viewport: Size): Position {
   const left = Math.min(anchor.left + Math.min(anchor.width / 2, 40), viewport.width - menu.width - MARGIN_PX);
-  const top = Math.min(anchor.top + Math.min(anchor.height, 34), viewport.height - menu.height - MARGIN_PX);
+  const [above, below] = [anchor.top - menu.height, anchor.top + Math.min(anchor.height, 34)];
+  const lowest = viewport.height - menu.height - MARGIN_PX;
+  // If the menu covered its button, a second click would choose an item.
+  const top = Math.min(below > lowest && above >= MARGIN_PX ? above : below, lowest);
   return { left: Math.max(MARGIN_PX, left), top: Math.max(MARGIN_PX, top) };
 }
 

@@ -94,7 +94,7 @@ def test_presenter_can_improvise(lab_page: Any, lang: str) -> None:
     page.set_viewport_size(PROJECTOR)
     lab_page.open_lab("from hasim.lab import demo")
     open_demo(lab_page, "01-failover", lang)
-    keys.press("PageDown")
+    page.press(".hasim-action-resource select", "PageDown")
     page.wait_for_selector(".hasim-scrubber")  # Only the timeline has one.
     note = page.inner_text(".hasim-note")
     page.click(".hasim-action-kill")
@@ -118,6 +118,7 @@ def test_presenter_can_improvise(lab_page: Any, lang: str) -> None:
     lab_page.wait_for_text(".hasim-terminal-log", "Current DC")
     page.click(".hasim-action-more")
     page.wait_for_selector(".hasim-menu-large")
+    assert page.evaluate(FIND_OBSCURED_CONTROLS) == []
     lab_page.save_screenshot(f"projector-terminal-{lang}")
 
 
