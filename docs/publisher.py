@@ -13,8 +13,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 READMES = {
-    "README.md": ("en", "Run in your browser", "Open in Binder", "Documentation", ""),
-    "README.ja.md": ("ja", "ブラウザで実行", "Binder で開く", "ドキュメント", "index-ja.html"),
+    "README.md": ("en", "Run in your browser", "Open in Binder", "Playground", "Documentation", ""),
+    "README.ja.md": ("ja", "ブラウザで実行", "Binder で開く", "プレイグラウンド", "ドキュメント", "index-ja.html"),
 }
 """The language of each README, the alt texts of its badges, and the name and path of its front page on the site."""
 FILES = ("pyproject.toml", "CITATION.cff", *READMES)
@@ -46,12 +46,13 @@ def rename(owner: str, name: str, root: Path = ROOT) -> None:
     site = address(root)
     links = f"repository-code: {repository}\nurl: {site}\n" if site else ""
     _replace(root / "CITATION.cff", r"(?m)(^repository-code: .*\nurl: .*\n)?(?=^keywords:)", links)
-    for file, (lang, live, binder, documentation, front_page) in READMES.items():
+    notebooks = f"https://mybinder.org/v2/gh/{owner}/{name}/main?urlpath=lab/tree/notebooks"
+    for file, (lang, live, binder, playground, documentation, front_page) in READMES.items():
         lesson = f"{lang}/01-failover.ipynb"
         badges = (
             f"[![{live}](docs/images/live.svg)]({site}live/lab/index.html?path={lesson})\n"
-            f"[![{binder}](https://mybinder.org/badge_logo.svg)]"
-            f"(https://mybinder.org/v2/gh/{owner}/{name}/main?urlpath=lab/tree/notebooks/{lesson})\n"
+            f"[![{binder}](https://mybinder.org/badge_logo.svg)]({notebooks}/{lesson})\n"
+            f"[{playground}]({notebooks}/{lang}/26-playground.ipynb) ·\n"
             f"[{documentation}]({site}{front_page})\n"
         )
         _replace(root / file, r"(?s)(?<=<!-- badges -->\n).*?(?=<!-- end badges -->)", badges if site else "")

@@ -46,7 +46,7 @@ LESSON_HELP = "name or number of the lesson (default: the first)"
 EXAMPLES = (
     "hasim lab",
     "hasim lab fencing --lang ja --tools pcs",
-    "hasim lab sandbox",
+    "hasim lab playground",
     "hasim lab demo",
     "hasim lab week3.ipynb",
     "hasim lab --cib cib.xml",

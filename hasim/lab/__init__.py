@@ -12,10 +12,10 @@ if TYPE_CHECKING:
     from hasim.lab.lesson.import_cluster import import_cluster
     from hasim.lab.lesson.incident import incident
     from hasim.lab.lesson.on_call import on_call
+    from hasim.lab.lesson.playground import open_playground
     from hasim.lab.lesson.practice import practice
     from hasim.lab.lesson.pre_post_test import short_test
     from hasim.lab.lesson.project import export_project
-    from hasim.lab.lesson.sandbox import open_sandbox
     from hasim.lab.lesson.step import your_turn
     from hasim.lab.magics.shell import use
 
@@ -30,7 +30,7 @@ __all__ = [
     "language",
     "load_ipython_extension",
     "on_call",
-    "open_sandbox",
+    "open_playground",
     "practice",
     "short_test",
     "show_progress",
@@ -50,7 +50,7 @@ _MODULES = {
     "incident": "hasim.lab.lesson.incident",
     "on_call": "hasim.lab.lesson.on_call",
     "language": "hasim.course.notebooks",
-    "open_sandbox": "hasim.lab.lesson.sandbox",
+    "open_playground": "hasim.lab.lesson.playground",
     "practice": "hasim.lab.lesson.practice",
     "short_test": "hasim.lab.lesson.pre_post_test",
     "show_progress": "hasim.lab.lesson.course",

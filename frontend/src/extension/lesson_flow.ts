@@ -207,7 +207,7 @@ export class LessonFlow {
     panel.toggleClass("hasim-lesson", this.isLesson);
     const reached = Math.max(this.furthest ? cells.indexOf(this.furthest) : 0, panel.content.activeCellIndex);
     this.furthest = cells[reached];
-    // The text of a lesson describes the results of its cells. That of the sandbox, for example, does not.
+    // The text of a lesson describes the results of its cells. That of the playground, for example, does not.
     const describesResults = this.isLesson && !!first && getSource(first).includes("start_lesson(");
     let stop = findStop(progress, this.isLesson ? reached : 0, (index) => describesResults && isOriginal(cells[index]));
     const isPlaying = !!panel.node.querySelector('.hasim-dock:not(.hasim-disconnected) [data-hasim-playing="true"]');

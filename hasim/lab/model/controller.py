@@ -22,7 +22,7 @@ from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.board_actions import FREEZE_SBD_COMMAND
-from hasim.replay.inputs import PAUSE_KEY, FaultAction, SessionInput
+from hasim.replay.inputs import PAUSE_KEY, FaultAction, RunAction, SessionInput
 from hasim.replay.partitions import find_partition_changes
 from hasim.session import Cluster, CommandResult, Session, SessionError, Step
 from hasim.views.labels import format_sides
@@ -144,6 +144,23 @@ class BoardController(ObservableBoardState):
     def unmove(self, resource: str) -> None:
         """Call `Session.unmove` and show the result."""
         self._apply(lambda: self.session.unmove(resource, settle=False, tools=self.tools))
+
+    def edit_configuration(self, change: Callable[[Session], None]) -> None:
+        """Call a building method such as `Session.add_resource`, and log its commands. The open panel stays open."""
+
+        def action() -> None:
+            session = self.session
+            start = len(session.history)
+            previous_tools, session.tools = session.tools, session.tools or self.tools
+            try:
+                change(session)
+            finally:
+                session.tools = previous_tools
+            for step in session.history[start:]:
+                if isinstance(step.input.action, RunAction):
+                    self._log_input(UserAction(step.input.to_json()))
+
+        self.run_step("", action, grouped=True, keep_panel=True)
 
     def call_from_widget(self, verb: Callable[..., None], *arguments: object) -> None:
         """Call a session method and suppress its SessionError, which the log already shows."""

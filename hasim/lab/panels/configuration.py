@@ -1,4 +1,4 @@
-"""The panel for editing the cluster configuration. Changes must be previewed before they can be applied."""
+"""The panel for editing the cluster configuration, with a form or as text. Text must be previewed first."""
 
 from html import escape
 
@@ -20,6 +20,7 @@ from hasim.i18n.notices import translate_notices
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled, update_traits
+from hasim.lab.widgets.cluster_builder import ClusterBuilder
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
 from hasim.tools.equivalents.verbs import CRM, LOW
@@ -149,7 +150,8 @@ class ConfigurationPanel:
                 self._discard,
             ]
         )
-        self.widget = widgets.VBox([row, self._note, self._found, self._commands, self._text])
+        self.builder = ClusterBuilder(controller)
+        self.widget = widgets.VBox([self.builder.widget, row, self._note, self._found, self._commands, self._text])
         self.widget.add_class("hasim-fill")
 
     @property
@@ -163,6 +165,7 @@ class ConfigurationPanel:
 
     def refresh(self) -> None:
         """Reload the configuration unless there are edits that have not been applied or discarded."""
+        self.builder.refresh()
         now = read_configuration(self._controller.session, self._node, xml=self._xml) if self._node else ""
         untouched = self._text.value in (self._read, now)
         behind = not untouched and now != self._read

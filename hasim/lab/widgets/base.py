@@ -15,7 +15,7 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.views.palette import THEME
 
-ClickHandler = Callable[[], None]
+ClickHandler = Callable[[], object]
 
 COMPACT_LAYOUT = {"width": "auto", "margin": "2px"}
 PANEL_STYLE = f"background:{THEME.background};color:{THEME.text};padding:4px 6px;font-size:13px;line-height:1.45"

@@ -1,0 +1,227 @@
+"""`open_playground`: a cluster to build and break with widgets, or bare servers for following a tutorial."""
+
+import json
+from collections.abc import Mapping, Sequence
+from html import escape
+from typing import Any, Final
+
+import ipywidgets as widgets
+
+from hasim.course.notebooks import language
+from hasim.i18n import translate
+from hasim.lab.board import Board
+from hasim.lab.model.user_actions import StepOutcome
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
+from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
+from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.linux.os_profile import PROFILES
+from hasim.session import Session
+
+SCENARIOS: Final = {"web": "tutorial", "empty": "two-servers", "bare": "bare"}
+"""The scenario of each starting point."""
+NODE_COUNTS: Final = (2, 3, 4, 5)
+_NODE_COMMANDS: Final = {
+    "crm": ("[root@{node} ~]# crm cluster join -c {first}", "[root@{first} ~]# crm cluster remove -c {node}"),
+    "pcs": (
+        "[root@{first} ~]# pcs cluster node add {node} --start",
+        "[root@{first} ~]# pcs cluster node remove {node}",
+    ),
+}
+DEFAULT_OS: Final = "el9"
+PLACEHOLDERS: Final = {
+    "nodes": "node1 node2",
+    "addresses": "192.168.0.201/24 192.168.0.202/24",
+    "interface": "eth0",
+    "system_vg": "",
+    "power_switch": "",
+}
+"""The text fields of the form, by the name of their `Session` argument."""
+LISTS: Final = ("nodes", "addresses")
+
+
+def format_playground_call(environment: Mapping[str, Any]) -> str:
+    """Return the call of `open_playground` that creates an environment.
+
+    Examples
+    --------
+    >>> print(format_playground_call({"os": "el7", "nodes": ["a", "b"]}))
+    open_playground(os="el7", nodes=["a", "b"])
+    """
+    arguments = (f"{name}={json.dumps(value)}" for name, value in environment.items())
+    return f"open_playground({', '.join(arguments)})"
+
+
+class ServerForm:
+    """A form for the names, addresses, and operating system of bare servers."""
+
+    def __init__(self, board: Board, environment: Mapping[str, Any]) -> None:
+        self._board = board
+        self._lang = lang = board.lang
+        self._shown: dict[str, Any] | None = None
+        self._others = {name: value for name, value in environment.items() if name not in ("os", *PLACEHOLDERS)}
+        style: dict[str, Any] = {
+            "style": {"description_width": "16em"},
+            "layout": {"width": "98%", "max_width": "40em"},
+        }
+        systems = [(translate(f"playground.os.{name}", lang), name) for name in PROFILES]
+        self.fields: dict[str, Any] = {
+            "os": widgets.Dropdown(options=systems, description=translate("playground.field.os", lang), **style)
+        }
+        for name, placeholder in PLACEHOLDERS.items():
+            label = translate(f"playground.field.{name}", lang)
+            self.fields[name] = widgets.Text(description=label, placeholder=placeholder, **style)
+        for name, field in self.fields.items():
+            field.add_class(f"hasim-servers-{name}")
+        button = create_button(
+            translate("playground.create", lang), self.create_servers, style="primary", icon="server"
+        )
+        button.add_class("hasim-servers-create")
+        self.message = widgets.HTML()
+        self.widget = widgets.VBox([*self.fields.values(), widgets.HBox([button]), self.message])
+
+    def create_servers(self) -> None:
+        """Recreate the Board's servers from the form. Invalid values are reported and change nothing."""
+        try:
+            session = Session("bare", lang=self._lang, **self._read_fields(), **self._others)
+        except ValueError as error:
+            self.message.value = f'<div role="alert" style="{ALERT_STYLE}">{escape(str(error))}</div>'
+        else:
+            self._shown = None
+            _start_over(self._board, session)
+
+    def _read_fields(self) -> dict[str, Any]:
+        environment: dict[str, Any] = {}
+        for name, field in self.fields.items():
+            if words := field.value.replace(",", " ").replace("、", " ").split():
+                is_list = name in LISTS or len(words) > 1
+                environment[name] = words if is_list else words[0]
+        return environment
+
+    def refresh(self) -> None:
+        """Fill the form from the Board's session, which may have been resumed or opened from a file."""
+        header = self._board.session.header
+        environment = {name: header[name] for name in (*self.fields, *self._others) if header.get(name)}
+        if environment == self._shown:  # Keep what the user is typing.
+            return
+        self._shown = environment
+        for name, field in self.fields.items():
+            value = environment.get(name, DEFAULT_OS if name == "os" else "")
+            field.value = value if isinstance(value, str) else " ".join(value)
+        hint, call = translate("playground.call", self._lang), format_playground_call(environment)
+        self.message.value = (
+            f'<div role="status" style="{PANEL_STYLE}">{escape(hint)}<br><code>{escape(call)}</code></div>'
+        )
+
+
+class Playground:
+    """The controls for the starting point, the nodes, the resources, and the constraints of the cluster on `board`."""
+
+    def __init__(self, start: str, environment: Mapping[str, Any], lang: str) -> None:
+        self._lang, self._environment = lang, {"os": DEFAULT_OS, **environment}
+        self.board = Board(self._create_session(start), title=translate("playground.title", lang))
+        self._is_refreshing = False
+        options = [(translate(f"playground.start.{name}", lang), name) for name in SCENARIOS]
+        self.start = widgets.Dropdown(options=options, description=translate("playground.start", lang))
+        self.node_count = widgets.ToggleButtons(options=NODE_COUNTS, description=translate("playground.nodes", lang))
+        self.start.add_class("hasim-unlabeled").add_class("hasim-playground-start")
+        self.node_count.add_class("hasim-unlabeled").add_class("hasim-playground-nodes")
+        self.servers = ServerForm(self.board, environment)
+        self.builder = ClusterBuilder(self.board.controller)
+        self._start_row = create_row(self.start.description, self.start)
+        self._nodes_row = create_row(self.node_count.description, self.node_count)
+        self.widget = widgets.VBox().add_class("hasim-builder")
+        self._refresh()
+        self.start.observe(lambda _: self._change_start(), "value")
+        self.node_count.observe(lambda _: self._change_node_count(), "value")
+        self.board.controller.observe(lambda _: self._refresh(), "revision")
+
+    def _create_session(self, start: str) -> Session:
+        options: dict[str, Any] = {"bare": self._environment, "empty": {"configure": "property stonith-enabled=false"}}
+        return Session(SCENARIOS[start], lang=self._lang, **options.get(start, {}))
+
+    def _refresh(self) -> None:
+        session = self.board.session
+        self._is_refreshing = True
+        self.start.value = next((name for name in SCENARIOS if SCENARIOS[name] == session.scenario), None)
+        self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
+        self._is_refreshing = False
+        machines = self.servers.widget if session.scenario == "bare" else self._nodes_row
+        self.widget.children = (self._start_row, machines, self.builder.widget)
+        self.servers.refresh()
+        self.builder.refresh()
+
+    def _change_start(self) -> None:
+        if not self._is_refreshing:
+            _start_over(self.board, self._create_session(self.start.value))
+
+    def _change_node_count(self) -> None:
+        if self._is_refreshing:
+            return
+        controller, count, before = self.board.controller, self.node_count.value, self.board.session.nodes
+        try:
+            comparison = controller.session.what_if(node_count=count)
+        except ValueError as error:
+            controller.show_outcome(StepOutcome(error=str(error)))
+            self.builder.show_outcome()
+            return
+        note = translate("playground.resized", self._lang, number=count)
+        controller.adopt(comparison.alternative, note)
+        commands = _list_node_commands(before, controller.session.nodes, controller.tools)
+        self.builder.show_outcome([note, *comparison.notes, translate("playground.real", self._lang)], commands)
+
+    def _ipython_display_(self) -> None:
+        StaticCopy().display(self.widget)
+        self.board._ipython_display_()
+
+
+def _start_over(board: Board, session: Session) -> None:
+    """Replace the cluster. The previous one remains available to Undo, and in a copy of its autosave file."""
+    if board.controller.autosave:
+        board.controller.autosave.archive()
+    board.controller.adopt(session, translate("playground.created", board.lang))
+
+
+def _list_node_commands(before: Sequence[str], after: Sequence[str], tools: str) -> list[str]:
+    """Return the commands, with their prompts, that add or remove the nodes of a real cluster."""
+    add, remove = _NODE_COMMANDS[tools]
+    commands = [add.format(first=before[0], node=node) for node in after if node not in before]
+    return commands + [remove.format(first=before[0], node=node) for node in before if node not in after]
+
+
+def open_playground(start: str | None = None, *, lang: str | None = None, **environment: Any) -> Playground:
+    """Show a cluster on a Board, with controls for its nodes, resources, and constraints.
+
+    Parameters
+    ----------
+    start : {"web", "empty", "bare"}, optional
+        The web cluster of lesson 1, a cluster without resources, or freshly installed servers. The default is "bare"
+        if `environment` is given, and otherwise "web".
+    lang : str, optional
+        The interface language. Defaults to the notebook's language.
+    **environment
+        The bare servers, as for :class:`hasim.session.Session`: `os` (by default, "el9"), `nodes`, `addresses`,
+        `interface`, `system_vg`, `power_switch`, or `dialect`.
+
+    Returns
+    -------
+    Playground
+        A displayable panel. Its `board` attribute is the Board.
+
+    Raises
+    ------
+    ValueError
+        If an argument is invalid, or if `environment` is combined with a running cluster.
+
+    Examples
+    --------
+    >>> open_playground().board.session.running()["httpd"]
+    ['node1']
+    >>> open_playground(os="ubuntu", nodes=["web1", "web2"]).board.session.nodes
+    ('web1', 'web2')
+    """
+    start = start or ("bare" if environment else "web")
+    if start not in SCENARIOS:
+        raise ValueError(f"start must be one of {', '.join(SCENARIOS)}, not {start!r}")
+    if environment and start != "bare":
+        raise ValueError(f'{", ".join(environment)} can be given only with start="bare"')
+    return Playground(start, environment, lang or language())

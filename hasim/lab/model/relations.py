@@ -1,0 +1,64 @@
+"""The constraints that can be built without typing: "with", "not with", "after", and "prefers"."""
+
+from typing import Final
+
+from hasim.cib import Cib
+from hasim.cib.score import INFINITY, format_score
+from hasim.i18n import format_list, translate
+from hasim.replay.config_summary import ConstraintSummary
+from hasim.session import Session
+
+RELATIONS: Final = ("with", "not_with", "after", "prefers")
+PREFERENCE_SCORE: Final = 100
+_PLAIN_ATTRIBUTES: Final = {"id", "rsc", "with-rsc", "first", "then", "node", "score"}
+_DEFAULT_ATTRIBUTES: Final = {"kind": "Mandatory", "first-action": "start", "then-action": "start", "role": "Started"}
+
+
+def add_relation(session: Session, subject: str, relation: str, target: str) -> None:
+    """Add the constraint for one of `RELATIONS`. `target` is a node for "prefers", and otherwise a resource."""
+    if relation == "prefers":
+        session.add_location(subject, target, PREFERENCE_SCORE)
+    elif relation == "after":
+        session.add_order(target, subject)
+    else:
+        session.add_colocation(subject, target, INFINITY if relation == "with" else -INFINITY)
+
+
+def read_relation(constraint: ConstraintSummary, cib: Cib) -> tuple[str, str, str] | None:
+    """Return the subject, the relation, and the target, or None if they would misstate the constraint."""
+    element = cib.by_id(constraint.id)
+    if element is None or element.children:  # Rules or resource sets
+        return None
+    if any(element.get(name) != _DEFAULT_ATTRIBUTES.get(name) for name in set(element.attributes) - _PLAIN_ATTRIBUTES):
+        return None
+    names, score = constraint.resources, constraint.score
+    if constraint.kind == "order" and score != 0:
+        return names[1], "after", names[0]
+    if constraint.kind == "colocation" and score in (INFINITY, -INFINITY):
+        return names[0], "with" if score == INFINITY else "not_with", names[1]
+    if constraint.node and score:
+        return names[0], "prefers" if score > 0 else "avoids", constraint.node
+    return None
+
+
+def describe_constraint(constraint: ConstraintSummary, cib: Cib, lang: str) -> str:
+    """Return a phrase such as "db runs with web", or else the kind, the resources, and the ID."""
+    if parts := read_relation(constraint, cib):
+        subject, relation, target = parts
+        score = format_score(constraint.score or 0)
+        return translate(f"builder.phrase.{relation}", lang, subject=subject, target=target, score=score)
+    names = format_list(list(constraint.resources), lang) or "*"
+    return translate(f"builder.kind.{constraint.kind}", lang, id=constraint.id, names=names)
+
+
+def explain_unmet_preference(session: Session, resource: str, node: str, lang: str) -> str:
+    """Return a note if a resource runs elsewhere and a new preference cannot exceed its stickiness, or else ""."""
+    resources = session.resources
+    summary = resources[resource]
+    while summary.members:
+        summary = resources[summary.members[0]]
+    nodes = session.running().get(summary.id)
+    if not nodes or node in nodes or summary.stickiness < PREFERENCE_SCORE:
+        return ""
+    stickiness = format_score(summary.stickiness)
+    return translate("builder.sticky", lang, resource=resource, stickiness=stickiness, score=PREFERENCE_SCORE)

@@ -1,0 +1,174 @@
+"""Controls that add and remove resources and constraints, and show the command of each change."""
+
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+from html import escape
+from typing import Final
+
+import ipywidgets as widgets
+
+from hasim.cib import Cib
+from hasim.core.configuration import choose_id
+from hasim.i18n import translate
+from hasim.lab.model import relations
+from hasim.lab.model.controller import BoardController
+from hasim.lab.model.user_actions import StepOutcome
+from hasim.lab.widgets.base import create_button, dispose, set_disabled, set_options, update_traits
+from hasim.lab.widgets.html_fragments import render_alert
+from hasim.session import Session
+
+SUGGESTED_NAMES: Final = ("db", "app", "cache", "mail", "backup")
+
+
+def create_row(title: str, *controls: widgets.Widget) -> widgets.HBox:
+    """Create a row of controls that follow a title and wrap as needed."""
+    heading = widgets.Label(title).add_class("hasim-builder-title")
+    return widgets.HBox([heading, widgets.HBox(controls)]).add_class("hasim-builder-row")
+
+
+class RemovableList:
+    """A list of labels, each with a button that calls `remove` with its ID."""
+
+    def __init__(self, remove: Callable[[str], object], lang: str) -> None:
+        self._remove, self._lang = remove, lang
+        self._items: dict[tuple[str, str], widgets.HBox] = {}
+        self.widget = widgets.HBox().add_class("hasim-builder-list")
+
+    def show(self, labels: Mapping[str, str]) -> None:
+        """Show the label of each ID."""
+        previous = self._items
+        self._items = {item: previous.pop(item, None) or self._create_item(*item) for item in labels.items()}
+        self.widget.children = tuple(self._items.values())
+        for widget in previous.values():
+            dispose(widget)
+
+    def _create_item(self, id: str, label: str) -> widgets.HBox:
+        tip = translate("builder.remove", self._lang, name=label)
+        button = create_button("", partial(self._remove, id), tip=tip, icon="times")
+        return widgets.HBox([widgets.Label(label), button])
+
+
+class ClusterBuilder:
+    """A form for the resources and constraints of a Board's cluster. Its owner calls `refresh` after each step."""
+
+    def __init__(self, controller: BoardController) -> None:
+        self._controller = controller
+        self._lang = lang = controller.lang
+        self._suggestion = ""
+        self._targets: list[str] = []
+        self._existing: set[tuple[str, str, str] | None] = set()
+        self._reported: StepOutcome | None = None
+        self.name = widgets.Text()
+        self.subject, self.target = widgets.Dropdown(), widgets.Dropdown()
+        options = [(translate(f"builder.relation.{key}", lang), key) for key in relations.RELATIONS]
+        self.relation = widgets.Dropdown(options=options)
+        fields = {"name": self.name, "subject": self.subject, "relation": self.relation, "target": self.target}
+        for key, field in fields.items():
+            field.description = translate(f"builder.field.{key}", lang)
+            field.add_class("hasim-unlabeled").add_class(f"hasim-builder-{key}")
+        add = translate("builder.add", lang)
+        self.resource_button = create_button(add, self._add_resource, tip=translate("builder.add.resource", lang))
+        self.constraint_button = create_button(add, self._add_constraint)
+        self.resource_button.add_class("hasim-builder-add-resource")
+        self.constraint_button.add_class("hasim-builder-add-constraint")
+        self.resources = RemovableList(lambda id: self._edit(lambda session: session.remove_resource(id)), lang)
+        self.constraints = RemovableList(lambda id: self._edit(lambda session: session.remove_constraint(id)), lang)
+        self.message = widgets.HTML().add_class("hasim-builder-message")
+        sentence = self.subject, self.relation, self.target, self.constraint_button
+        rows = [
+            create_row(translate("builder.resources", lang), self.name, self.resource_button, self.resources.widget),
+            create_row(translate("builder.constraints", lang), *sentence, self.constraints.widget),
+        ]
+        self.widget = widgets.VBox([*rows, self.message]).add_class("hasim-builder")
+        self.subject.observe(lambda _: self._update_targets(), "value")
+        self.relation.observe(lambda _: self._update_targets(), "value")
+        self.target.observe(lambda _: self._update_button(), "value")
+
+    def refresh(self) -> None:
+        """Show the current configuration. The form is hidden in graded work, and while no cluster is running."""
+        session = self._controller.session
+        cib = None if self._controller.graded else session.cib()
+        update_traits(self.widget.layout, display="none" if cib is None else None)
+        if cib is None:
+            return
+        if self._reported is not self._controller.outcome:
+            self.message.value = ""
+        self._suggest_name(cib)
+        constraints = session.constraints
+        self._existing = {relations.read_relation(each, cib) for each in constraints}
+        self.constraints.show({each.id: relations.describe_constraint(each, cib, self._lang) for each in constraints})
+        self._update_resources(cib)
+
+    def show_outcome(self, notes: Iterable[str] = (), commands: Iterable[str] | None = None) -> None:
+        """Show notes, and the commands or the error of the last step, until the next step."""
+        self._reported = outcome = self._controller.outcome
+        lines = escape("\n".join(outcome.lines if commands is None else commands))
+        html = "".join(f"<p>{escape(note)}</p>" for note in notes if note) + (lines and f"<pre>{lines}</pre>")
+        self.message.value = render_alert(outcome.error) if outcome.error else f'<div role="status">{html}</div>'
+
+    def _suggest_name(self, cib: Cib) -> None:
+        if self.name.value in ("", self._suggestion):
+            nodes = self._controller.session.nodes
+            unused = (name for name in SUGGESTED_NAMES if cib.by_id(name) is None and name not in nodes)
+            self.name.value = self._suggestion = next(unused, choose_id(cib, "service"))
+
+    def _update_resources(self, cib: Cib) -> None:
+        """List what a constraint can refer to, which excludes the contents of clones and bundles."""
+        labels, services = {}, []
+        for top in cib.resources.all("primitive", "group", "clone", "master", "bundle"):
+            is_group = top.tag == "group"
+            labels[top.id] = translate("builder.group", self._lang, name=top.id) if is_group else top.id
+            if is_group:
+                labels |= {member.id: member.id for member in top.all("primitive")}
+            if top.tag in ("primitive", "group") and top.get("class") != "stonith":
+                services.append(top.id)
+        self.resources.show(labels)
+        added = [id for id in services if id not in self._targets]
+        self._targets = list(dict.fromkeys([*services, *labels]))
+        set_options(self.subject, tuple(self._targets))
+        if added:
+            self.subject.value = added[-1]
+        self._update_targets()
+        if added and self.target.options:
+            self.target.index = 0
+
+    def _update_targets(self) -> None:
+        session, subject = self._controller.session, self.subject.value
+        if self.relation.value == "prefers":
+            set_options(self.target, tuple(session.nodes))
+        else:  # A group already relates its members.
+            tops = (session.cib() or Cib.empty()).resources.children
+            families = ({part.id for part in top.walk()} for top in tops)
+            related = next((family for family in families if subject in family), set())
+            set_options(self.target, tuple(id for id in self._targets if id not in related))
+        self._update_button()
+
+    def _update_button(self) -> None:
+        choice = self.subject.value, self.relation.value, self.target.value
+        reason = ""
+        if None in choice:
+            reason = translate("builder.needs_resource", self._lang)
+        elif choice in self._existing:
+            reason = translate("builder.exists", self._lang)
+        set_disabled(self.constraint_button, reason, tip=translate("builder.add.constraint", self._lang))
+
+    def _add_resource(self) -> None:
+        name = self.name.value.strip()
+        if self._edit(lambda session: session.add_resource(name)):
+            self.name.value = ""
+            self.refresh()
+
+    def _add_constraint(self) -> None:
+        if self.constraint_button.disabled:  # The second click of a double click is already on its way.
+            return
+        subject, relation, target = self.subject.value, self.relation.value, self.target.value
+        is_added = self._edit(lambda session: relations.add_relation(session, subject, relation, target))
+        if is_added and relation == "prefers" and not self._controller.hidden:
+            session = self._controller.session
+            self.show_outcome([relations.explain_unmet_preference(session, subject, target, self._lang)])
+
+    def _edit(self, change: Callable[[Session], None]) -> bool:
+        """Apply a change, and return whether it succeeded."""
+        self._controller.edit_configuration(change)
+        self.show_outcome()
+        return not self._controller.outcome.error

@@ -1,0 +1,206 @@
+"""Tests for the playground notebook and its form."""
+
+import re
+from typing import Any
+
+import pytest
+
+from hasim import Session
+from hasim.course.notebooks import find_lesson
+from hasim.lab import demo, open_playground
+from hasim.lab.magics.shell import on
+from hasim.lab.model.relations import describe_constraint
+from hasim.lab.widgets.cluster_builder import RemovableList
+from tests.support import ROOT
+
+
+def test_hasim_lab_finds_the_playground() -> None:
+    assert find_lesson("playground", "ja") == "26-playground"
+
+
+def test_playground_opens_with_the_diagram() -> None:
+    assert not open_playground(lang="en").board.controller.panel
+
+
+def list_buttons(items: RemovableList) -> dict[str, Any]:
+    return {item.children[0].value: item.children[1] for item in items.widget.children}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("tools", ["crm", "pcs"])
+@pytest.mark.parametrize(
+    ("relation", "label", "node"),
+    [
+        ("with", "db runs with web", "node1"),
+        ("not_with", "db never runs with web", "node2"),
+        ("after", "db starts after web", "node2"),
+        ("prefers", "db prefers node1 (100)", "node2"),
+    ],
+)
+def test_relation_is_added_removed_and_undone(tools: str, relation: str, label: str, node: str) -> None:
+    panel = open_playground(lang="en")
+    builder, session = panel.builder, panel.board.session
+    panel.board.controller.tools = tools
+    builder.resource_button.click()
+    builder.relation.value = relation
+    builder.constraint_button.click()
+    builder.constraint_button.click()
+    assert (session.running()["db"], session.running()["httpd"]) == ([node], ["node1"])
+    assert f"# {tools} " in builder.message.value
+    assert ("stickiness of INFINITY" in builder.message.value) == (relation == "prefers")
+    list_buttons(builder.constraints)[label].click()
+    assert len(session.constraints) == 1
+    panel.board.undo()
+    assert label in list_buttons(builder.constraints)
+    assert not builder.message.value
+    list_buttons(builder.resources)["db"].click()
+    assert "db" not in session.resources
+    assert builder.name.value == "db"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["crm configure delete vip", "pcs resource delete vip"])
+def test_group_member_is_removed_with_the_usual_command(command: str) -> None:
+    panel = open_playground(lang="en")
+    panel.board.controller.tools = command.split()[0]
+    list_buttons(panel.builder.resources)["vip"].click()
+    assert command in panel.builder.message.value
+    assert panel.board.session.resources["web"].members == ("httpd",)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("start", ["web", "empty"])
+def test_node_count_keeps_the_work_and_undo_restores_the_controls(start: str) -> None:
+    panel = open_playground(start, lang="en")
+    session = panel.board.session
+    panel.builder.resource_button.click()
+    panel.builder.resource_button.click()
+    panel.builder.constraint_button.click()
+    constraints = session.constraints
+    panel.node_count.value = 5
+    assert (len(session.nodes), session.constraints) == (5, constraints)
+    assert "[root@node5 ~]# crm cluster join" in panel.builder.message.value
+    panel.start.value = "bare"
+    assert not session.running()
+    panel.board.undo()
+    assert (panel.start.value, panel.node_count.value) == (start, 5)
+    panel.board.undo()
+    assert (panel.node_count.value, session.constraints) == (2, constraints)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["httpd", "node1", "<b> c"])
+def test_invalid_name_is_reported_and_kept(name: str) -> None:
+    panel = open_playground(lang="en")
+    panel.builder.name.value = name
+    panel.builder.resource_button.click()
+    assert 'role="alert"' in panel.builder.message.value
+    assert "<b>" not in panel.builder.message.value
+    assert (panel.builder.name.value, panel.board.session.history) == (name, ())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "line",
+    ["order c Optional: clone_ping web", "order c Mandatory: clone_ping:stop web", "colocation c 5: web clone_ping"],
+)
+def test_other_constraints_are_not_described_as_relations(line: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", f"crm configure {line}")
+    assert (cib := session.cib())
+    assert describe_constraint(session.constraints["c"], cib, "en").endswith("(c)")
+
+
+@pytest.mark.slow
+def test_configuration_panel_has_the_form_except_in_graded_work() -> None:
+    board = demo("01-failover", lang="en")
+    board.view.run_menu_item("overflow", "configuration")
+    assert board.controller.panel == "configuration"
+    builder = board.view.panels.open("configuration").builder
+    builder.resource_button.click()
+    builder.constraint_button.click()
+    assert board.session.constraints[-1].resources == ("db", "web")
+    assert (board.controller.panel, builder.widget.layout.display) == ("configuration", None)
+    board.controller.graded = True
+    board.controller.refresh()
+    assert builder.widget.layout.display == "none"
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("edition", ["en", "ja"])
+def test_database_follows_the_web_server_without_typing(lab_page: Any, edition: str) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lesson("26-playground.ipynb", edition)
+    lab_page.run_cell("playground")
+    lab_page.wait_for_board()
+    page.click(".hasim-builder-add-resource")
+    lab_page.wait_for_resource("db", "node2")
+    page.click(".hasim-builder-add-constraint")
+    lab_page.wait_for_resource("db", "node1")
+    lab_page.wait_for_text(".hasim-builder-message", "colocation")
+    lab_page.save_screenshot("playground")
+    page.click(".hasim-playground-nodes button:has-text('3')")
+    lab_page.wait_for_text("[data-hasim-stage]", "node3")
+    lab_page.wait_for_resource("db", "node1")
+    lab_page.open_tab("configuration")
+    lab_page.wait_for_text(".hasim-page .hasim-builder", "db")
+    lab_page.save_screenshot("playground-nodes")
+
+
+def test_form_creates_servers_for_the_cell_magics(capsys: pytest.CaptureFixture[str]) -> None:
+    panel = open_playground("bare", lang="en")
+    values = {"os": "ubuntu", "nodes": "web1, web2", "addresses": "10.0.0.5 10.0.0.6", "interface": " enp1s0 enp2s0"}
+    for name, value in values.items():
+        panel.servers.fields[name].value = value
+    panel.servers.create_servers()
+    on("all", "ip -o address show enp1s0")
+    output = capsys.readouterr().out
+    assert "inet 10.0.0.5/24" in output
+    assert "inet 10.0.0.6/24" in output
+    assert "nodes=[&quot;web1&quot;, &quot;web2&quot;]" in panel.servers.message.value
+
+
+def test_invalid_form_preserves_session_and_field_values() -> None:
+    panel = open_playground(lang="ja", nodes=["a", "b"])
+    world = panel.board.session.world
+    panel.servers.fields["addresses"].value = "10.0.0.5"
+    panel.servers.create_servers()
+    assert panel.board.session.world is world
+    assert "a, b のそれぞれ" in panel.servers.message.value
+    assert (panel.servers.fields["nodes"].value, panel.servers.fields["addresses"].value) == ("a b", "10.0.0.5")
+
+
+@pytest.mark.slow
+def test_documented_environments_are_valid() -> None:
+    calls = re.findall(
+        r"(?ms)^open_playground\((.+?)\)$", (ROOT / "docs" / "how-to/follow-a-tutorial.md").read_text(encoding="utf-8")
+    )
+    assert len(calls) > 10
+    for arguments in (eval(f"dict({call})") for call in calls):
+        session = Session("bare", **arguments)
+        assert arguments["addresses"][0] in session.run(arguments["nodes"][0], "ip address").stdout
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive
+def test_cluster_is_built_on_servers_from_the_form(lab_page: Any) -> None:
+    lab_page.open_lesson("26-playground.ipynb", "ja")
+    lab_page.run_cell("playground")
+    lab_page.wait_for_board()
+    lab_page.page.select_option(".hasim-playground-start select", index=2)
+    lab_page.page.fill(".hasim-servers-nodes input", "ash elm")
+    lab_page.page.fill(".hasim-servers-addresses input", "10.7.0.11/24 10.7.0.12/24")
+    lab_page.page.click(".hasim-servers-create")
+    lab_page.wait_for_text("[data-hasim-stage]", "elm")
+    lab_page.save_screenshot("playground-form")
+    lab_page.add_cell(
+        "%%on all\ndnf install -q pcs\nsystemctl stop firewalld\nsystemctl start pcsd\npasswd hacluster",
+    )
+    lab_page.add_cell("%%on ash\npcs host auth ash elm\npcs cluster setup grove ash elm --start")
+    lab_page.add_cell("%%on ash\npcs property set stonith-enabled=false\npcs resource create vip IPaddr2 ip=10.7.0.50")
+    lab_page.wait_for_resource("vip", "ash")
+    lab_page.choose("node:ash", "power-off")
+    lab_page.wait_for_resource("vip", "elm")
+    lab_page.save_screenshot("playground-failover")
