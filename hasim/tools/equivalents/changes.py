@@ -114,9 +114,8 @@ class ObjectDeletion:
 
     def apply(self, cib: Cib) -> Cib:
         """Return the CIB after this change."""
-        present = next(
-            descendant for descendant in cib.section(self.section).children if descendant.id == self.element.id
-        )
+        key = self.element.tag, self.element.id
+        present = next(each for each in cib.section(self.section).walk() if (each.tag, each.id) == key)
         return cib.edit(present, None)
 
 

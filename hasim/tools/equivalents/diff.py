@@ -231,7 +231,7 @@ def _diff_resources(old: Element, new: Element) -> list[Change] | None:
     for id, element in theirs.items():
         if id in ours or id in inside_now:
             target = ours.get(id) or inside_now[id]
-            changes = list(_diff_resource(element, target))
+            changes = _list_deleted_members(element, target, new) or list(_diff_resource(element, target))
             inner += changes
         elif element.all(*_MEMBERS) and all(child.id in ours for child in element.all(*_MEMBERS)):
             first.append(ContainerRemoval(element))
@@ -251,6 +251,17 @@ def _diff_resources(old: Element, new: Element) -> list[Change] | None:
         else:
             last.append(ObjectCreation("resources", element))
     return None if _is_moved(first, new) or _is_moved(last, old) else [*first, *inner, *last]
+
+
+def _list_deleted_members(old: Element, new: Element, resources: Element) -> list[Change]:
+    """Return the deletions of group members if they are the only change, and the members are gone from `resources`."""
+    if old.tag != "group" or not 0 < len(new.all("primitive")) < len(old.all("primitive")):
+        return []
+    ids = {descendant.id for descendant in resources.walk()}
+    deleted = [member for member in old.all("primitive") if member.id not in ids]
+    if old.with_children(child for child in old.children if child not in deleted) != new:
+        return []
+    return [ObjectDeletion("resources", member) for member in deleted]
 
 
 def _is_moved(changes: Sequence[Change], other: Element) -> bool:
