@@ -175,6 +175,7 @@ class ExercisePanel:
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or self._is_incident
         self.board.controller.can_search = False
+        self.board.controller.graded = True
         resumed = self._has_own_board and self._resume()
         self._choices = self._list_choices()
         self._is_live = bool(exercise.table.get("live")) and is_graded and feedback is FeedbackLevel.ALL

@@ -49,6 +49,8 @@ class ObservableBoardState(HasTraits):
     """Whether the results of steps are concealed, so that a class can predict them."""
     investigating = Bool()
     """Whether the Board offers only what an administrator has: terminals, power switches, and time."""
+    graded = Bool()
+    """Whether the cluster belongs to an exercise, a test, or the final project."""
     large = Bool()
     """Whether the Board fills the window in large type."""
     panel = Unicode()
