@@ -66,7 +66,12 @@ class Comparison(Generic[ReplayT]):
         changes = translate("list.separator", lang).join(comparison.format_change(each, lang) for each in self.changes)
         return (
             translate("what_if.title.original", lang, outcome=self.outcomes[0]),
-            translate("what_if.title.alternative", lang, changes=changes or "=", outcome=self.outcomes[1]),
+            translate(
+                "what_if.title.alternative",
+                lang,
+                changes=changes or translate("what_if.no_change", lang),
+                outcome=self.outcomes[1],
+            ),
         )
 
     _repr_pretty_ = display_text

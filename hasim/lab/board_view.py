@@ -255,5 +255,6 @@ class BoardView:
         controller = self.controller
         self._listener.large = controller.large
         modes = {"large": controller.large, "investigating": controller.investigating}
-        for name, is_on in (modes | {"terminal-open": controller.terminal_open}).items():
+        modes |= {"terminal-open": controller.terminal_open, "what-if-open": controller.what_if_open}
+        for name, is_on in modes.items():
             (self.widget.add_class if is_on else self.widget.remove_class)(f"hasim-{name}")

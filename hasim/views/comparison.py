@@ -47,12 +47,17 @@ def format_value(name: str, value: Any, lang: str) -> str:
     return format_score(value) if unit else str(value)
 
 
-def format_change(change: SettingChange, lang: str) -> str:
-    """Return a label such as "Migration threshold: 1"."""
+def format_setting(change: SettingChange, lang: str) -> str:
+    """Return a label such as "Migration threshold (httpd)"."""
     label = translate(f"setting.name.{change.name}", lang)
     if change.resource and get_alternative_settings()[change.name].scope != "property":
         label = f"{label} ({change.resource})"
-    return f"{label}: {format_value(change.name, change.value, lang)}"
+    return label
+
+
+def format_change(change: SettingChange, lang: str) -> str:
+    """Return a label such as "Migration threshold: 1"."""
+    return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
 def choose_subject(builder: AlternativeBuilder[Any]) -> str:

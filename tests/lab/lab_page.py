@@ -12,6 +12,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
+from hasim.lab.model.overflow_menu import SUBMENU_KEYS
 from scripts import browser
 from tests.support.lesson_runner import NOTEBOOKS
 
@@ -156,8 +157,8 @@ class LabPage:
         page.wait_for_selector(".hasim-action-more[aria-haspopup]:visible, .hasim-investigating:visible")
         if page.query_selector(content):
             return
-        if name == "terminal":
-            page.click(".hasim-action-terminal:visible")
+        if name in ("terminal", "what_if"):
+            page.click(f".hasim-action-{name}:visible")
         elif name == "commands":
             page.click(".hasim-log:visible")
         elif name == "why":
@@ -175,6 +176,8 @@ class LabPage:
         """Choose a menu item. `selection` is an element of the diagram, or "overflow" for the overflow menu."""
         in_diagram = f".hasim-cluster-view[data-hasim-playing=false] [data-hasim-selection='{selection}']"
         self.page.click(f"{'.hasim-action-more' if selection == 'overflow' else in_diagram}:visible")
+        if selection == "overflow" and item in SUBMENU_KEYS:
+            self.page.click(".hasim-menu [data-hasim-menu-item=other]")
         self.page.click(f".hasim-menu [data-hasim-menu-item='{item}']")
 
     @contextmanager

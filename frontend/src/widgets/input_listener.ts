@@ -23,9 +23,13 @@ function labelFields(root: HTMLElement): void {
   const page = root.querySelector(".hasim-page");
   const isTerminal = !!page?.matches(".hasim-page-terminal");
   root.querySelector(".hasim-action-terminal")?.setAttribute("aria-pressed", String(isTerminal));
+  const isWhatIf = !!page?.matches(".hasim-page-what_if");
+  for (const button of root.querySelectorAll(".hasim-action-what_if")) button.ariaPressed = String(isWhatIf);
+  const value = root.querySelector(".hasim-what-if-scale [aria-current=true]")?.textContent;
+  if (value) root.querySelector(".hasim-what-if-scale [role=slider]")?.setAttribute("aria-valuetext", value);
   // Keep the focus out of what the panel covers.
   for (const part of root.querySelectorAll(".hasim-caption, .hasim-viewport, .hasim-plots-pane"))
-    part.toggleAttribute("inert", !!page && isTerminal !== part.matches(".hasim-plots-pane"));
+    part.toggleAttribute("inert", isWhatIf || (!!page && isTerminal !== part.matches(".hasim-plots-pane")));
   for (const field of root.querySelectorAll<HTMLInputElement>(
     "select, textarea, input:not([type=hidden]), [role=slider]",
   )) {
@@ -232,7 +236,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   function onClick(event: Event) {
     const target = getTarget(event);
     const wasOpen = menu?.selection;
-    if (menu?.box.contains(target)) return; // the view stays active, because the item may open a submenu
+    if (target?.closest(".hasim-menu")) return; // the view stays active, because the item may open a submenu
     closeMenu(false);
     isActive = root.contains(target);
     if (!isActive) return;
@@ -240,7 +244,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     const button = target?.closest(".jupyter-button:enabled:not(.hasim-action-more)");
     if (button) send({ ping: true }, button);
     if (target?.closest(".hasim-action-more") && wasOpen !== OVERFLOW) send({ selection: OVERFLOW });
-    if (target?.closest(".hasim-panel-close, .hasim-terminal-close")) leavePanel();
+    if (target?.closest(".hasim-panel-close, .hasim-terminal-close, .hasim-what-if-adopt")) leavePanel();
     const clicked = target?.closest<HTMLElement>(CLICKABLE);
     const link = target?.closest<HTMLElement>(LINK);
     if (link) send({ link: link.dataset.hasimLink });

@@ -4,13 +4,11 @@
 import { createBox, createButton, createElement } from "../dom";
 import type { PlotReply, PlotRequest, PlotWidgetState, TimeAxis } from "../generated/messages";
 import { MOMENT_EVENT, SEEK_EVENT, type Seek, type Stage } from "./moment";
-import { computePlotSize } from "./plot_size";
+import { computePlotSize, computeZoom } from "./plot_size";
 import { findTime } from "./time_axis";
 import type { ViewContext } from "./view";
 
 const RETRY_DELAY_MS = 100; // after a resize, or while the kernel runs a cell
-const LARGE_ZOOM = 20 / 11; // makes the smallest text 20 px high in a window of LARGE_WINDOW_HEIGHT_PX
-const LARGE_WINDOW_HEIGHT_PX = 720;
 const SNAP_PX = 2;
 const CLOCK_REDRAW_MS = 2000; // while the clock runs without events
 const KEYS: Record<string, Seek> = {
@@ -170,7 +168,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
 
   const sizeObserver = new ResizeObserver(([{ borderBoxSize }]) => {
     const { inlineSize: width, blockSize: height } = borderBoxSize[0];
-    const zoom = el.closest(".hasim-large") ? LARGE_ZOOM * Math.max(1, innerHeight / LARGE_WINDOW_HEIGHT_PX) : 1;
+    const zoom = computeZoom(el);
     box = { width, height, zoom };
     updateLater();
     update();

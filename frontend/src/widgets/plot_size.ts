@@ -2,6 +2,13 @@ const MIN_WIDTH_PX = 230;
 const MIN_SIDE_BY_SIDE_WIDTH_PX = 400;
 const MIN_HEIGHT_PX = 150;
 const MIN_STACKED_HEIGHT_PX = 300; // as in plotting/overview.py, which arranges the plots
+const LARGE_ZOOM = 20 / 11; // makes the smallest text 20 px high in a window of LARGE_WINDOW_HEIGHT_PX
+const LARGE_WINDOW_HEIGHT_PX = 720;
+
+/** Return the factor by which a plot in `el` is enlarged. */
+export function computeZoom(el: Element): number {
+  return el.closest(".hasim-large") ? LARGE_ZOOM * Math.max(1, innerHeight / LARGE_WINDOW_HEIGHT_PX) : 1;
+}
 
 /** Return the size of the image for a box. Only a very small box scrolls, because the text must not shrink. */
 export function computePlotSize(box: { width: number; height: number; zoom: number }) {

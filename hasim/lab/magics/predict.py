@@ -193,7 +193,7 @@ class PredictionPrompt:
             self._show_observation(credit)
         else:
             _pending.append(self)
-            self._is_watching = True
+            self._is_watching = self._controller.predicting = True
             self._controller.observe(self._on_refresh, "revision")
         self.card.display(widgets.VBox([self.card, self._out]).add_class("hasim-prediction"))
         display_output({"text/plain": ""}, display_id=self._result_id)
@@ -202,7 +202,7 @@ class PredictionPrompt:
     def stop_watching(self) -> None:
         """Stop looking for the learner to do what the cell does."""
         if self._is_watching:
-            self._is_watching = False
+            self._is_watching = self._controller.predicting = False
             self._controller.unobserve(self._on_refresh, "revision")
 
     def _on_refresh(self, _: object) -> None:

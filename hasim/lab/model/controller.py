@@ -82,6 +82,13 @@ class BoardController(ObservableBoardState):
             self.large = False
         self.panel = ""
 
+    def toggle_what_if(self) -> None:
+        """Open or close the What if panel. If it is unavailable, show the reason."""
+        if self.what_if_obstacle:
+            self.show_outcome(StepOutcome(warning=self.what_if_obstacle))
+        else:
+            self.panel = "" if self.what_if_open else "what_if"
+
     def close_terminal(self) -> None:
         """Hide the terminal. Its shells and their scrollback are kept."""
         if self.terminal_open:

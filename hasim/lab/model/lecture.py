@@ -197,6 +197,7 @@ class Lecture:
 
     def _apply_scene(self, scene: LectureScene) -> None:
         state, position = self._state, self.position
+        state.close_what_if()
         if scene.hide:
             state.hidden = True
         for data in scene.inputs:
@@ -236,6 +237,7 @@ class Lecture:
                 session.adopt(checkpoint)
             self._state.outcome = self._outcomes.get(position, StepOutcome())
 
+        self._state.close_what_if()
         self._state.run_step("", rewind)
 
 

@@ -2,10 +2,14 @@
 
 from collections.abc import Callable, Iterable
 from functools import partial
+from typing import Final
 
 from hasim.i18n import translate
 from hasim.lab.model.context_menu import MenuItem
 from hasim.lab.model.controller import BoardController
+
+SUBMENU_KEYS: Final = ("events", "plots", "keys", "hidden")
+"""The items that no lesson needs, which share a submenu."""
 
 
 def list_overflow_items(
@@ -19,8 +23,7 @@ def list_overflow_items(
         items.append(MenuItem("next", translate("board.next", lang), controller.step))
         items.append(MenuItem("settle", translate("board.settle", lang), controller.settle))
     modes = {"hidden": "lecture.hidden", "large": "lecture.projector"}
-    return [
-        *items,
+    items += [
         *(MenuItem(key, translate(f"panel.{key}", lang), partial(open_panel, key)) for key in panels),
         MenuItem("clock", translate("menu.clock", lang), controller.toggle_clock, checked=controller.clock_running),
         *(
@@ -28,3 +31,6 @@ def list_overflow_items(
             for name, key in modes.items()
         ),
     ]
+    submenu = tuple(item for item in items if item.key in SUBMENU_KEYS)
+    other = MenuItem("other", translate("menu.other", lang), submenu=submenu)
+    return [*(item for item in items if item not in submenu), other]

@@ -49,12 +49,14 @@ class ObservableBoardState(HasTraits):
     """Whether the results of steps are concealed, so that a class can predict them."""
     investigating = Bool()
     """Whether the Board offers only what an administrator has: terminals, power switches, and time."""
+    predicting = Bool()
+    """Whether a question about this cluster is waiting for the learner's prediction."""
     graded = Bool()
     """Whether the cluster belongs to an exercise, a test, or the final project."""
     large = Bool()
     """Whether the Board fills the window in large type."""
     panel = Unicode()
-    """The key of the open panel, or "". A step closes any panel but the terminal, because it covers the plots."""
+    """The key of the open panel, or "". A step closes it to show the plots, except for the terminal and What if."""
     scored = Unicode()
     """The resource whose scores the diagram shows, or ""."""
     selected = Unicode()
@@ -75,11 +77,27 @@ class ObservableBoardState(HasTraits):
         """Whether the current change comes from the running clock and not from the user."""
         self.observe(lambda _: setattr(self, "explained", ""), "selected")
         self.observe(self._on_mode_change, ["hidden", "large"])
+        self.observe(self._close_unavailable_panel, ["hidden", "predicting", "graded"])
 
     @property
     def terminal_open(self) -> bool:
         """Whether the Board's terminal is shown."""
         return self.panel == "terminal"
+
+    @property
+    def what_if_open(self) -> bool:
+        """Whether the What if panel is shown."""
+        return self.panel == "what_if"
+
+    @property
+    def what_if_obstacle(self) -> str:
+        """The reason why the What if panel is unavailable, or "". It could reveal an answer."""
+        reasons = {
+            "disabled.graded": self.graded,
+            "disabled.predicting": self.predicting,
+            "disabled.hidden": self.hidden,
+        }
+        return next((translate(key, self.lang) for key, applies in reasons.items() if applies), "")
 
     @property
     def is_stale(self) -> bool:
@@ -126,6 +144,11 @@ class ObservableBoardState(HasTraits):
         """Select a resource for the toolbar and the timeline, at the user's request."""
         self.selected, self.followed = resource, ResourceSelection(resource, self.session.time)
 
+    def close_what_if(self) -> None:
+        """Close the What if panel if it is open. Its changes are kept."""
+        if self.what_if_open:
+            self.panel = ""
+
     def toggle(self, name: str) -> None:
         """Invert a Boolean trait."""
         setattr(self, name, not getattr(self, name))
@@ -167,7 +190,7 @@ class ObservableBoardState(HasTraits):
             self.outcome.error = self.handle_error(error)
         finally:
             self.is_in_step = was_in_step
-        self.refresh(keep_panel=keep_panel)
+        self.refresh(keep_panel=keep_panel or self.what_if_open)
 
     def replace_branches(self, branches: BranchSet, note: str = "") -> None:
         """Replace all branches, after restoring a saved session or opening another one."""
@@ -181,6 +204,10 @@ class ObservableBoardState(HasTraits):
 
     def _activate(self, branch: Session) -> None:
         self.session = branch
+
+    def _close_unavailable_panel(self, _: object) -> None:
+        if self.what_if_obstacle:
+            self.close_what_if()
 
     def _on_mode_change(self, change: dict[str, object]) -> None:
         if change["name"] == "hidden":

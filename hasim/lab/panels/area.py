@@ -15,7 +15,7 @@ from hasim.lab.widgets.html_fragments import render_alert
 
 MENU_PANELS: Final = ("inputs", "events", "logs", "configuration", "plots", "outages", "save", "keys")
 """The panels that the toolbar's menu lists."""
-PANELS: Final = ("terminal", "why", "commands", *MENU_PANELS)
+PANELS: Final = ("terminal", "what_if", "why", "commands", *MENU_PANELS)
 
 
 class BoardPanel(Protocol):
@@ -28,7 +28,7 @@ class BoardPanel(Protocol):
 
 
 class PanelArea:
-    """A container for the controller's `panel`. The terminal covers the diagram, and other panels cover the plots."""
+    """The controller's `panel`. The terminal covers the diagram, other panels the plots, and What if both."""
 
     def __init__(self, controller: BoardController, create: Callable[[str], BoardPanel]) -> None:
         self._controller, self._create = controller, create
@@ -76,7 +76,7 @@ class PanelArea:
             self._pages[key] = widgets.VBox().add_class("hasim-page").add_class(f"hasim-page-{key}")
         page = self._pages[key]
         page.children = (self._refresh_panel(key),)
-        if key == "terminal":  # It has its own header.
+        if key in ("terminal", "what_if"):  # Their toolbar buttons name and close them.
             self.widget.children = (page,)
         else:
             self._header.children[0].value = f"<b>{escape(translate(f'panel.{key}', self._controller.lang))}</b>"
@@ -87,6 +87,9 @@ class PanelArea:
         lang = self._controller.lang
         if self._controller.hidden and key != "keys":
             update_traits(self._message, value=escape(translate("disabled.hidden", lang)))
+            return self._message
+        if key == "what_if" and self._controller.what_if_obstacle:
+            update_traits(self._message, value=escape(self._controller.what_if_obstacle))
             return self._message
         try:
             if key not in self._panels:

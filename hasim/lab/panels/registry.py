@@ -13,11 +13,13 @@ from hasim.lab.panels.more_plots import MorePlotsPanel
 from hasim.lab.panels.save_open import SaveOpenPanel
 from hasim.lab.panels.shortcuts import ShortcutsPanel
 from hasim.lab.panels.terminal import TerminalPanel
+from hasim.lab.panels.what_if import WhatIfPanel
 from hasim.lab.widgets.equivalent_commands import EquivalentCommandsPanel
 from hasim.lab.widgets.outage_search import OutageSearchPanel
 
 PANEL_CLASSES: Mapping[str, Callable[[BoardController, str], BoardPanel]] = {
     "terminal": TerminalPanel,
+    "what_if": WhatIfPanel,
     "why": ExplanationPanel,
     "configuration": ConfigurationPanel,
     "inputs": HistoryPanel,

@@ -47,6 +47,7 @@ SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
     KeyboardShortcut(("u",), "shortcut.undo", lambda controller: controller.undo()),
     KeyboardShortcut(("r",), "shortcut.redo", lambda controller: controller.redo()),
     KeyboardShortcut(("l",), "shortcut.clock", lambda controller: controller.toggle_clock()),
+    KeyboardShortcut(("i",), "shortcut.what_if", lambda controller: controller.toggle_what_if()),
     KeyboardShortcut((SEARCH_KEY,), "shortcut.outage_search"),
     KeyboardShortcut(("PageDown",), "shortcut.script_next", lambda controller: controller.lecture.advance()),
     KeyboardShortcut(("PageUp",), "shortcut.script_back", lambda controller: controller.lecture.previous_scene()),

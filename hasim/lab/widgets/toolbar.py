@@ -42,12 +42,13 @@ class Toolbar(ObservingView):
             "toolbar.cleanup", lambda: controller.call_from_widget(controller.cleanup, self._selected)
         )
         self._move = self._create_button("toolbar.move", self._on_move)
+        self._what_if = self._create_button("panel.what_if", controller.toggle_what_if)
         self._undo = self._create_button("board.undo", controller.undo, icon="undo")
         self._terminal = self._create_button("panel.terminal", toggle_terminal, icon="terminal")
         # The page handles this button, because it opens and closes the menu.
         self._more = self._create_button("toolbar.more", lambda: None, icon="ellipsis-h")
         self.widget = widgets.HBox(layout=self._layout).add_class("hasim-toolbar")
-        for trait in ("investigating", "selected", "clock_running"):
+        for trait in ("investigating", "selected", "clock_running", "predicting", "graded"):
             self._observe(controller, trait, self.refresh)
 
     def _create_button(self, key: str, on_click: ClickHandler, **traits: str) -> widgets.Button:
@@ -124,6 +125,7 @@ class Toolbar(ObservingView):
         controller, lang = self._controller, self._controller.lang
         no_undo = "" if controller.session.can_undo else translate("disabled.undo", lang)
         set_disabled(self._undo, no_undo, tip=translate("board.undo", lang))
+        set_disabled(self._what_if, controller.what_if_obstacle, tip=translate("toolbar.what_if.tip", lang))
         time = (self._pause, self._undo) if controller.clock_running else (self._undo,)
         if controller.investigating:
             set_options(self._node, tuple(controller.session.machines))
@@ -134,6 +136,7 @@ class Toolbar(ObservingView):
             self._kill,
             self._cleanup,
             self._move,
+            self._what_if,
             *time,
             self._terminal,
             self._more,

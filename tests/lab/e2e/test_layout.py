@@ -44,7 +44,10 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
             lab_page.open_tab(panel)
             for size in sizes if lang == "ja" else reversed(sizes):
                 page.set_viewport_size(size)
-                page.wait_for_function(DIAGRAM_IN_VIEW)
+                if panel == "what_if":  # It covers the diagram.
+                    page.wait_for_selector(".hasim-what-if-plot[aria-busy=false]")
+                else:
+                    page.wait_for_function(DIAGRAM_IN_VIEW)
             page.wait_for_function(RENDERED)
             lab_page.save_screenshot(f"layout-{panel}")
             violations[panel] = find_violations(page)

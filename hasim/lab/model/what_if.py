@@ -1,0 +1,217 @@
+"""The state of the What if panel: the changed settings, and the comparison that they lead to."""
+
+from __future__ import annotations
+
+import time
+from math import inf
+from typing import Any, Final, NamedTuple
+
+from hasim.comparison import Comparison
+from hasim.i18n import translate
+from hasim.lab.model.controller import BoardController
+from hasim.replay.alternative import (
+    NODE_COUNT,
+    AlternativeBuilder,
+    SettingChange,
+    get_alternative_settings,
+    read_first_values,
+)
+from hasim.replay.settings import read_setting
+from hasim.session import Session, SessionError
+from hasim.views.comparison import format_setting, format_value
+
+RECENT_ACTIONS: Final = 10
+"""The number of actions that `suggest_setting` considers."""
+
+
+class Choice(NamedTuple):
+    """A position of the slider. The one without a `change` stands for what actually happened."""
+
+    label: str
+    change: SettingChange | None
+
+
+def suggest_setting(session: Session) -> str:
+    """Return the setting that governs the cluster's reaction to the user's last fault or move."""
+    timeline = session.timeline(actions=RECENT_ACTIONS)
+    for action in reversed(timeline.actions):
+        if action.name in ("kill", "freeze") and set(action.targets) <= set(timeline.resources):
+            break
+        if action.name in ("cut", "partition", "unplug", "power-off", "poweroff", "broken", "kill", "freeze"):
+            has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
+            return "no_quorum_policy" if has_lost_quorum and not timeline.fencings else "fencing"
+        if action.name in ("power-on", "reboot", "online", "unstandby", "move", "unmove", "clear", "location"):
+            return "stickiness"
+        if action.name == "standby":
+            return "preferred_node"
+    return "migration_threshold"
+
+
+class WhatIfModel:
+    """The changes that the user is trying out on a snapshot of the Board's session.
+
+    Editing the changes only discards the result. The work is done by `advance`, so a value that the slider merely
+    passes costs nothing. Only one alternative is kept.
+
+    Attributes
+    ----------
+    setting, resource : str
+        What the slider changes. `resource` is None for all resources.
+    changes : dict of str to SettingChange
+        The changes, by the name of their setting.
+    version : int
+        Incremented whenever the result is discarded.
+    comparison : Comparison or None
+        The result, once it is complete.
+    error : str
+        The reason why there is no result, or "".
+    progress : tuple of int
+        The number of inputs repeated so far, and their total.
+    """
+
+    def __init__(self, controller: BoardController) -> None:
+        self._controller, self._lang = controller, controller.lang
+        self._builder: AlternativeBuilder[Session] | None = None
+        self._actual_values: dict[tuple[str, str | None], list[Any]] = {}
+        self._session = self._take_snapshot()
+        self.setting = suggest_setting(self._session)
+        self.resource: str | None = None
+        self.changes: dict[str, SettingChange] = {}
+        self.comparison: Comparison[Session] | None = None
+        self.enforce = self.is_overridden = self.is_canceled = False
+        self.version, self.error, self.progress = 0, "", (0, 0)
+
+    def _take_snapshot(self) -> Session:
+        session = self._controller.session
+        session.timeline(actions=RECENT_ACTIONS)  # Later snapshots inherit the samples.
+        snapshot = session.fork()
+        snapshot.tools = session.tools or self._controller.tools
+        return snapshot
+
+    def follow_session(self) -> None:
+        """Catch up with the Board. If inputs were only added, just those will be repeated."""
+        if self._controller.session.world is self._session.world:
+            return
+        previous, self._session = self._session, self._take_snapshot()
+        self._actual_values.clear()
+        builder = self._builder
+        self.restart()
+        if builder and previous.initial_world is self._session.initial_world:
+            builder.original = self._session
+            self._builder = builder if builder.can_continue else None
+
+    # Choices
+
+    def list_resources(self) -> list[str]:
+        """Return the resources to which the selected setting can be limited."""
+        if get_alternative_settings()[self.setting].scope == "property":
+            return []
+        names = [*read_setting(self._session.world, self.setting), self.resource]
+        return list(dict.fromkeys(filter(None, names)))
+
+    def _read_actual_values(self, name: str, resource: str | None) -> list[Any]:
+        """Return the distinct values that the resources had at first or have now."""
+        if (name, resource) not in self._actual_values:
+            first = read_first_values(self._session, name, resource)
+            current = {} if name == NODE_COUNT.name else read_setting(self._session.world, name, resource)
+            self._actual_values[name, resource] = list(dict.fromkeys([*first.values(), *current.values()]))
+        return self._actual_values[name, resource]
+
+    def list_choices(self) -> list[Choice]:
+        """Return the positions of the slider. If there was no single actual value, the first one changes nothing."""
+        name, lang = self.setting, self._lang
+        setting, actual = get_alternative_settings()[name], self._read_actual_values(name, self.resource)
+        chosen = [self.changes[name].value] if name in self.changes else []
+        unchanged = actual if len(actual) == 1 and actual != chosen else []
+        values = list(dict.fromkeys([*(setting.typical or (None, *self._session.nodes)), *unchanged, *chosen]))
+        if setting.unit:
+            values.sort(key=lambda value: value if value or setting.unit == "score" else inf)  # 0 means "never".
+        choices = [] if unchanged else [Choice(translate("what_if.panel.as_is", lang), None)]
+        for value in values:
+            change = None if value in unchanged else SettingChange(name, value, self.resource)
+            choices.append(Choice(format_value(name, value, lang), change))
+        return choices
+
+    def describe_change(self, change: SettingChange) -> str:
+        """Return a label such as "Migration threshold: 3 → 1"."""
+        actual = self._read_actual_values(change.name, change.resource) or [None]
+        old = " / ".join(format_value(change.name, value, self._lang) for value in actual)
+        return f"{format_setting(change, self._lang)}: {old} → {format_value(change.name, change.value, self._lang)}"
+
+    # Commands
+
+    def select_setting(self, name: str) -> None:
+        """Put a setting on the slider, and keep the changes to the others."""
+        self.setting = name
+        self.resource = self.changes[name].resource if name in self.changes else None
+
+    def select_resource(self, resource: str | None) -> None:
+        """Limit the selected setting to one resource, or apply it to all."""
+        self.resource = resource
+        if change := self.changes.get(self.setting):
+            self.changes[self.setting] = change._replace(resource=resource)
+            self.restart()
+
+    def choose(self, choice: Choice) -> None:
+        """Move the slider to one of `list_choices`."""
+        if choice.change is None:
+            self.remove(self.setting)
+        else:
+            self.changes[self.setting] = choice.change
+            self.restart()
+
+    def remove(self, name: str) -> None:
+        """Remove the change to a setting, if there is one."""
+        self.changes.pop(name, None)
+        self.set_enforce(self.enforce and bool(self.changes))
+
+    def set_enforce(self, enforce: bool) -> None:
+        """Set whether the changes stay in force when one of the user's commands overrides them."""
+        self.enforce = enforce
+        self.restart()
+
+    def restart(self) -> None:
+        """Discard the result and any unfinished work."""
+        self._builder = self.comparison = None
+        self.error, self.progress, self.is_canceled = "", (0, 0), False
+        self.version += 1
+
+    def cancel(self) -> None:
+        """Stop working until the next change or `restart`."""
+        self.restart()
+        self.error, self.is_canceled = translate("what_if.panel.canceled", self._lang), True
+
+    def adopt(self) -> None:
+        """Close the panel, and make the finished alternative the Board's session."""
+        if self.comparison is None or not self.changes or self._controller.what_if_obstacle:
+            return
+        alternative = self.comparison.alternative
+        self.changes.clear()
+        self.set_enforce(False)
+        self._controller.close_what_if()
+        self._controller.adopt(alternative)
+
+    # Work
+
+    @property
+    def is_pending(self) -> bool:
+        """Whether `advance` has work to do."""
+        return self.comparison is None and not self.error
+
+    def advance(self, seconds: float = inf) -> None:
+        """Repeat inputs for about `seconds` of real time, and at least one. Set `comparison` or `error` at the end."""
+        if not self.is_pending:
+            return
+        deadline = time.monotonic() + seconds
+        try:
+            changes = list(self.changes.values())
+            builder = self._builder = self._builder or AlternativeBuilder(self._session, changes, enforce=self.enforce)
+            for done, total in builder.build():
+                self.progress = done, total
+                if done < total and time.monotonic() >= deadline:
+                    builder.alternative.timeline(actions=1)  # Sampling all steps at the end would block the kernel.
+                    return
+            self.comparison, self.is_overridden = Comparison(builder, lang=self._lang), bool(builder.overrides)
+        except Exception as error:
+            self._builder, self.is_overridden = None, False
+            self.error = str(error) if isinstance(error, SessionError) else self._controller.handle_error(error)

@@ -1,0 +1,218 @@
+"""The What if panel, which shows the user's own actions under other settings."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from html import escape
+from typing import Any, Final, TypedDict
+
+import ipywidgets as widgets
+import traitlets
+
+from hasim.i18n import translate
+from hasim.lab.libraries import call_when_loaded, get_plot_status
+from hasim.lab.model.controller import BoardController
+from hasim.lab.model.errors import report_error
+from hasim.lab.model.state import pause_garbage_collection
+from hasim.lab.model.what_if import Choice, WhatIfModel, suggest_setting
+from hasim.lab.notebook import CELL
+from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_disabled, set_options, update_traits
+from hasim.lab.widgets.frontend_widget import FrontendWidget
+from hasim.plotting.rendering import RENDER_LOCK, render_comparison
+from hasim.replay.alternative import get_alternative_settings
+from hasim.views.palette import DARK, LIGHT
+
+TIME_SLICE_SECONDS: Final = 0.25
+"""The work after which the kernel reports its progress and handles other input."""
+MAX_NOTES: Final = 2
+"""The number of notes that are shown in full. The timeline marks every action that was not possible."""
+
+
+class ComparisonRequest(TypedDict):
+    """The page's request for the two timelines. The size is in CSS pixels."""
+
+    width: float
+    height: float
+    dark: bool
+    version: int
+
+
+class ComparisonReply(TypedDict):
+    """An image, or a `text` to show instead. Without either, the page asks again."""
+
+    request: ComparisonRequest
+    svg: str
+    text: str
+
+
+class ComparisonWidget(FrontendWidget):
+    """A widget that, while visible, requests the image for `version`. It sends one request at a time."""
+
+    view = "comparison_plot"
+    version = traitlets.Int().tag(sync=True)
+
+
+class WhatIfPanel:
+    """The controls of a `WhatIfModel`. Each request from the page advances it by one time slice."""
+
+    def __init__(self, controller: BoardController, lang: str) -> None:
+        self._controller, self._lang, self._is_showing = controller, lang, False
+        self.model = model = WhatIfModel(controller)
+        self._choices: list[Choice] = []
+        names = [(translate(f"setting.name.{name}", lang), name) for name in get_alternative_settings()]
+        self.setting = widgets.Dropdown(options=names, description=translate("what_if.panel.setting", lang))
+        self.resource = widgets.Dropdown(description=translate("toolbar.resource", lang))
+        self.slider = widgets.SelectionSlider(
+            options=[""], readout=False, description=translate("what_if.panel.value", lang)
+        )
+        self.enforce = widgets.Checkbox(description=translate("what_if.panel.enforce", lang), indent=False)
+        self.setting.observe(lambda change: self._run(model.select_setting, change["new"]), "value")
+        self.resource.observe(lambda change: self._run(model.select_resource, change["new"] or None), "value")
+        self.slider.observe(lambda change: self._run(model.choose, self._choices[change["new"]]), "index")
+        self.enforce.observe(lambda change: self._run(model.set_enforce, change["new"]), "value")
+        self._ticks = ClickableHtml(self._on_tick_clicked)
+        self.adopt = create_button(translate("what_if.panel.adopt", lang), model.adopt)
+        self.cancel = create_button("", lambda: self._run(model.restart if model.is_canceled else model.cancel))
+        tip = translate("what_if.panel.remove", lang)
+        self._remove_buttons = {
+            name: create_button("", partial(self._run, model.remove, name), tip=tip, icon="times") for _, name in names
+        }
+        self.changes, self.commands, self.explanation = widgets.HBox(), widgets.HTML(), widgets.HTML()
+        self.progress = widgets.IntProgress(style={"description_width": "initial"})
+        self._work = widgets.HBox([self.progress, self.cancel])
+        self.plot = ComparisonWidget()
+        self.plot.on_msg(lambda _, request, __: self.plot.send(self.create_reply(request)))
+        self.widget = self._arrange()
+        controller.observe(self._on_panel_change, "panel")
+
+    def _arrange(self) -> widgets.Box:
+        for control in (self.setting, self.resource, self.slider):
+            control.add_class("hasim-unlabeled")
+        self._scale = widgets.Box([self.slider, self._ticks])
+        parts = {
+            "setting": self.setting,
+            "resource": self.resource,
+            "scale": self._scale,
+            "summary": widgets.HBox([self.changes.add_class("hasim-what-if-changes"), self.commands]),
+            "plot": self.plot,
+            "work": self._work,
+            "result": widgets.VBox([self.explanation, self.enforce]),
+            "adopt": self.adopt,
+        }
+        children = [part.add_class(f"hasim-what-if-{name}") for name, part in parts.items()]
+        return widgets.Box(children).add_class("hasim-what-if")
+
+    def dispose(self) -> None:
+        """Stop observing and close the widgets."""
+        self._controller.unobserve(self._on_panel_change, "panel")
+        for widget in (self.widget, *self._remove_buttons.values()):
+            dispose(widget)
+
+    def refresh(self) -> None:
+        """Follow the session."""
+        self._run(self.model.follow_session)
+
+    def _on_panel_change(self, _: object) -> None:
+        if self._controller.what_if_open and not self.model.changes:
+            self._run(self.model.select_setting, suggest_setting(self._controller.session))
+
+    def _on_tick_clicked(self, label: str) -> None:
+        if label in self.slider.options:
+            self.slider.value = label
+
+    def _run(self, command: Callable[..., None], *arguments: Any) -> None:
+        """Call a method of the model and show its state. Changes that this makes to the controls are ignored."""
+        if self._is_showing:
+            return
+        self._is_showing = True
+        try:
+            command(*arguments)
+            self._show_controls()
+            self._show_progress()
+            if not self.model.is_pending:  # Until then, the page grays out the previous result.
+                self._show_result()
+            self.plot.version = self.model.version
+        finally:
+            self._is_showing = False
+
+    def _show_controls(self) -> None:
+        model, lang = self.model, self._lang
+        update_traits(self.setting, value=model.setting)
+        resources = [(name, name) for name in model.list_resources()]
+        set_options(self.resource, ((translate("what_if.panel.all", lang), ""), *resources))
+        update_traits(self.resource, value=model.resource or "")
+        update_traits(self.resource.layout, visibility=None if resources else "hidden")
+        self._choices = choices = model.list_choices()
+        index = [choice.change for choice in choices].index(model.changes.get(model.setting))
+        with self.slider.hold_sync():
+            update_traits(self.slider, options=tuple(choice.label for choice in choices), index=index)
+        # Two columns for each label let the track start and end at the center of one.
+        update_traits(self._scale.layout, grid_template_columns=f"repeat({2 * len(choices)}, minmax(0, 1fr))")
+        self._ticks.html = "".join(_render_tick(choice, choice is choices[index], lang) for choice in choices)
+        for name, change in model.changes.items():
+            update_traits(self._remove_buttons[name], description=model.describe_change(change))
+        self.changes.children = [self._remove_buttons[name] for name in model.changes]
+        update_traits(self.enforce, value=model.enforce)
+        update_traits(self.enforce.layout, display=None if model.is_overridden else "none")
+        reason = "" if model.changes and model.comparison else translate("what_if.panel.no_result", lang)
+        set_disabled(self.adopt, reason, tip=translate("what_if.panel.adopt.tip", lang))
+
+    def _show_progress(self) -> None:
+        model, (done, total) = self.model, self.model.progress
+        is_working = model.is_pending and done > 0
+        if is_working:
+            text = translate("what_if.panel.progress", self._lang, done=done, total=total)
+            update_traits(self.progress, max=total, value=done, description=text)
+        key = "what_if.panel.retry" if model.is_canceled else "what_if.panel.cancel"
+        update_traits(self.cancel, description=translate(key, self._lang))
+        update_traits(self.progress.layout, display=None if is_working else "none")
+        update_traits(self._work.layout, display=None if is_working or model.is_canceled else "none")
+
+    def _show_result(self) -> None:
+        comparison, lang = self.model.comparison, self._lang
+        if comparison is None:
+            self.commands.value = self.explanation.value = ""
+            return
+        commands = escape("\n".join(f"# {command}" for command in comparison.commands))
+        self.commands.value = f'<pre tabindex="0">{commands}</pre>' if commands else ""
+        hint = "what_if.panel.hint" if comparison.action_times else "what_if.no_actions"
+        lead = comparison.explanation if comparison.changes else translate(hint, lang)
+        notes = list(comparison.notes[:MAX_NOTES])
+        if rest := comparison.notes[MAX_NOTES:]:
+            notes.append(translate("what_if.panel.more_notes", lang, number=len(rest)))
+        text = f"<b>{escape(lead)}</b> {escape(' '.join(notes))}"
+        self.explanation.value = f'<div role="status" lang="{lang}">{text}</div>'
+
+    def _restart(self) -> None:
+        self._run(self.model.restart)
+
+    def create_reply(self, request: ComparisonRequest) -> ComparisonReply:
+        """Work for one time slice, or return the finished image or the reason why there is none.
+
+        The image takes a request of its own, because the texts of the result determine how much room it has.
+        """
+        model, reply = self.model, ComparisonReply(request=request, svg="", text="")
+        if CELL.is_running or request["version"] != model.version:
+            return reply
+        with RENDER_LOCK, pause_garbage_collection():
+            if model.is_pending:
+                self._run(model.advance, TIME_SLICE_SECONDS)
+            elif model.comparison is None:
+                reply["text"] = model.error
+            elif status := get_plot_status(self._lang):
+                call_when_loaded(self._restart)
+                reply["text"] = "\n".join([*model.comparison.titles, status])
+            else:
+                size, palette = (request["width"], request["height"]), DARK if request["dark"] else LIGHT
+                try:
+                    reply["svg"] = render_comparison(model.comparison, size, palette)
+                except Exception as error:  # Otherwise the page would wait forever.
+                    reply["text"] = translate("report.failed", self._lang, error=report_error(error))
+        return reply
+
+
+def _render_tick(choice: Choice, is_current: bool, lang: str) -> str:
+    label = escape(choice.label)
+    mark = "" if choice.change else f"<small>{escape(translate('what_if.panel.actual', lang))}</small>"
+    return f'<span data-value="{label}" aria-current="{str(is_current).lower()}">{label}{mark}</span>'

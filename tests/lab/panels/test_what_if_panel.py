@@ -1,0 +1,174 @@
+"""Tests for the What if panel and its model."""
+
+import gc
+import weakref
+from collections.abc import Callable
+from unittest.mock import patch
+
+import pytest
+
+from hasim.lab import Board
+from hasim.lab.magics import predict
+from hasim.lab.panels.what_if import ComparisonReply, WhatIfPanel
+from hasim.replay.alternative import AlternativeBuilder
+from hasim.session import Session
+
+pytestmark = pytest.mark.slow
+
+
+def open_panel(board: Board) -> WhatIfPanel:
+    panel: WhatIfPanel = board.view.panels.open("what_if")
+    return panel
+
+
+def request(panel: WhatIfPanel) -> ComparisonReply:
+    return panel.create_reply({"width": 640, "height": 380, "dark": False, "version": panel.plot.version})
+
+
+def finish(panel: WhatIfPanel) -> Session:
+    """Do the pending work, and return the alternative."""
+    while panel.model.is_pending:
+        request(panel)
+    assert panel.model.comparison, panel.model.error
+    return panel.model.comparison.alternative
+
+
+def choose(panel: WhatIfPanel, setting: str, label: str) -> None:
+    panel.setting.value = setting
+    panel.slider.value = label
+
+
+@pytest.fixture
+def panel(board: Board) -> WhatIfPanel:
+    for _ in range(3):
+        board.kill("httpd")
+    return open_panel(board)
+
+
+@pytest.mark.parametrize("tools", ["crm", "pcs"])
+def test_looking_shows_the_command_and_changes_nothing(board: Board, tools: str) -> None:
+    board.controller.tools = tools
+    board.kill("httpd")
+    saved, panel = board.session.dumps(), open_panel(board)
+    assert (panel.slider.value, panel.adopt.disabled) == ("3", True)
+    panel.slider.value = "1"
+    finish(panel)
+    assert "httpd runs on node2" in request(panel)["svg"]
+    assert f"# {tools} " in panel.commands.value
+    assert board.session.dumps() == saved
+
+
+def test_buttons_update_both_timelines(board: Board, panel: WhatIfPanel) -> None:
+    panel.slider.value = "4"
+    last = finish(panel).history[-1]
+    board.kill("httpd")
+    assert finish(panel).running()["httpd"] == ["node2"]
+    assert any(step is last for step in finish(panel).history)  # Only the new action was repeated.
+    board.undo()
+    assert finish(panel).running()["httpd"] == ["node1"]
+
+
+def test_changes_are_combined_kept_and_removed(board: Board, panel: WhatIfPanel) -> None:
+    panel.slider.value, panel.resource.value = "1", "httpd"
+    choose(panel, "node_count", "4")
+    board.controller.dismiss()
+    buttons = open_panel(board).changes.children
+    assert [each.description for each in buttons] == ["Migration threshold (httpd): 3 → 1", "Number of nodes: 2 → 4"]
+    assert finish(panel).running()["httpd"] == ["node4"]
+    buttons[1].click()
+    assert (panel.slider.value, finish(panel).running()["httpd"]) == ("2", [])
+    assert "was not possible" in panel.explanation.value
+
+
+def test_adopting_can_be_undone(board: Board, panel: WhatIfPanel) -> None:
+    world = board.session.world
+    choose(panel, "node_count", "3")
+    finish(panel)
+    panel.adopt.click()
+    assert (len(board.session.nodes), board.controller.panel) == (3, "")
+    assert not open_panel(board).model.changes
+    board.undo()
+    assert board.session.world is world
+    assert len(finish(open_panel(board)).nodes) == 2
+
+
+def test_first_value_can_be_enforced_against_a_later_command(board: Board) -> None:
+    board.session.configure(migration_threshold=1)
+    board.kill("httpd")
+    panel = open_panel(board)
+    assert (panel.slider.value, panel.enforce.layout.display) == ("as is", "none")
+    panel.slider.value = "3"
+    assert (finish(panel).running()["httpd"], panel.enforce.layout.display) == (["node2"], None)
+    panel.enforce.value = True
+    assert (finish(panel).running()["httpd"], panel.enforce.layout.display) == (["node1"], None)
+
+
+@pytest.mark.parametrize(
+    ("act", "setting"),
+    [
+        (lambda board: board.kill("httpd"), "migration_threshold"),
+        (lambda board: board.partition(["node1"], ["node2"]), "fencing"),
+        (lambda board: [board.power("node1", on) for on in (False, True)], "stickiness"),
+    ],
+)
+def test_first_setting_follows_the_last_action(board: Board, act: Callable[[Board], object], setting: str) -> None:
+    open_panel(board).setting.value = "node_count"
+    board.controller.dismiss()
+    act(board)
+    assert open_panel(board).setting.value == setting
+
+
+def test_inapplicable_setting_gives_the_reason() -> None:
+    panel = open_panel(Board(Session("bare")))
+    choose(panel, "node_count", "3")
+    request(panel)
+    assert "installed by hand" in request(panel)["text"]
+    assert panel.adopt.disabled
+
+
+def test_dragging_builds_only_the_last_value_and_frees_the_previous_one(panel: WhatIfPanel) -> None:
+    previous = weakref.ref(finish(panel))
+    with patch("hasim.lab.model.what_if.AlternativeBuilder", wraps=AlternativeBuilder) as create:
+        for label in "4542" * 25:
+            panel.slider.value = label
+        finish(panel)
+    gc.collect()
+    assert (create.call_count, previous()) == (1, None)
+
+
+@patch("hasim.lab.panels.what_if.TIME_SLICE_SECONDS", 0)
+def test_long_work_shows_progress_and_can_be_canceled(board: Board, panel: WhatIfPanel) -> None:
+    panel.slider.value = "2"
+    request(panel)
+    assert (panel.progress.value, panel.progress.max) == (1, len(board.session.history))
+    panel.cancel.click()
+    assert "canceled" in request(panel)["text"]
+    panel.cancel.click()
+    assert finish(panel).dumps() == board.session.what_if(migration_threshold=2).alternative.dumps()
+
+
+@pytest.mark.parametrize("mode", ["hidden", "predicting", "graded"])
+def test_panel_is_unavailable_while_it_could_reveal_an_answer(board: Board, mode: str) -> None:
+    board.controller.toggle_what_if()
+    board.controller.toggle(mode)
+    assert (board.controller.panel, board.view.toolbar._what_if.disabled) == ("", True)
+    board.view._handle_input({"key": "i"})
+    assert board.controller.panel == ""
+    board.controller.toggle(mode)
+    assert not board.view.toolbar._what_if.disabled
+
+
+@patch("hasim.lab.magics.predict._pending", [])
+def test_open_prediction_is_an_obstacle(board: Board) -> None:
+    prompt = predict.PredictionPrompt(predict.parse_question("where httpd", "en"), "")
+    prompt.display()
+    assert "prediction" in board.controller.what_if_obstacle
+    prompt.stop_watching()
+    assert not board.controller.what_if_obstacle
+
+
+def test_next_scene_uncovers_the_diagram(start: Session) -> None:
+    board = Board(start.fork(), script=[{"note": "Time passes.", "wait": 1}])
+    open_panel(board)
+    board.controller.lecture.advance()
+    assert board.controller.panel == ""
