@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from html import escape
 from typing import Any, Final, TypedDict
@@ -10,7 +10,7 @@ from typing import Any, Final, TypedDict
 import ipywidgets as widgets
 import traitlets
 
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
@@ -25,6 +25,8 @@ from hasim.views.palette import DARK, LIGHT
 
 TIME_SLICE_SECONDS: Final = 0.25
 """The work after which the kernel reports its progress and handles other input."""
+MAX_COMMANDS: Final = 2
+"""The number of commands that are shown without folding."""
 MAX_NOTES: Final = 2
 """The number of notes that are shown in full. The timeline marks every action that was not possible."""
 
@@ -174,14 +176,13 @@ class WhatIfPanel:
         if comparison is None:
             self.commands.value = self.explanation.value = ""
             return
-        commands = escape("\n".join(f"# {command}" for command in comparison.commands))
-        self.commands.value = f'<pre tabindex="0">{commands}</pre>' if commands else ""
+        self.commands.value = _render_commands(comparison.commands, lang)
         hint = "what_if.panel.hint" if comparison.action_times else "what_if.no_actions"
         lead = comparison.explanation if comparison.changes else translate(hint, lang)
         notes = list(comparison.notes[:MAX_NOTES])
         if rest := comparison.notes[MAX_NOTES:]:
-            notes.append(translate("what_if.panel.more_notes", lang, number=len(rest)))
-        text = f"<b>{escape(lead)}</b> {escape(' '.join(notes))}"
+            notes.append(translate("what_if.panel.more", lang, number=len(rest)))
+        text = escape(join_sentences([lead, *notes], lang))
         self.explanation.value = f'<div role="status" lang="{lang}">{text}</div>'
 
     def _restart(self) -> None:
@@ -210,6 +211,15 @@ class WhatIfPanel:
                 except Exception as error:  # Otherwise the page would wait forever.
                     reply["text"] = translate("report.failed", self._lang, error=report_error(error))
         return reply
+
+
+def _render_commands(commands: Sequence[str], lang: str) -> str:
+    """Render the commands. A long list is folded under the last one, which completes the newest change."""
+    lines = [f"<div># {escape(command)}</div>" for command in commands]
+    if len(lines) <= MAX_COMMANDS:
+        return "".join(lines)
+    rest = translate("what_if.panel.more", lang, number=len(lines) - 1)
+    return f"<details><summary># {escape(commands[-1])} {escape(rest)}</summary>{''.join(lines)}</details>"
 
 
 def _render_tick(choice: Choice, is_current: bool, lang: str) -> str:
