@@ -149,6 +149,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         self._repeated: list[Step] = []
         self._initial_count = count_initial(original.history)
         self.alternative = self._create_start(nodes)
+        self.alternative._sampler = StateSampler()
 
     @property
     def can_continue(self) -> bool:

@@ -47,6 +47,7 @@ from hasim.tools.runtime.shell_runner import CommandResult
 
 if TYPE_CHECKING:
     from hasim.engine import EventRecord
+    from hasim.replay.state_sampling import StateSampler
     from hasim.replay.timeline import Timeline, TimelineBuilder
 
 
@@ -94,6 +95,8 @@ class Replay:
     tools = ""
     """The tool whose commands remedies show, "crm" or "pcs"; by default, both. A lesson sets it to its edition."""
 
+    _sampler: StateSampler | None = None
+    """The sampler that runs new inputs if their timeline is certain to be needed. A fork does not inherit it."""
     _before_adoption: tuple[Replay, tuple[Step, ...]] | None = None
     """The session that `adopt` last replaced, and the history that replaced it."""
     _undone_adoption: tuple[Replay, World] | None = None
@@ -562,12 +565,15 @@ class Replay:
         self._notify_listeners()
 
     def _run_input(self, session_input: SessionInput) -> Step:
-        step = run_step(self.world, session_input)
+        run = self._sampler.run_step if self._sampler else run_step
+        step = run(self.world, session_input)
         checksum = f"{__version__} {cluster_status.compute_fingerprint(step.world)}"
         version, _, saved = session_input.checksum.rpartition(" ")
         if saved and saved != checksum.rpartition(" ")[2] and self.replay_mismatch is None:
             self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
-        return replace(step, input=replace(session_input, checksum=checksum))
+        checked = replace(step, input=replace(session_input, checksum=checksum))
+        checked._derived.update(step._derived)
+        return checked
 
     def _append(self, step: Step) -> Step:
         self._steps.append(step)

@@ -7,7 +7,6 @@ report. Each step is replayed when its samples are first needed.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
 from hasim.cib import Cib, Element
@@ -40,10 +39,10 @@ from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.linux.machine import Machine
 from hasim.linux.storage.device_paths import can_reach, get_volume_key
-from hasim.replay.inputs import RunAction
+from hasim.replay.inputs import RunAction, SessionInput
 from hasim.replay.node_states import NodeStateReader
-from hasim.replay.steps import Step, apply_input
-from hasim.util.execution_budget import BudgetExceeded, BudgetPause, limit_input
+from hasim.replay.steps import Step, apply_within_budget
+from hasim.util.execution_budget import BudgetPause
 
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
@@ -148,14 +147,21 @@ class StateSampler:
         The result is cached in the step, so that its caption and the timeline share one replay.
         """
         if step._derived.get("before") is not before:
-            step._derived.update(samples=self._replay(before, step), before=before)
+            sim = _SampledWorld(before, self, step.input)
+            apply_within_budget(sim, step.input)
+            step._derived.update(samples=self._finish(sim, step), before=before)
         samples, has_intervened = step._derived["samples"]
         return samples, has_intervened
 
-    def _replay(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
-        sim = _SampledWorld(before, self, is_command=isinstance(step.input.action, RunAction))
-        with suppress(BudgetExceeded), limit_input():
-            apply_input(sim, step.input)
+    def run_step(self, before: World, session_input: SessionInput) -> Step:
+        """Apply an input and sample it in the same pass, so that `sample_step` need not replay it."""
+        sim = _SampledWorld(before, self, session_input)
+        result, settled = apply_within_budget(sim, session_input)
+        step = Step(session_input, result, sim.freeze(), settled)
+        step._derived.update(samples=self._finish(sim, step), before=before)
+        return step
+
+    def _finish(self, sim: _SampledWorld, step: Step) -> tuple[list[StateSample], bool]:
         sim.detect_intervention()
         self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
         last = self.sample(step.world)
@@ -270,13 +276,13 @@ def _list_members(resource: Element) -> list[str]:
 class _SampledWorld(Simulation):
     """A simulation that takes a sample whenever its clock is about to advance."""
 
-    def __init__(self, world: World, sampler: StateSampler, *, is_command: bool) -> None:
+    def __init__(self, world: World, sampler: StateSampler, session_input: SessionInput) -> None:
         self._time = world.time
         super().__init__(world)
         self.samples: list[StateSample] = []
         self.has_intervened = False
         self._sampler = sampler
-        self._baseline = self._capture() if is_command else None
+        self._baseline = self._capture() if isinstance(session_input.action, RunAction) else None
         self._machines_before = dict(self.machines)
 
     @property

@@ -126,14 +126,19 @@ def run_step(world: World, session_input: SessionInput, watch: Callable[[Simulat
     input. Machines write no logs while they are watched.
     """
     sim = Simulation(world) if watch is None else _ObservedWorld(world, watch)
-    try:
-        with limit_input():
-            result, settled = apply_input(sim, session_input)
-    except BudgetExceeded:
-        result, settled = _INTERRUPTED, False
+    result, settled = apply_within_budget(sim, session_input)
     if watch is not None:
         watch(sim)
     return Step(session_input, result, sim.freeze(), settled)
+
+
+def apply_within_budget(sim: Simulation, session_input: SessionInput) -> tuple[CommandResult, bool]:
+    """Call `apply_input`, and interrupt it if it exceeds its event budget."""
+    try:
+        with limit_input():
+            return apply_input(sim, session_input)
+    except BudgetExceeded:
+        return _INTERRUPTED, False
 
 
 class _ObservedWorld(Simulation):

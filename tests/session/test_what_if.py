@@ -239,3 +239,15 @@ def test_adoption_is_saved_and_can_be_undone(tmp_path: Path) -> None:
         board.redo()
         assert session.dumps() == state
     assert not session.can_redo
+
+
+@pytest.mark.slow
+def test_sampling_while_repeating_gives_the_same_result_as_a_replay() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    session.standby("node2")
+    session.power("node1", on=False)
+    alternative = session.what_if(migration_threshold=1).alternative
+    replayed = Session.loads(alternative.dumps())
+    assert alternative.world == replayed.world
+    assert alternative.timeline() == replayed.timeline()
