@@ -242,7 +242,7 @@ class FileSystem:
         if old is new:
             return True
         changed = list(compress(old, map(is_not, old.values(), map(new.get, old))))
-        if changed or len(old) != len(new):
+        if len(old) != len(new) or not all(map(new.__contains__, changed)):  # Otherwise, no path was added.
             changed += new.keys() - old.keys()
         return all(path.startswith(but) for path in changed)
 

@@ -149,7 +149,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         self._repeated: list[Step] = []
         self._initial_count = count_initial(original.history)
         self.alternative = self._create_start(nodes)
-        self.alternative._sampler = StateSampler()
+        self.alternative._sampler = self._sampler
 
     @property
     def can_continue(self) -> bool:
@@ -252,7 +252,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         samples, has_intervened = self._sampler.sample_step(before, step)
         if not isinstance(step.input.action, RunAction):
             return mark_action(before, step, samples[0], samples)
-        return mark_action(before, step, self._sampler.sample(before), samples) if has_intervened else None
+        return mark_action(before, step, self._sampler.sample_start(before, step), samples) if has_intervened else None
 
     def _repeat(self, before: World, step: Step) -> None:
         session, data, action = self.alternative, step.input.to_json(), self._describe(before, step)

@@ -30,6 +30,7 @@ class NodeStateReader:
 
     def __init__(self) -> None:
         self._unpacked: deque[_Report] = deque(maxlen=8)
+        self._last_read: list[tuple[Cib, _Report]] = []
         self._configuration: Element | None = None
         self._needs_history = False
         self.recheck_by = inf
@@ -45,6 +46,7 @@ class NodeStateReader:
         fallback = viewpoint.cib if (viewpoint := find_viewpoint(world)) else None
         distinct = {id(cib): cib for cib in (*copies.values(), fallback) if cib is not None}
         reports = {key: self._unpack(cib, world) for key, cib in distinct.items()}
+        self._last_read = [(distinct[key], report) for key, report in reports.items()]
         self.recheck_by = min((report.end for report in reports.values()), default=inf)
         rings = {name: stack.corosync for name, stack in world.stacks.items() if world.machines[name].on}
         quorate = {name: set(ring.members) for name, ring in rings.items() if ring is not None and ring.quorate}
@@ -67,11 +69,14 @@ class NodeStateReader:
         return states
 
     def _unpack(self, cib: Cib, world: World | Simulation) -> _Report:
+        now = int(world.now)
+        for last_cib, last_report in self._last_read:
+            if last_cib is cib and last_report.start <= now < last_report.end:
+                return last_report
         if cib.configuration is not self._configuration:
             self._configuration = cib.configuration
             self._needs_history = any(map(_affects_nodes, cib.configuration.walk()))
         root = (cib if self._needs_history else _remove_resources(cib)).root.with_attributes({"num_updates": "0"})
-        now = int(world.now)
         report = next((each for each in self._unpacked if each.start <= now < each.end and each.root == root), None)
         if report is None:
             cluster = unpack_cluster(Cib(root), now, zone=get_timezone(world.timezone))

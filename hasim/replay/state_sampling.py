@@ -149,16 +149,22 @@ class StateSampler:
         if step._derived.get("before") is not before:
             sim = _SampledWorld(before, self, step.input)
             apply_within_budget(sim, step.input)
-            step._derived.update(samples=self._finish(sim, step), before=before)
+            step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
         samples, has_intervened = step._derived["samples"]
         return samples, has_intervened
+
+    def sample_start(self, before: World, step: Step) -> StateSample:
+        """Return the state just before a step. For a command, it is cached with the step's samples."""
+        self.sample_step(before, step)
+        start: StateSample | None = step._derived["start"]
+        return start or self.sample(before)
 
     def run_step(self, before: World, session_input: SessionInput) -> Step:
         """Apply an input and sample it in the same pass, so that `sample_step` need not replay it."""
         sim = _SampledWorld(before, self, session_input)
         result, settled = apply_within_budget(sim, session_input)
         step = Step(session_input, result, sim.freeze(), settled)
-        step._derived.update(samples=self._finish(sim, step), before=before)
+        step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
         return step
 
     def _finish(self, sim: _SampledWorld, step: Step) -> tuple[list[StateSample], bool]:
@@ -283,6 +289,7 @@ class _SampledWorld(Simulation):
         self.has_intervened = False
         self._sampler = sampler
         self._baseline = self._capture() if isinstance(session_input.action, RunAction) else None
+        self.start_sample = self._baseline[1] if self._baseline else None
         self._machines_before = dict(self.machines)
 
     @property
@@ -315,6 +322,6 @@ class _SampledWorld(Simulation):
         pairs = ((old, self.machines.get(name, old)) for name, old in self._machines_before.items())
         return not all(old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES) for old, new in pairs)
 
-    def _capture(self) -> object:
+    def _capture(self) -> tuple[object, StateSample]:
         with BudgetPause():
-            return self._number, self.network, dict(self.stacks), self._sampler.sample(self)
+            return (self._number, self.network, dict(self.stacks)), self._sampler.sample(self)
