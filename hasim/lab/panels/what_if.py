@@ -65,13 +65,10 @@ class WhatIfPanel:
         names = [(translate(f"setting.name.{name}", lang), name) for name in get_alternative_settings()]
         self.setting = widgets.Dropdown(options=names, description=translate("what_if.panel.setting", lang))
         self.resource = widgets.Dropdown(description=translate("toolbar.resource", lang))
-        self.slider = widgets.SelectionSlider(
-            options=[""], readout=False, description=translate("what_if.panel.value", lang)
-        )
+        self.slider = widgets.SelectionSlider(options=[""])
         self.enforce = widgets.Checkbox(description=translate("what_if.panel.enforce", lang), indent=False)
         self.setting.observe(lambda change: self._run(model.select_setting, change["new"]), "value")
         self.resource.observe(lambda change: self._run(model.select_resource, change["new"] or None), "value")
-        self.slider.observe(lambda change: self._run(model.choose, self._choices[change["new"]]), "index")
         self.enforce.observe(lambda change: self._run(model.set_enforce, change["new"]), "value")
         self._ticks = ClickableHtml(self._on_tick_clicked)
         self.adopt = create_button(translate("what_if.panel.adopt", lang), model.adopt)
@@ -89,9 +86,9 @@ class WhatIfPanel:
         controller.observe(self._on_panel_change, "panel")
 
     def _arrange(self) -> widgets.Box:
-        for control in (self.setting, self.resource, self.slider):
+        for control in (self.setting, self.resource):
             control.add_class("hasim-unlabeled")
-        self._scale = widgets.Box([self.slider, self._ticks])
+        self._scale = widgets.Box()
         parts = {
             "setting": self.setting,
             "resource": self.resource,
@@ -147,8 +144,7 @@ class WhatIfPanel:
         update_traits(self.resource.layout, visibility=None if resources else "hidden")
         self._choices = choices = model.list_choices()
         index = [choice.change for choice in choices].index(model.changes.get(model.setting))
-        with self.slider.hold_sync():
-            update_traits(self.slider, options=tuple(choice.label for choice in choices), index=index)
+        self._show_slider(tuple(choice.label for choice in choices), index)
         # Two columns for each label let the track start and end at the center of one.
         update_traits(self._scale.layout, grid_template_columns=f"repeat({2 * len(choices)}, minmax(0, 1fr))")
         self._ticks.html = "".join(_render_tick(choice, choice is choices[index], lang) for choice in choices)
@@ -159,6 +155,24 @@ class WhatIfPanel:
         update_traits(self.enforce.layout, display=None if model.is_overridden else "none")
         reason = "" if model.changes and model.comparison else translate("what_if.panel.no_result", lang)
         set_disabled(self.adopt, reason, tip=translate("what_if.panel.adopt.tip", lang))
+
+    def _show_slider(self, labels: tuple[str, ...], index: int) -> None:
+        """Move or replace the slider. With new options, its views would send back an index within their old range."""
+        previous = self.slider
+        if previous.options == labels:
+            previous.index = index
+            return
+        self.slider = widgets.SelectionSlider(
+            options=labels,
+            value=labels[index],
+            readout=False,
+            description=translate("what_if.panel.value", self._lang),
+            layout=previous.layout,
+            style=previous.style,
+        ).add_class("hasim-unlabeled")
+        self.slider.observe(lambda change: self._run(self.model.choose, self._choices[change["new"]]), "index")
+        self._scale.children = (self.slider, self._ticks)
+        previous.close()
 
     def _show_progress(self) -> None:
         model, (done, total) = self.model, self.model.progress

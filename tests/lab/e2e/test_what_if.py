@@ -26,6 +26,10 @@ def test_dragging_the_threshold_turns_three_kills_into_a_dead_website(lab_page: 
     assert "What happened: httpd runs on node2" in page.text_content(PLOT)
     assert page.eval_on_selector(".hasim-page", FITS)
     lab_page.save_screenshot("what-if")
+    for setting, value in (("Fencing", "off"), ("Stickiness", "INFINITY"), ("Migration threshold", "1")):
+        page.select_option(".hasim-what-if-setting select", label=setting)
+        page.wait_for_selector(f"{HANDLE}[aria-valuetext^='{value}']")
+    assert page.locator(".hasim-what-if-changes button").count() == 1  # Choosing a setting changes nothing.
     page.click(".hasim-what-if [data-value='5']")
     page.locator(PLOT, has_text="httpd runs on node1").wait_for()
     page.click(".hasim-what-if-adopt")
