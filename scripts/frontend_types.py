@@ -22,8 +22,8 @@ from hasim.course.cell_kinds import CellMetadata
 from hasim.course.record import RecordData
 from hasim.lab.dock import BoardPlaceholder, DockState
 from hasim.lab.panels.plots import PlotReply
-from hasim.lab.panels.what_if import ComparisonReply
 from hasim.lab.panels.terminal_messages import TerminalMessage
+from hasim.lab.panels.what_if import ComparisonReply
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.lab.widgets.input_listener import MenuMessage
 from hasim.views.palette import PALETTE_CSS
