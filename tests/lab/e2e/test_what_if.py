@@ -30,6 +30,11 @@ def test_dragging_the_threshold_turns_three_kills_into_a_dead_website(lab_page: 
         page.select_option(".hasim-what-if-setting select", label=setting)
         page.wait_for_selector(f"{HANDLE}[aria-valuetext^='{value}']")
     assert page.locator(".hasim-what-if-changes button").count() == 1  # Choosing a setting changes nothing.
+    page.click(".hasim-action-what_if")
+    page.click(".hasim-action-what_if[aria-pressed=false]")
+    page.wait_for_selector(PLOT)
+    page.click(".hasim-what-if .noUi-base", position={"x": 70, "y": 1})  # The track, near the second value.
+    page.locator(PLOT, has_text="threshold: 2").wait_for()
     page.click(".hasim-what-if [data-value='5']")
     page.locator(PLOT, has_text="httpd runs on node1").wait_for()
     page.click(".hasim-what-if-adopt")
