@@ -95,6 +95,23 @@ export interface CommandRow {
   text: string;
 }
 
+export interface ComparisonReply {
+  request: ComparisonRequest;
+  svg: string;
+  text: string;
+}
+
+export interface ComparisonRequest {
+  width: number;
+  height: number;
+  dark: boolean;
+  version: number;
+}
+
+export interface ComparisonWidgetState {
+  version: number;
+}
+
 export interface CountdownData {
   text: string;
   fraction: number;

@@ -1,4 +1,4 @@
-"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[1],{36(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
+"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[1],{37(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
 .hasim-notice.hasim-backup-offline {
   position: absolute; top: 72px; right: 4%; z-index: 100;
   display: flex; flex-flow: column nowrap; align-items: flex-start; gap: 12px;
@@ -16,7 +16,7 @@
 .hasim-backup-open .jp-ToolbarButtonComponent .jp-ToolbarButtonComponent-label { color: var(--jp-content-link-color); }
 .hasim-backup-offer { gap: 8px; max-width: 520px; line-height: 1.5; }
 .hasim-backup-offer p { margin: 0; }
-`,""]),a.d(i,{},{A:t})},26(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=a.n(s),n=a(27),m=a.n(n),h=new URL(a(28),a.b),l=t()(o()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
+`,""]),i.d(a,{},{A:o})},26(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=i.n(s),n=i(27),m=i.n(n),h=new URL(i(28),i.b),l=o()(t()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
 .hasim-controls { box-sizing: border-box; height: clamp(560px, 100vh - 48px, 860px); margin: 0; overflow: hidden;
   width: 100%; color: var(--jp-ui-font-color1, var(--hasim-text)); background: var(--jp-layout-color1, var(--hasim-background)); }
 .hasim-controls:not(.hasim-large) { border: 1px solid var(--hasim-divider); }
@@ -69,15 +69,16 @@
   display: flex; align-items: center; font-size: 0; pointer-events: none;
   &::after { content: attr(data-hasim-held-label); font-size: var(--jp-widgets-font-size); }
 }
-.hasim-toolbar > .hasim-action-undo { margin-left: auto; }
+.hasim-toolbar > .hasim-action-what_if, .hasim-investigating .hasim-action-undo { margin-left: auto; }
+.hasim-toolbar > .hasim-action-what_if:enabled { color: var(--hasim-accent); font-weight: 600; }
 /* A font size of zero hides the label visually but keeps it available to screen readers. */
-.hasim-toolbar > :is(.hasim-action-more, .hasim-action-pause) { display: flex; align-items: center; font-size: 0; }
+.hasim-toolbar > :is(.hasim-action-more, .hasim-action-pause, .hasim-action-undo) { display: flex; align-items: center; font-size: 0; }
 .hasim-toolbar > .jupyter-button > i { font-size: var(--jp-widgets-font-size); }
-.hasim-toolbar > .jupyter-button:is(.hasim-action-more, .hasim-action-pause) > i { margin: 0; }
-.hasim-toolbar > :is(.hasim-action-undo, .hasim-action-terminal) > i { display: none; }
-@container (width < 580px) {
-  .hasim-toolbar > :is(.hasim-action-undo, .hasim-action-terminal) { display: flex; align-items: center; font-size: 0; }
-  .hasim-toolbar > .jupyter-button:is(.hasim-action-undo, .hasim-action-terminal) > i { display: block; margin: 0; }
+.hasim-toolbar > .jupyter-button:is(.hasim-action-more, .hasim-action-pause, .hasim-action-undo) > i { margin: 0; }
+.hasim-toolbar > .hasim-action-terminal > i { display: none; }
+@container (width < 600px) {
+  .hasim-toolbar > .hasim-action-terminal { display: flex; align-items: center; font-size: 0; }
+  .hasim-toolbar > .jupyter-button.hasim-action-terminal > i { display: block; margin: 0; }
 }
 
 .hasim-controls .hasim-panels { z-index: 2; overflow: hidden; background: var(--jp-layout-color1, var(--hasim-background)); }
@@ -167,7 +168,7 @@
 .hasim-outages-effects caption { text-align: left; font-weight: 600; }
 .hasim-outages-effects :is(td, th) { text-align: left; vertical-align: top; padding: 2px 10px 2px 0; border-bottom: 1px solid var(--jp-border-color2, var(--hasim-divider)); }
 .hasim-outages-lost td { font-weight: 600; }
-`,""]),a.d(i,{},{A:l})},33(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
+`,""]),i.d(a,{},{A:l})},34(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
 .hasim-builder {
   margin: 0;
   & .hasim-builder-row { flex-wrap: nowrap; align-items: start; padding: 4px 0; border-bottom: 1px solid var(--hasim-divider); }
@@ -190,7 +191,7 @@
 .hasim-large .hasim-builder .hasim-builder-row { display: block; }
 .hasim-large .hasim-builder-title { height: auto; }
 .hasim-large .hasim-builder-message pre { display: none; } /* The log shows the commands in full. */
-`,""]),a.d(i,{},{A:t})},22(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
+`,""]),i.d(a,{},{A:o})},22(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
 .hasim-cluster-view .hasim-caption { flex: none; font-size: 14px; line-height: 1.35; }
 .hasim-cluster-view .hasim-caption-text { min-height: 2.75em; }
 .hasim-cluster-view .hasim-headline { overflow-wrap: anywhere; }
@@ -200,7 +201,7 @@
 .hasim-cluster-view .hasim-log-line { display: block; padding: 0 .4em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
   font: 11px/1.55 var(--jp-ui-font-family, sans-serif); background: var(--hasim-surface); border-left: 3px solid var(--hasim-border); }
 .hasim-cluster-view .hasim-log-line:empty { display: none; }
-`,""]),a.d(i,{},{A:t})},30(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
+`,""]),i.d(a,{},{A:o})},31(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
 .hasim-card.hasim-card {
   display: flex; flex-direction: column; box-sizing: border-box; margin: 2px 0; overflow: hidden; outline: 0;
   border: 1px solid var(--hasim-divider); border-radius: 8px; color: var(--hasim-text); background: var(--hasim-background);
@@ -271,7 +272,7 @@
 /* The folded text after a prediction. nbclassic removes the marker of a summary. */
 .rendered_html summary { display: list-item; }
 :is(.hasim-explanation, .hasim-follow-up) > summary { color: var(--hasim-accent); text-decoration: underline; cursor: pointer; }
-`,""]),a.d(i,{},{A:t})},21(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The cluster view. */
+`,""]),i.d(a,{},{A:o})},21(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The cluster view. */
 .hasim-cluster-view {
   --hasim-view-background: var(--jp-layout-color1, var(--hasim-background)); --hasim-view-foreground: var(--jp-ui-font-color1, var(--hasim-text));
   position: relative; display: flex; flex-direction: column; height: 100%; box-sizing: border-box; padding: 4px 8px; outline-offset: -2px;
@@ -281,7 +282,7 @@
 /* The result of a prediction appears in both the widget and the saved output. Show only one copy. */
 .jp-OutputArea:has(> * > .jp-RenderedHTML > figure.hasim-result) .hasim-prediction figure.hasim-result { display: none; }
 .hasim-cluster-view .hasim-announcement { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
-`,""]),a.d(i,{},{A:t})},31(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
+`,""]),i.d(a,{},{A:o})},32(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
 .hasim-command { display: flex; gap: 8px; align-items: baseline; margin: 2px 0; }
 .hasim-command span { flex: 0 0 6em; color: var(--hasim-muted); }
 .hasim-command code {
@@ -290,7 +291,7 @@
   white-space: pre-wrap; overflow-wrap: anywhere; user-select: all;
 }
 .hasim-command button { flex: 0 0 auto; font-size: 12px; cursor: pointer; }
-`,""]),a.d(i,{},{A:t})},23(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
+`,""]),i.d(a,{},{A:o})},23(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
 .hasim-cluster-view .hasim-viewport { flex: 1 1 auto; height: 340px; min-height: 0; position: relative; overflow: hidden; display: flex;
   flex-direction: column; justify-content: center; }
 .hasim-cluster-view .hasim-diagram-placeholder { flex: 1; display: grid; place-items: center; border: 2px dashed var(--hasim-border);
@@ -495,7 +496,7 @@
   @keyframes hasim-pulse { to { opacity: .55; } }
   @keyframes hasim-flow { to { stroke-dashoffset: -16; } }
 }
-`,""]),a.d(i,{},{A:t})},34(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The panel that shows the Boards beside a notebook. */
+`,""]),i.d(a,{},{A:o})},35(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The panel that shows the Boards beside a notebook. */
 .hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
 .hasim-dock-split { contain: strict; }
 .hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
@@ -517,7 +518,7 @@
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
 @media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
-`,""]),a.d(i,{},{A:t})},25(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
+`,""]),i.d(a,{},{A:o})},25(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
 .hasim-large {
   --hasim-large-font-size: max(20px, min(3.5vh, 2.4vw));
   --hasim-min-font-size: max(20px, .79 * var(--hasim-large-font-size));
@@ -561,7 +562,7 @@
 /* Long output scrolls below its commands. */
 .hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 29vh; overflow: auto; }
 .hasim-large .hasim-log > samp { display: flex; flex-direction: column-reverse; overflow: auto; }
-.hasim-large .hasim-page:not(.hasim-page-terminal) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
+.hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
 
 .hasim-large .hasim-cluster-view { height: auto; gap: .8vh; flex: 1; min-width: 0; padding: 0; }
@@ -579,7 +580,7 @@
   & > .hasim-pictures > .hasim-diagram-pane { grid-column: 1 / -1; }
   & .hasim-plots-pane { display: none; }
 }
-`,""]),a.d(i,{},{A:t})},35(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* CodeMirror detects wrapping from the computed style. */
+`,""]),i.d(a,{},{A:o})},36(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
@@ -633,7 +634,7 @@
 .hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 /* JupyterLab adds a blank screen below the last cell, into which the open card could be scrolled out of sight. */
 .hasim-lesson .jp-Notebook.jp-mod-scrollPastEnd > .jp-WindowedPanel-outer::after { min-height: 40%; }
-`,""]),a.d(i,{},{A:t})},32(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
+`,""]),i.d(a,{},{A:o})},33(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
 .hasim-notice { display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: 6px 10px; box-sizing: border-box; padding: 8px 12px;
   border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); font: 14px / 1.4 var(--jp-ui-font-family, sans-serif); }
 .hasim-notice > button { padding: 3px 12px; border: 1px solid var(--hasim-border); border-radius: 6px; color: inherit; background: var(--hasim-background); font: inherit; cursor: pointer; }
@@ -641,10 +642,10 @@
 .hasim-notice > button:disabled { opacity: .5; cursor: progress; }
 /* A notebook's header takes the minimum height of its content. */
 .hasim-notice.hasim-incompatible { min-height: 56px; overflow-y: auto; }
-`,""]),a.d(i,{},{A:t})},20(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
+`,""]),i.d(a,{},{A:o})},20(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
 :root { --hasim-ok: #187d51; --hasim-error: #c4362f; --hasim-warning: #946600; --hasim-accent: #0072b2; --hasim-muted: #5b6770; --hasim-border: #9aa5ad; --hasim-text: #1a1a1a; --hasim-background: #ffffff; --hasim-surface: #f6f7f8; --hasim-divider: #c9ced3; --hasim-accent-surface: #eaf3fc; --hasim-error-surface: #fff2ef; --hasim-warning-surface: #fff0b3; --hasim-series-0: #0072b2; --hasim-series-1: #8338b8; --hasim-series-2: #007c89; --hasim-series-3: #a8327f; --hasim-series-4: #3d45b0; --hasim-series-5: #6e5a4b; --hasim-series-6: #44607a; --hasim-series-7: #6b5a8e; }
 [data-jp-theme-light="false"] { --hasim-ok: #4cc38a; --hasim-error: #ff7b72; --hasim-warning: #e3b341; --hasim-accent: #56b4e9; --hasim-muted: #a0abb4; --hasim-border: #66727b; --hasim-text: #e8eaed; --hasim-background: #212121; --hasim-surface: #2b2e31; --hasim-divider: #4a5259; --hasim-accent-surface: #1c3345; --hasim-error-surface: #422523; --hasim-warning-surface: #453a14; --hasim-series-0: #56b4e9; --hasim-series-1: #cf9bff; --hasim-series-2: #5fd0dc; --hasim-series-3: #f08fcb; --hasim-series-4: #9aa2ff; --hasim-series-5: #c2ae9f; --hasim-series-6: #9fbad1; --hasim-series-7: #bbaedb; }
-`,""]),a.d(i,{},{A:t})},24(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`/* The placement graph and the timeline; see plot_panel.ts. */
+`,""]),i.d(a,{},{A:o})},24(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The placement graph and the timeline; see plot_panel.ts. */
 .hasim-plots { position: relative; display: flex; flex-direction: column; color: var(--hasim-text); }
 /* If the image is too wide, the reversed row starts scrolled to the newest end of the timeline. */
 .hasim-plot { display: flex; flex-direction: row-reverse; flex: 1 1 0; min-height: 0; overflow: auto; }
@@ -677,7 +678,7 @@
 /* Only the preview is dark. The saved files are meant for documents. */
 [data-jp-theme-light="false"] .hasim-more-plots img { filter: invert(.87) hue-rotate(180deg); }
 .hasim-more-plots img { display: block; max-width: none !important; } /* A wide plot scrolls, so that its text stays legible. */
-`,""]),a.d(i,{},{A:t})},29(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=(a.n(s))()(o());t.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
+`,""]),i.d(a,{},{A:o})},30(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
 .hasim-controls .hasim-terminals.widget-hbox { flex-wrap: nowrap; align-items: stretch; }
 /* A pane needs 52em for 80 columns. */
 @container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
@@ -741,5 +742,65 @@
 .hasim-editor-command { width: 5ch; padding: 1px 2px; font-size: inherit; color: inherit; background: var(--hasim-background); border: 1px solid var(--hasim-accent); }
 .hasim-editor[data-mode="normal"] .hasim-editor-text { caret-shape: block; }
 .hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
-`,""]),a.d(i,{},{A:t})},17(e,i,a){var r=a(18),o=a.n(r),s=a(19),t=a.n(s),n=a(20),m=a(21),h=a(22),l=a(23),d=a(24),p=a(25),c=a(26),u=a(29),g=a(30),f=a(31),v=a(32),x=a(33),b=t()(o());b.i(n.A),b.i(m.A),b.i(h.A),b.i(l.A),b.i(d.A),b.i(p.A),b.i(c.A),b.i(u.A),b.i(g.A),b.i(f.A),b.i(v.A),b.i(x.A),b.push([e.id,`
-`,""]),a.d(i,{},{A:b})},19(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",r=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),r&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),r&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,r,o,s){"string"==typeof e&&(e=[[null,e,void 0]]);var t={};if(r)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(t[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);r&&t[l[0]]||(void 0!==s&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=s),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),o&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=o):l[4]="".concat(o)),i.push(l))}},i}},27(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},18(e){e.exports=function(e){return e[1]}},11(e){var i=[];function a(e){for(var a=-1,r=0;r<i.length;r++)if(i[r].identifier===e){a=r;break}return a}function r(e,r){for(var o={},s=[],t=0;t<e.length;t++){var n=e[t],m=r.base?n[0]+r.base:n[0],h=o[m]||0,l="".concat(m," ").concat(h);o[m]=h+1;var d=a(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(p);else{var c=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(p,r);r.byIndex=t,i.splice(t,0,{identifier:l,updater:c,references:1})}s.push(l)}return s}e.exports=function(e,o){var s=r(e=e||[],o=o||{});return function(e){e=e||[];for(var t=0;t<s.length;t++){var n=a(s[t]);i[n].references--}for(var m=r(e,o),h=0;h<s.length;h++){var l=a(s[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}s=m}}},13(e){var i={};e.exports=function(e,a){var r=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!r)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");r.appendChild(a)}},15(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},14(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},12(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var r,o,s;r="",a.supports&&(r+="@supports (".concat(a.supports,") {")),a.media&&(r+="@media ".concat(a.media," {")),(o=void 0!==a.layer)&&(r+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),r+=a.css,o&&(r+="}"),a.media&&(r+="}"),a.supports&&(r+="}"),(s=a.sourceMap)&&"u">typeof btoa&&(r+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(s))))," */")),e.styleTagTransform(r,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},16(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},10(e,i,a){var r=a(11),o=a.n(r),s=a(12),t=a.n(s),n=a(13),m=a.n(n),h=a(14),l=a.n(h),d=a(15),p=a.n(d),c=a(16),u=a.n(c),g=a(17),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=t(),f.insertStyleElement=p(),o()(g.A,f),g.A&&g.A.locals&&g.A.locals;var v=a(34),x={};x.styleTagTransform=u(),x.setAttributes=l(),x.insert=m().bind(null,"head"),x.domAPI=t(),x.insertStyleElement=p(),o()(v.A,x),v.A&&v.A.locals&&v.A.locals;var b=a(35),w={};w.styleTagTransform=u(),w.setAttributes=l(),w.insert=m().bind(null,"head"),w.domAPI=t(),w.insertStyleElement=p(),o()(b.A,w),b.A&&b.A.locals&&b.A.locals;var y=a(36),k={};k.styleTagTransform=u(),k.setAttributes=l(),k.insert=m().bind(null,"head"),k.domAPI=t(),k.insertStyleElement=p(),o()(y.A,k),y.A&&y.A.locals&&y.A.locals},28(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),i.d(a,{},{A:o})},29(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=(i.n(s))()(t());o.push([e.id,`/* The What if panel, which covers the diagram and the plots. */
+.hasim-controls.hasim-what-if-open > .hasim-pictures {
+  & > .hasim-panels { grid-area: 1 / 1 / -1 / -1; }
+  & > .hasim-plots-pane { display: none; } /* A hidden plot is not drawn. */
+}
+.hasim-large.hasim-controls.hasim-what-if-open {
+  & > .hasim-pictures > .hasim-panels { grid-row-end: bar-start; }
+  & :is(.hasim-note-bar, .hasim-output) { display: none; }
+}
+.hasim-panels > .hasim-page-what_if { container: hasim-what-if / size; padding: 4px 8px 0; }
+.hasim-page > .hasim-what-if {
+  display: grid; height: 100%; gap: 2px 10px; font-size: var(--jp-widgets-font-size);
+  grid-template: "setting scale scale" auto "resource scale scale" auto "summary summary adopt" auto
+    "plot plot plot" minmax(160px, 1fr) "result result result" auto / 13em minmax(0, 1fr) auto;
+  & > *, & :is(.widget-html, .widget-checkbox) { width: auto; min-width: 0; margin: 0; }
+  & :is(select, .jupyter-button) { min-width: 0; border-radius: 5px; }
+  & .widget-html > .widget-html-content { line-height: 1.35; }
+  &:has([aria-busy="true"]) .widget-html { opacity: .4; }
+}
+.hasim-what-if-setting { grid-area: setting; }
+.hasim-what-if-resource { grid-area: resource; }
+.hasim-what-if > .hasim-what-if-scale {
+  grid-area: scale; display: grid; align-content: start;
+  & > .widget-slider { grid-column: 2 / -2; width: auto; height: 22px; margin: 0; }
+  & .slider-container { margin: 0; }
+  & .noUi-base::before { content: ""; position: absolute; inset: -10px 0; cursor: pointer; } /* The track is too thin to hit. */
+  & .widget-slider .noUi-handle { border-color: var(--hasim-accent); background: var(--hasim-accent); }
+  & .noUi-handle:focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: 2px; }
+  & > :last-child { grid-column: 1 / -1; display: flex; margin: 0; }
+  & [data-value] { flex: 1 1 0; min-width: 0; display: flex; flex-direction: column; align-items: center; border-radius: 5px;
+    line-height: 1.15; white-space: nowrap; cursor: pointer; }
+  & [data-value]:hover { background: var(--hasim-accent-surface); }
+  & [aria-current="true"] { color: var(--hasim-accent); font-weight: 700; }
+  & small { color: var(--hasim-muted); font-size: inherit; font-weight: 400; }
+}
+.hasim-what-if-summary { grid-area: summary; column-gap: .6em; }
+.hasim-what-if-summary .widget-html-content { color: var(--hasim-muted); font-family: var(--jp-code-font-family, monospace); overflow-wrap: anywhere; }
+.hasim-what-if-summary summary { cursor: pointer; }
+.hasim-what-if .hasim-what-if-changes { display: contents; }
+.hasim-what-if-changes > .jupyter-button { max-width: 100%; color: var(--hasim-text); background: var(--hasim-accent-surface); }
+.hasim-what-if > .hasim-what-if-adopt { grid-area: adopt; background: var(--hasim-surface); box-shadow: inset 0 0 0 1px var(--hasim-border); }
+.hasim-what-if > .hasim-what-if-plot { grid-area: plot; overflow: hidden; contain: strict; }
+.hasim-what-if-plot > .hasim-plot-image[role="status"] { color: var(--hasim-text); text-align: center; white-space: pre-line; }
+.hasim-what-if-work { grid-area: plot; z-index: 1; place-self: start center; padding: .5em 1em; background: var(--hasim-background); }
+.hasim-what-if-work > .widget-hprogress { width: 24em; font-variant-numeric: tabular-nums; }
+.hasim-what-if-result { grid-area: result; min-height: 2.7em; justify-content: center; padding: 1px .5em;
+  border-left: 4px solid var(--hasim-accent); background: var(--hasim-accent-surface); }
+.hasim-large .hasim-page > .hasim-what-if {
+  --jp-widgets-inline-height: calc(1.5 * var(--jp-widgets-font-size));
+  grid-template-areas: "setting scale adopt" "resource scale adopt" "summary summary summary" "plot plot plot" "result result result";
+}
+/* A wide and low Board has the timelines beside the controls. */
+@container hasim-what-if (width >= 760px) and (height < 440px) {
+  .hasim-controls:not(.hasim-large) .hasim-what-if {
+    grid-template: "setting resource plot" auto "scale scale plot" auto "summary summary plot" auto
+      "result result plot" 1fr "adopt adopt plot" auto / minmax(0, 21fr) minmax(0, 21fr) minmax(0, 58fr);
+    & > .hasim-what-if-adopt { justify-self: start; }
+    & > .hasim-what-if-result { align-self: start; }
+  }
+}
+`,""]),i.d(a,{},{A:o})},17(e,a,i){var r=i(18),t=i.n(r),s=i(19),o=i.n(s),n=i(20),m=i(21),h=i(22),l=i(23),d=i(24),p=i(25),c=i(26),u=i(29),g=i(30),f=i(31),x=i(32),v=i(33),b=i(34),w=o()(t());w.i(n.A),w.i(m.A),w.i(h.A),w.i(l.A),w.i(d.A),w.i(p.A),w.i(c.A),w.i(u.A),w.i(g.A),w.i(f.A),w.i(x.A),w.i(v.A),w.i(b.A),w.push([e.id,`
+`,""]),i.d(a,{},{A:w})},19(e){e.exports=function(e){var a=[];return a.toString=function(){return this.map(function(a){var i="",r=void 0!==a[5];return a[4]&&(i+="@supports (".concat(a[4],") {")),a[2]&&(i+="@media ".concat(a[2]," {")),r&&(i+="@layer".concat(a[5].length>0?" ".concat(a[5]):""," {")),i+=e(a),r&&(i+="}"),a[2]&&(i+="}"),a[4]&&(i+="}"),i}).join("")},a.i=function(e,i,r,t,s){"string"==typeof e&&(e=[[null,e,void 0]]);var o={};if(r)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);r&&o[l[0]]||(void 0!==s&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=s),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),t&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=t):l[4]="".concat(t)),a.push(l))}},a}},27(e){e.exports=function(e,a){return(a||(a={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),a.hash&&(e+=a.hash),/["'() \t\n]|(%20)/.test(e)||a.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},18(e){e.exports=function(e){return e[1]}},11(e){var a=[];function i(e){for(var i=-1,r=0;r<a.length;r++)if(a[r].identifier===e){i=r;break}return i}function r(e,r){for(var t={},s=[],o=0;o<e.length;o++){var n=e[o],m=r.base?n[0]+r.base:n[0],h=t[m]||0,l="".concat(m," ").concat(h);t[m]=h+1;var d=i(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)a[d].references++,a[d].updater(p);else{var c=function(e,a){var i=a.domAPI(a);return i.update(e),function(a){a?(a.css!==e.css||a.media!==e.media||a.sourceMap!==e.sourceMap||a.supports!==e.supports||a.layer!==e.layer)&&i.update(e=a):i.remove()}}(p,r);r.byIndex=o,a.splice(o,0,{identifier:l,updater:c,references:1})}s.push(l)}return s}e.exports=function(e,t){var s=r(e=e||[],t=t||{});return function(e){e=e||[];for(var o=0;o<s.length;o++){var n=i(s[o]);a[n].references--}for(var m=r(e,t),h=0;h<s.length;h++){var l=i(s[h]);0===a[l].references&&(a[l].updater(),a.splice(l,1))}s=m}}},13(e){var a={};e.exports=function(e,i){var r=function(e){if(void 0===a[e]){var i=document.querySelector(e);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(e){i=null}a[e]=i}return a[e]}(e);if(!r)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");r.appendChild(i)}},15(e){e.exports=function(e){var a=document.createElement("style");return e.setAttributes(a,e.attributes),e.insert(a,e.options),a}},14(e,a,i){e.exports=function(e){var a=i.nc;a&&e.setAttribute("nonce",a)}},12(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var a=e.insertStyleElement(e);return{update:function(i){var r,t,s;r="",i.supports&&(r+="@supports (".concat(i.supports,") {")),i.media&&(r+="@media ".concat(i.media," {")),(t=void 0!==i.layer)&&(r+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),r+=i.css,t&&(r+="}"),i.media&&(r+="}"),i.supports&&(r+="}"),(s=i.sourceMap)&&"u">typeof btoa&&(r+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(s))))," */")),e.styleTagTransform(r,a,e.options)},remove:function(){var e;null===(e=a).parentNode||e.parentNode.removeChild(e)}}}},16(e){e.exports=function(e,a){if(a.styleSheet)a.styleSheet.cssText=e;else{for(;a.firstChild;)a.removeChild(a.firstChild);a.appendChild(document.createTextNode(e))}}},10(e,a,i){var r=i(11),t=i.n(r),s=i(12),o=i.n(s),n=i(13),m=i.n(n),h=i(14),l=i.n(h),d=i(15),p=i.n(d),c=i(16),u=i.n(c),g=i(17),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),t()(g.A,f),g.A&&g.A.locals&&g.A.locals;var x=i(35),v={};v.styleTagTransform=u(),v.setAttributes=l(),v.insert=m().bind(null,"head"),v.domAPI=o(),v.insertStyleElement=p(),t()(x.A,v),x.A&&x.A.locals&&x.A.locals;var b=i(36),w={};w.styleTagTransform=u(),w.setAttributes=l(),w.insert=m().bind(null,"head"),w.domAPI=o(),w.insertStyleElement=p(),t()(b.A,w),b.A&&b.A.locals&&b.A.locals;var y=i(37),k={};k.styleTagTransform=u(),k.setAttributes=l(),k.insert=m().bind(null,"head"),k.domAPI=o(),k.insertStyleElement=p(),t()(y.A,k),y.A&&y.A.locals&&y.A.locals},28(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
