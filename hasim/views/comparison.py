@@ -197,6 +197,10 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
         sentences = [translate("what_if.same", lang)]
         if not builder.actions and "preferred_node" not in names:
             return [*sentences, translate("what_if.no_actions", lang)]
+    outcomes = [measure_outcome(each, resource) for each in (original, alternative)]
+    is_same_recovery = outcomes[0]._replace(downtime=0) == outcomes[1]._replace(downtime=0) and outcomes[0].fail_count
+    if is_same_recovery and abs(outcomes[0].downtime - outcomes[1].downtime) > 1 and "monitor_interval" not in names:
+        sentences.append(translate("what_if.why.chance", lang))
     overridden = set() if builder.enforce else {change.name for change in builder.overrides}
     for name in names:
         if name not in overridden:  # The note about the command is the explanation.
