@@ -102,6 +102,8 @@ class AlternativeBuilder(Generic[ReplayT]):
         The settings that are in force from the start, or from the creation of their resource.
     enforce : bool, default False
         Whether to restore a setting after one of the user's commands has overridden it.
+    logs : bool, default True
+        Whether the machines write logs. Without them, the alternative is built faster, but must only be plotted.
 
     Attributes
     ----------
@@ -122,7 +124,9 @@ class AlternativeBuilder(Generic[ReplayT]):
         If a change is invalid or cannot be applied to this cluster.
     """
 
-    def __init__(self, original: ReplayT, changes: Sequence[SettingChange], *, enforce: bool = False) -> None:
+    def __init__(
+        self, original: ReplayT, changes: Sequence[SettingChange], *, enforce: bool = False, logs: bool = True
+    ) -> None:
         self.original, self.enforce, self._lang = original, enforce, original.lang
         settings, nodes = get_alternative_settings(), list(original.nodes)
         for change in changes:
@@ -145,7 +149,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         }
         self._checked_configuration: object = None
         self._failure = ""
-        self._sampler = StateSampler()
+        self._sampler = StateSampler(logs=logs)
         self._repeated: list[Step] = []
         self._initial_count = count_initial(original.history)
         self.alternative = self._create_start(nodes)

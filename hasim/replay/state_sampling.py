@@ -6,8 +6,9 @@ report. Each step is replayed when its samples are first needed.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from operator import is_
 
 from hasim.cib import Cib, Element
 from hasim.cluster import Simulation, World
@@ -20,7 +21,7 @@ from hasim.cluster.status.cluster_status import (
     read_unique_instances,
     unpack_cached,
 )
-from hasim.cluster.status.http_client import DOUBLE, OK, ClientResponse, probe_website
+from hasim.cluster.status.http_client import DOUBLE, OK, ClientResponse, find_last_response, probe_website
 from hasim.cluster.status.service_availability import (
     IGNORED_DIRECTORIES,
     Service,
@@ -91,14 +92,24 @@ class StateSample:
 
 
 class StateSampler:
-    """Take samples of successive states, inspecting only the machines that have changed."""
+    """Take samples of successive states, inspecting only the machines that have changed.
 
-    def __init__(self) -> None:
+    `logs` is whether the machines write their logs during `run_step`.
+    """
+
+    def __init__(self, *, logs: bool = True) -> None:
+        self._logs = logs
         self._configuration: Element | None = None
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
         self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
         self._node_states = NodeStateReader()
+        self._cluster_sources: list[object] = []
+        self._read_at = 0.0
+        self._counts: dict[tuple[str, str], int] = {}
+        self._states: dict[str, str] = {}
+        self._response_sources: list[object] = []
+        self._response: ClientResponse | None = None
         self._assessed: object = None
         self._down: dict[str, str] = {}
         self._providers: dict[str, tuple[str, ...]] = {}
@@ -109,14 +120,28 @@ class StateSampler:
         return self._node_states.recheck_by
 
     def sample(self, world: World | Simulation) -> StateSample:
-        """Return the current state."""
-        self._update_catalog(world)
+        """Return the current state. Most events change only a part of it, so the rest is reused."""
+        sim = Simulation(world) if isinstance(world, World) else world
+        stacks: list[object] = [
+            part for stack in sim.stacks.values() for part in (stack.cib, stack.disk, stack.corosync, stack.frozen)
+        ]
+        stacks += [part for machine in sim.machines.values() for part in (machine.power, machine.interfaces)]
+        is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
+        if not (is_current and _are_identical([*stacks, sim.network], self._cluster_sources)):
+            self._cluster_sources, self._read_at = [*stacks, sim.network], sim.now
+            self._update_catalog(sim)
+            self._counts, self._states = read_fail_counts(sim), self._node_states.read(sim)
+        inspected = {node: self._inspect(machine) for node, machine in sim.machines.items()}
+        sources: list[object] = [self._configuration, self._catalog, sim.network, sim.storage, find_last_response(sim)]
+        for node, machine in sim.machines.items():
+            sources += [inspected[node][0], machine.zones, machine.selinux]
+        if not _are_identical(sources, self._response_sources):
+            self._response_sources, self._response = sources, probe_website(sim)
         catalog = self._catalog
         in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
         activity, roles, workers = {}, {}, {}
         servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
-        for node, machine in world.machines.items():
-            state, running = self._inspect(machine)
+        for node, (state, running) in inspected.items():
             devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
             activity[node] = state._replace(serving=(state.serving | devices) - _find_diskless(world, node, catalog))
             workers.update({(name, node): True for name in sorted((state.serving & servers) - running)})
@@ -124,7 +149,7 @@ class StateSampler:
                 role = "Promoted" if name in state.promoted else "Unpromoted"
                 roles[name, node] = role if name in catalog.promotable else "Started"
         unplugged = world.network.unplugged
-        response = probe_website(Simulation(world) if isinstance(world, World) else world)
+        response = self._response
         if self._assessed != (activity, unplugged, response):
             self._assessed, self._down, self._providers = (activity, unplugged, response), {}, {}
             for name, service in catalog.resources.items():
@@ -136,7 +161,7 @@ class StateSampler:
                     self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
                 else:
                     self._down[name] = _explain_outage(service, served, activity)
-        counts, states = read_fail_counts(world), self._node_states.read(world)
+        counts, states = self._counts, self._states
         return StateSample(
             world.time / 1000, catalog, roles, counts, self._down, states, self._providers, response, workers
         )
@@ -162,6 +187,7 @@ class StateSampler:
     def run_step(self, before: World, session_input: SessionInput) -> Step:
         """Apply an input and sample it in the same pass, so that `sample_step` need not replay it."""
         sim = _SampledWorld(before, self, session_input)
+        sim.logs = self._logs
         result, settled = apply_within_budget(sim, session_input)
         step = Step(session_input, result, sim.freeze(), settled)
         step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
@@ -197,6 +223,10 @@ class StateSampler:
             running = frozenset(part.id for part in serving if part.is_running(machine))
         self._machines[machine.name] = machine, activity, running
         return activity, running
+
+
+def _are_identical(first: Sequence[object], second: Sequence[object]) -> bool:
+    return len(first) == len(second) and all(map(is_, first, second))
 
 
 def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfiguration) -> set[str]:

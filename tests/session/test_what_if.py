@@ -251,3 +251,15 @@ def test_sampling_while_repeating_gives_the_same_result_as_a_replay() -> None:
     replayed = Session.loads(alternative.dumps())
     assert alternative.world == replayed.world
     assert alternative.timeline() == replayed.timeline()
+
+
+@pytest.mark.slow
+def test_adopted_preview_has_same_history_and_complete_logs() -> None:
+    session = kill_three_times()
+    expected = session.what_if(migration_threshold=1).alternative
+    panel = Board(session, autosave=False).view.panels.open("what_if")
+    panel.slider.value = "1"
+    panel.model.advance()
+    assert panel.model.comparison.alternative.timeline() == expected.timeline()
+    panel.adopt.click()
+    assert session.run("node2", "journalctl") == expected.run("node2", "journalctl")

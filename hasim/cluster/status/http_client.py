@@ -94,6 +94,12 @@ def _get_response(sim: Simulation, website: Website | None, last: ClientResponse
     return response if retried is None or response.seen == OK else retried
 
 
+def find_last_response(sim: Simulation) -> ClientResponse | None:
+    """Return the response that the client last received, if it has found a website."""
+    pending = (event.data for event in sim.list_events())
+    return next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
+
+
 def probe_website(sim: Simulation) -> ClientResponse | None:
     """Return the response that the client would get now, or None if the cluster has no website.
 
@@ -101,9 +107,7 @@ def probe_website(sim: Simulation) -> ClientResponse | None:
     """
     if (website := _find_current_website(sim)) is None:
         return None
-    pending = (event.data for event in sim.list_events())
-    last = next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
-    if last is not None:
+    if (last := find_last_response(sim)) is not None:
         return _get_response(sim, website, last)
     response = request_page(sim, website.address)
     if response.seen == OK:

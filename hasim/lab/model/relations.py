@@ -6,10 +6,10 @@ from hasim.cib import Cib
 from hasim.cib.score import INFINITY, format_score
 from hasim.i18n import format_list, translate
 from hasim.replay.config_summary import ConstraintSummary
+from hasim.replay.settings import PREFERENCE_SCORE
 from hasim.session import Session
 
 RELATIONS: Final = ("with", "not_with", "after", "prefers")
-PREFERENCE_SCORE: Final = 100
 _PLAIN_ATTRIBUTES: Final = {"id", "rsc", "with-rsc", "first", "then", "node", "score"}
 _DEFAULT_ATTRIBUTES: Final = {"kind": "Mandatory", "first-action": "start", "then-action": "start", "role": "Started"}
 

@@ -22,6 +22,8 @@ from hasim.views.comparison import format_setting, format_value
 
 RECENT_ACTIONS: Final = 10
 """The number of actions that `suggest_setting` considers."""
+MAX_PREVIEW_INPUTS: Final = 60
+"""Up to this length, an alternative is previewed without logs, because building it again to adopt it is quick."""
 
 
 class Choice(NamedTuple):
@@ -72,6 +74,7 @@ class WhatIfModel:
     def __init__(self, controller: BoardController) -> None:
         self._controller, self._lang = controller, controller.lang
         self._builder: AlternativeBuilder[Session] | None = None
+        self._has_logs = False
         self._actual_values: dict[tuple[str, str | None], list[Any]] = {}
         self._session = self._take_snapshot()
         self.setting = suggest_setting(self._session)
@@ -186,12 +189,21 @@ class WhatIfModel:
         if self.comparison is None or not self.changes or self._controller.what_if_obstacle:
             return
         alternative = self.comparison.alternative
+        if not self._has_logs:
+            builder = self._create_builder(logs=True)
+            for _ in builder.build():
+                pass
+            alternative = builder.alternative
         self.changes.clear()
         self.set_enforce(False)
         self._controller.close_what_if()
         self._controller.adopt(alternative)
 
     # Work
+
+    def _create_builder(self, *, logs: bool) -> AlternativeBuilder[Session]:
+        self._has_logs = logs
+        return AlternativeBuilder(self._session, list(self.changes.values()), enforce=self.enforce, logs=logs)
 
     @property
     def is_pending(self) -> bool:
@@ -204,8 +216,8 @@ class WhatIfModel:
             return
         deadline = time.monotonic() + seconds
         try:
-            changes = list(self.changes.values())
-            builder = self._builder = self._builder or AlternativeBuilder(self._session, changes, enforce=self.enforce)
+            is_long = len(self._session.history) > MAX_PREVIEW_INPUTS
+            builder = self._builder = self._builder or self._create_builder(logs=is_long)
             for done, total in builder.build():
                 self.progress = done, total
                 if done < total and time.monotonic() >= deadline:

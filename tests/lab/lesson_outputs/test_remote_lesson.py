@@ -7,4 +7,4 @@ from tests.support.lesson_runner import LessonRunner, get_check_output
 
 @pytest.mark.slow
 def test_plot_shows_the_whole_outage(lessons: LessonRunner) -> None:
-    assert "964.2" in get_check_output(lessons.run("en", "19-remote.ipynb"), "whole-outage")
+    assert "16.1 min" in get_check_output(lessons.run("en", "19-remote.ipynb"), "whole-outage")
