@@ -7,9 +7,12 @@ import re
 import shutil
 import tempfile
 from collections.abc import Iterator
+from io import BytesIO
 from itertools import zip_longest
 from pathlib import Path
 from typing import Any
+
+from PIL import Image
 
 from docs import publisher
 from hasim.course.lessons import LESSONS
@@ -44,7 +47,7 @@ def save_example_plot(lang: str) -> None:
 
 
 def save_screenshot(lang: str) -> None:
-    """Run lesson 1 in JupyterLab up to the failover and save a screenshot."""
+    """Run lesson 1 in JupyterLab up to the failover and save a screenshot and an animation."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         shutil.copytree(ROOT / "notebooks", folder / "work")
@@ -65,6 +68,20 @@ def save_screenshot(lang: str) -> None:
             page.wait_for_selector(browser.PLOT)
             page.wait_for_timeout(3000)  # Let the plot and the fonts load.
             page.screenshot(path=IMAGES / f"lesson-{lang}.png")
+            record_what_if(page, IMAGES / f"what-if-{lang}.webp")
+
+
+def record_what_if(page: Any, path: Path) -> None:
+    """Open the What if panel, lower the threshold step by step, and save the Board as an animated image."""
+    board = page.locator(".hasim-controls:visible")
+    images = [board.screenshot()]
+    for control in (".hasim-action-what_if", ".hasim-what-if [data-value='2']", ".hasim-what-if [data-value='1']"):
+        page.click(control)
+        page.wait_for_timeout(1500)
+        page.wait_for_selector(".hasim-what-if-plot[aria-busy=false] svg")
+        images.append(board.screenshot())
+    first, *others = (Image.open(BytesIO(image)) for image in images)
+    first.save(path, save_all=True, append_images=others, duration=[2000, 1500, 2000, 4500], lossless=True)
 
 
 if __name__ == "__main__":

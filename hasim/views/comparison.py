@@ -194,7 +194,10 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
     names = [change.name for change in builder.changes]
     fenced = [[event.node for event in each.timeline().fencings] for each in (original, alternative)]
     if _list_differing(builder) or fenced[0] != fenced[1]:
-        sentences = [_describe_first_difference(builder, resource, lang)]
+        sentences = [
+            _describe_first_difference(builder, resource, lang),
+            _describe_exclusion(alternative, resource, lang),
+        ]
         names = [name for name in names if name in ("no_quorum_policy", "node_count", "monitor_interval")]
     elif "monitor_interval" in names and measure_outage_range(alternative, resource):
         sentences = []
@@ -225,6 +228,17 @@ def _describe_first_difference(builder: AlternativeBuilder[Any], resource: str, 
                 return translate("what_if.differs_initially", lang, state=state)
             return translate("what_if.differs", lang, action=_name_action(builder, cause, lang), state=state)
     return translate("what_if.same_placement", lang, resource=resource)
+
+
+def _describe_exclusion(session: Replay, resource: str, lang: str) -> str:
+    """Say so if a resource has reached its threshold on every node, or else which nodes were fenced."""
+    timeline = session.timeline()
+    counts = {row.node: row.fail_count for row in timeline.fail_counts if row.resource == resource}
+    threshold = timeline.configuration.thresholds.get(resource, INFINITY)
+    if all(counts.get(node, 0) >= threshold for node in session.nodes):
+        return translate("what_if.why.exhausted", lang)
+    fenced = list(dict.fromkeys(event.node for event in timeline.fencings))
+    return translate("what_if.why.fenced", lang, nodes=format_list(fenced, lang)) if fenced else ""
 
 
 def _explain_setting(name: str, session: Replay, resource: str, lang: str) -> Iterator[str]:
