@@ -92,9 +92,12 @@ def mark_action(before: World, step: Step, previous: StateSample, samples: list[
 
 
 def mark_partition(time: float, sides: Sides) -> ActionMarker:
-    """Describe a partition by the sizes of its sides, because their names would not fit on the axis."""
+    """Describe a partition by the node that it isolates, or else by the sizes of its sides, which fit on the axis."""
     if len(sides) == 1:
         return ActionMarker(time, "heal-all")
+    smallest = min(sides, key=len)
+    if len(sides) == 2 and len(smallest) == 1:
+        return ActionMarker(time, "partition", smallest)
     return ActionMarker(time, "partition", (" + ".join(map(str, sorted(map(len, sides)))),))
 
 

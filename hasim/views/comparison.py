@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from hasim.cib import INFINITY
+from hasim.cib.edits.nvpairs import find_pairs
 from hasim.cib.score import format_score
 from hasim.cluster.status.cluster_status import find_running
 from hasim.core.resource import Resource
@@ -238,6 +239,10 @@ def _describe_exclusion(session: Replay, resource: str, lang: str) -> str:
     if all(counts.get(node, 0) >= threshold for node in session.nodes):
         return translate("what_if.why.exhausted", lang)
     fenced = list(dict.fromkeys(event.node for event in timeline.fencings))
+    if len(fenced) == 1 and any(row.state == "split" for row in timeline.node_states) and (cib := session.cib()):
+        for option in ("pcmk_delay_base", "pcmk_delay_max"):
+            if find_pairs(cib.resources, "instance_attributes", option, deep=True):
+                return translate("what_if.why.fence_delay", lang, option=option)
     return translate("what_if.why.fenced", lang, nodes=format_list(fenced, lang)) if fenced else ""
 
 
@@ -274,7 +279,7 @@ def _explain_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> I
         policy = read_setting(session.world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
         yield translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(sorted(lost), lang), policy=policy)
-    elif len(session.nodes) == 2 and any(row.state == "split" for row in timeline.node_states):
+    elif len(session.nodes) == 2 and any(row.state in ("split", "off") for row in timeline.node_states):
         yield translate("what_if.why.two_node", lang)
     elif is_policy_changed:
         yield translate("what_if.why.quorate", lang)

@@ -148,6 +148,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     assert session.what_if(node_count=3, no_quorum_policy="stop").alternative.running()["httpd"] == ["node2"]
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
+    assert "pcmk_delay_base" in fenced.explanation
     fenced.alternative.heal()
     larger = fenced.alternative.what_if(node_count=3, no_quorum_policy="stop").alternative
     larger.power("node1", on=True)
@@ -172,6 +173,7 @@ def test_failback_needs_preference() -> None:
     session.power("node1", on=False)
     session.power("node1", on=True)
     assert "No difference. node2 and node1 tie at a score of 0" in str(session.what_if(stickiness=0))
+    assert "two_node" in session.what_if(no_quorum_policy="stop").explanation
     assert "INFINITY on node2 and only 100 on node1" in str(session.what_if(preferred_node="node1"))
     assert session.what_if(stickiness=0, preferred_node="node1").alternative.running()["httpd"] == ["node1"]
 
@@ -263,3 +265,14 @@ def test_adopted_preview_has_same_history_and_complete_logs() -> None:
     assert panel.model.comparison.alternative.timeline() == expected.timeline()
     panel.adopt.click()
     assert session.run("node2", "journalctl") == expected.run("node2", "journalctl")
+
+
+@pytest.mark.slow
+def test_week_between_kills_lets_failures_expire() -> None:
+    board = Board(Session("tutorial"), autosave=False)
+    board.kill("httpd")
+    board.kill("httpd")
+    board.view.run_menu_item("overflow", "wait:604800")
+    board.kill("httpd")
+    assert board.session.time > 604_800
+    assert board.session.what_if(failure_timeout=600).summary()["nodes"].tolist() == [("node2",), ("node1",)]

@@ -306,6 +306,8 @@ class StepPanel:
             self._accept(self._result or session)
             self._mark(session, None)
             self._lesson.leave_steps(self._index)
+        elif session.nodes != self._start.nodes or any(step.input.is_instant for step in session.history[since:]):
+            self._feedback, self._verdict = "", render_note(translate("step.adopted", lang))
         elif attempts and not self._has_only_inspected(attempts[-1], since):
             observations = list_observations(self._step, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.

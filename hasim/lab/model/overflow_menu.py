@@ -5,11 +5,13 @@ from functools import partial
 from typing import Final
 
 from hasim.i18n import translate
+from hasim.i18n.display import format_duration
 from hasim.lab.model.context_menu import MenuItem
 from hasim.lab.model.controller import BoardController
 
 SUBMENU_KEYS: Final = ("events", "plots", "keys", "hidden")
 """The items that no lesson needs, which share a submenu."""
+WAIT_SECONDS: Final = (60, 15 * 60, 7 * 86_400)
 
 
 def list_overflow_items(
@@ -22,9 +24,13 @@ def list_overflow_items(
     if not controller.auto:
         items.append(MenuItem("next", translate("board.next", lang), controller.step))
         items.append(MenuItem("settle", translate("board.settle", lang), controller.settle))
+    waits = tuple(
+        MenuItem(f"wait:{each}", format_duration(each, lang), partial(controller.wait, each)) for each in WAIT_SECONDS
+    )
     modes = {"hidden": "lecture.hidden", "large": "lecture.projector"}
     items += [
         *(MenuItem(key, translate(f"panel.{key}", lang), partial(open_panel, key)) for key in panels),
+        MenuItem("wait", translate("menu.wait", lang), submenu=waits),
         MenuItem("clock", translate("menu.clock", lang), controller.toggle_clock, checked=controller.clock_running),
         *(
             MenuItem(name, translate(key, lang), partial(controller.toggle, name), checked=getattr(controller, name))

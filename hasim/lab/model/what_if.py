@@ -194,10 +194,11 @@ class WhatIfModel:
             for _ in builder.build():
                 pass
             alternative = builder.alternative
+        changes = translate("list.separator", self._lang).join(map(self.describe_change, self.changes.values()))
         self.changes.clear()
         self.set_enforce(False)
         self._controller.close_what_if()
-        self._controller.adopt(alternative)
+        self._controller.adopt(alternative, translate("what_if.adopted_changes", self._lang, changes=changes))
 
     # Work
 

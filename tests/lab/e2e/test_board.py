@@ -45,7 +45,7 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
     lab_page.wait_for_board()
     lab_page.wait_for_resource("httpd", "node1")
     lab_page.page.wait_for_selector(browser.PLOT)
-    assert 9 <= lab_page.page.locator(f".hasim-controls {CONTROL}:visible").count() <= 10
+    assert 10 <= lab_page.page.locator(f".hasim-controls {CONTROL}:visible").count() <= 11
     before = get_button_boxes(lab_page)
     for _ in range(3):
         assert lab_page.click(".hasim-action-kill")["blank"] == 0

@@ -574,3 +574,14 @@ def test_failed_command_marks_goal(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     type_commands(lesson.board, "node1", "pkill -9 htpd")
     assert "✘" in panel.card.html
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("settings", [{"migration_threshold": 1}, {"node_count": 3}])
+def test_step_offers_way_back_from_adopted_alternative(lesson: LessonKernel, settings: dict[str, int]) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    lesson.board.controller.adopt(lesson.board.session.what_if(**settings).alternative)
+    assert "other settings" in panel.card.html
+    panel.restart()
+    lesson.board.kill("httpd")
+    assert panel.status == "done"
