@@ -9,15 +9,16 @@ from hasim.replay.config_summary import ConstraintSummary
 from hasim.replay.settings import PREFERENCE_SCORE
 from hasim.session import Session
 
-RELATIONS: Final = ("with", "not_with", "after", "prefers")
+LOCATION_SCORES: Final = {"prefers": PREFERENCE_SCORE, "always": INFINITY, "never": -INFINITY}
+RELATIONS: Final = ("with", "not_with", "after", *LOCATION_SCORES)
 _PLAIN_ATTRIBUTES: Final = {"id", "rsc", "with-rsc", "first", "then", "node", "score"}
 _DEFAULT_ATTRIBUTES: Final = {"kind": "Mandatory", "first-action": "start", "then-action": "start", "role": "Started"}
 
 
 def add_relation(session: Session, subject: str, relation: str, target: str) -> None:
-    """Add the constraint for one of `RELATIONS`. `target` is a node for "prefers", and otherwise a resource."""
-    if relation == "prefers":
-        session.add_location(subject, target, PREFERENCE_SCORE)
+    """Add the constraint for one of `RELATIONS`. `target` is a node for a location, and otherwise a resource."""
+    if relation in LOCATION_SCORES:
+        session.add_location(subject, target, LOCATION_SCORES[relation])
     elif relation == "after":
         session.add_order(target, subject)
     else:
@@ -36,6 +37,8 @@ def read_relation(constraint: ConstraintSummary, cib: Cib) -> tuple[str, str, st
         return names[1], "after", names[0]
     if constraint.kind == "colocation" and score in (INFINITY, -INFINITY):
         return names[0], "with" if score == INFINITY else "not_with", names[1]
+    if constraint.node and score in (INFINITY, -INFINITY):
+        return names[0], "always" if score == INFINITY else "never", constraint.node
     if constraint.node and score:
         return names[0], "prefers" if score > 0 else "avoids", constraint.node
     return None
@@ -45,20 +48,21 @@ def describe_constraint(constraint: ConstraintSummary, cib: Cib, lang: str) -> s
     """Return a phrase such as "db runs with web", or else the kind, the resources, and the ID."""
     if parts := read_relation(constraint, cib):
         subject, relation, target = parts
+        relation = {"always": "prefers", "never": "avoids"}.get(relation, relation)
         score = format_score(constraint.score or 0)
         return translate(f"builder.phrase.{relation}", lang, subject=subject, target=target, score=score)
     names = format_list(list(constraint.resources), lang) or "*"
     return translate(f"builder.kind.{constraint.kind}", lang, id=constraint.id, names=names)
 
 
-def explain_unmet_preference(session: Session, resource: str, node: str, lang: str) -> str:
+def explain_unmet_preference(session: Session, resource: str, node: str, score: int, lang: str) -> str:
     """Return a note if a resource runs elsewhere and a new preference cannot exceed its stickiness, or else ""."""
     resources = session.resources
     summary = resources[resource]
     while summary.members:
         summary = resources[summary.members[0]]
     nodes = session.running().get(summary.id)
-    if not nodes or node in nodes or summary.stickiness < PREFERENCE_SCORE:
+    if not nodes or node in nodes or summary.stickiness < score or score < 0:
         return ""
     stickiness = format_score(summary.stickiness)
-    return translate("builder.sticky", lang, resource=resource, stickiness=stickiness, score=PREFERENCE_SCORE)
+    return translate("builder.sticky", lang, resource=resource, stickiness=stickiness, score=format_score(score))

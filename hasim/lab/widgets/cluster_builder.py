@@ -134,7 +134,7 @@ class ClusterBuilder:
 
     def _update_targets(self) -> None:
         session, subject = self._controller.session, self.subject.value
-        if self.relation.value == "prefers":
+        if self.relation.value in relations.LOCATION_SCORES:
             set_options(self.target, tuple(session.nodes))
         else:  # A group already relates its members.
             tops = (session.cib() or Cib.empty()).resources.children
@@ -163,9 +163,10 @@ class ClusterBuilder:
             return
         subject, relation, target = self.subject.value, self.relation.value, self.target.value
         is_added = self._edit(lambda session: relations.add_relation(session, subject, relation, target))
-        if is_added and relation == "prefers" and not self._controller.hidden:
+        if is_added and relation in relations.LOCATION_SCORES and not self._controller.hidden:
             session = self._controller.session
-            self.show_outcome([relations.explain_unmet_preference(session, subject, target, self._lang)])
+            score = relations.LOCATION_SCORES[relation]
+            self.show_outcome([relations.explain_unmet_preference(session, subject, target, score, self._lang)])
 
     def _edit(self, change: Callable[[Session], None]) -> bool:
         """Apply a change, and return whether it succeeded."""

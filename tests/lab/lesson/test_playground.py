@@ -204,3 +204,16 @@ def test_cluster_is_built_on_servers_from_the_form(lab_page: Any) -> None:
     lab_page.choose("node:ash", "power-off")
     lab_page.wait_for_resource("vip", "elm")
     lab_page.save_screenshot("playground-failover")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("relation", "node", "host"), [("always", "node2", "node1"), ("never", "node1", "node2")])
+def test_infinite_location_score_against_infinite_stickiness(relation: str, node: str, host: str) -> None:
+    playground = open_playground(lang="en")
+    builder = playground.builder
+    builder.relation.value = relation
+    builder.target.value = node
+    builder.constraint_button.click()
+    assert playground.board.session.running()["httpd"] == [host]
+    assert ("stickiness" in builder.message.value) == (relation == "always")
+    assert builder.constraint_button.disabled
