@@ -199,6 +199,8 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
             _describe_first_difference(builder, resource, lang),
             _describe_exclusion(alternative, resource, lang),
         ]
+        if "failure_timeout" in names and any(row.cause == "expired" for row in alternative.timeline().fail_counts):
+            sentences.append(translate("what_if.why.expired", lang))
         names = [name for name in names if name in ("no_quorum_policy", "node_count", "monitor_interval")]
     elif "monitor_interval" in names and measure_outage_range(alternative, resource):
         sentences = []
@@ -279,6 +281,9 @@ def _explain_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> I
         policy = read_setting(session.world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
         yield translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(sorted(lost), lang), policy=policy)
+        has_overlapped = any(row.reason == "multiple active" for row in timeline.outage_reasons)
+        if policy == "stop" and has_overlapped and not timeline.fencings:
+            yield translate("what_if.why.overlap", lang)
     elif len(session.nodes) == 2 and any(row.state in ("split", "off") for row in timeline.node_states):
         yield translate("what_if.why.two_node", lang)
     elif is_policy_changed:

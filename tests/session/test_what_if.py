@@ -146,6 +146,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     assert "No difference. Each of the two nodes keeps quorum" in str(session.what_if(no_quorum_policy="stop"))
     assert "node1 lost quorum, but no-quorum-policy=ignore" in str(session.what_if(node_count=3))
     assert session.what_if(node_count=3, no_quorum_policy="stop").alternative.running()["httpd"] == ["node2"]
+    assert "still overlapped" in session.what_if(node_count=3, no_quorum_policy="stop").explanation
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
     assert "pcmk_delay_base" in fenced.explanation
@@ -274,5 +275,6 @@ def test_week_between_kills_lets_failures_expire() -> None:
     board.kill("httpd")
     board.view.run_menu_item("overflow", "wait:604800")
     board.kill("httpd")
+    assert "cleared a fail count" in board.session.what_if(failure_timeout=600).explanation
     assert board.session.time > 604_800
     assert board.session.what_if(failure_timeout=600).summary()["nodes"].tolist() == [("node2",), ("node1",)]
