@@ -232,7 +232,9 @@ class AlternativeBuilder(Generic[ReplayT]):
         # An instant command comes from an earlier alternative, not from the user.
         if step and not step.input.is_instant and differing & self._covered[change]:
             commands = (each.input.action for each in reversed(self._repeated))
-            self.overrides.setdefault(change, next((each.line for each in commands if isinstance(each, RunAction)), ""))
+            line = next((each.line for each in commands if isinstance(each, RunAction)), "")
+            if re.search(r"\b(crm|pcs|cibadmin)", line):  # Otherwise, another node's CIB has replaced the changed one.
+                self.overrides.setdefault(change, line)
         if differing and (self.enforce or change not in self.overrides):
             editor.configure(change.resource, {change.name: change.value})
         self._covered[change] = set(values) or self._covered[change]

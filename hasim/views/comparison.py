@@ -100,6 +100,8 @@ def measure_outage_range(session: Replay, resource: str) -> tuple[float, float] 
     for outage in _list_outages(timeline, resource):
         for time in detections:
             if outage.end is not None and outage.start <= time <= outage.end:
+                if any(time < action.time < outage.end for action in timeline.actions):
+                    continue  # The user repaired this outage, so its length says nothing about the monitor.
                 steps = (*session.setup_steps, *session.history)
                 world = next(step.world for step in steps if step.world.time >= round(time * 1000))
                 interval = read_setting(world, "monitor_interval", resource).get(resource)
@@ -197,7 +199,7 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
     if _list_differing(builder) or fenced[0] != fenced[1]:
         sentences = [
             _describe_first_difference(builder, resource, lang),
-            _describe_exclusion(alternative, resource, lang),
+            _describe_exclusion(alternative, resource, lang, with_fencing=fenced[0] != fenced[1]),
         ]
         if "failure_timeout" in names and any(row.cause == "expired" for row in alternative.timeline().fail_counts):
             sentences.append(translate("what_if.why.expired", lang))
@@ -233,13 +235,15 @@ def _describe_first_difference(builder: AlternativeBuilder[Any], resource: str, 
     return translate("what_if.same_placement", lang, resource=resource)
 
 
-def _describe_exclusion(session: Replay, resource: str, lang: str) -> str:
+def _describe_exclusion(session: Replay, resource: str, lang: str, *, with_fencing: bool) -> str:
     """Say so if a resource has reached its threshold on every node, or else which nodes were fenced."""
     timeline = session.timeline()
     counts = {row.node: row.fail_count for row in timeline.fail_counts if row.resource == resource}
     threshold = timeline.configuration.thresholds.get(resource, INFINITY)
     if all(counts.get(node, 0) >= threshold for node in session.nodes):
         return translate("what_if.why.exhausted", lang)
+    if not with_fencing:
+        return ""
     fenced = list(dict.fromkeys(event.node for event in timeline.fencings))
     if len(fenced) == 1 and any(row.state == "split" for row in timeline.node_states) and (cib := session.cib()):
         for option in ("pcmk_delay_base", "pcmk_delay_max"):
@@ -260,7 +264,9 @@ def _explain_setting(name: str, session: Replay, resource: str, lang: str) -> It
         if not timeline.fencings:
             yield translate("what_if.why.not_fenced", lang)
     elif not highest:
-        yield translate("what_if.why.no_failure", lang, resource=resource)
+        yield translate(
+            "what_if.why.no_failure", lang, setting=translate(f"setting.name.{name}", lang), resource=resource
+        )
     elif name == "monitor_interval":
         yield translate("what_if.why.phase", lang)
     elif name == "failure_timeout":

@@ -278,3 +278,13 @@ def test_week_between_kills_lets_failures_expire() -> None:
     assert "cleared a fail count" in board.session.what_if(failure_timeout=600).explanation
     assert board.session.time > 604_800
     assert board.session.what_if(failure_timeout=600).summary()["nodes"].tolist() == [("node2",), ("node1",)]
+
+
+@pytest.mark.slow
+def test_outage_that_needed_repair_has_no_range() -> None:
+    cluster = Cluster(["a"])
+    cluster.add_resource("web", migration_threshold=1)
+    cluster.kill("web")
+    cluster.wait(100)
+    cluster.cleanup("web")
+    assert measure_outage_range(cluster, "web") is None

@@ -128,7 +128,7 @@ def test_caption_and_timeline_share_one_replay(monkeypatch: pytest.MonkeyPatch) 
     session = Session("tutorial")
     session.kill("httpd")
     build_headline(session.initial_world, session.history, "en")
-    monkeypatch.delattr(StateSampler, "_replay")
+    monkeypatch.delattr(StateSampler, "_finish")
     assert list_service_spans(session) is list_service_spans(session)
 
 
