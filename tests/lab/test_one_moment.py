@@ -82,6 +82,10 @@ def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bo
 
 def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[str]:
     gids, nodes = [each.get("data-gid", "") for each in iter_visible(svg, index)], scene["nodes"]
+    noted = {node["name"] for node in nodes if node["state"] != "online" or node["quorate"] is False}
+    partitions = scene["partitions"] or []
+    if len(partitions) > 1 and not any(gid.startswith("partition:") for gid in gids):  # A pair has notes, not badges.
+        noted |= {name for partition in partitions for name in partition["nodes"]}
     pairs = [
         (
             {match[1] for match in map(INSTANCE.fullmatch, gids) if match},
@@ -95,7 +99,7 @@ def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[s
         ({gid for gid in gids if gid.startswith("node:")}, {f"node:{node['name']}={node['state']}" for node in nodes}),
         (
             {gid for gid in gids if gid.startswith("note:")},
-            {f"note:{node['name']}" for node in nodes if node["state"] != "online" or node["quorate"] is False},
+            {f"note:{name}" for name in noted},
         ),
     ]
     if client := scene["client"]:
