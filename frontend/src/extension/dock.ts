@@ -28,6 +28,7 @@ export class Dock {
   private hasState = false;
   /** The Board that belonged to the text when the notebook last scrolled. */
   private boardInView = "";
+  private lastScrollTop = 0;
   private scrollTimer: ReturnType<typeof setTimeout> | undefined;
   private readonly queue: CellQueue;
   private readonly frames = new Map<string, BoardFrame>();
@@ -103,6 +104,7 @@ export class Dock {
   }
 
   private scheduleFollow(): void {
+    this.lastScrollTop = this.panel.content.outerNode.scrollTop;
     clearTimeout(this.scrollTimer);
     this.scrollTimer = setTimeout(() => {
       this.scrollTimer = undefined;
@@ -140,7 +142,9 @@ export class Dock {
     this.hasState = true;
     this.hasEnded = !state.has_boards;
     if (!this.hasEnded) this.state = state;
-    const isAtRest = this.queue.isEmpty && !this.scrollTimer;
+    // The scroll event comes a frame late. Until then, the old Board must not count as chosen for the new text.
+    const isScrolling = this.scrollTimer || this.panel.content.outerNode.scrollTop !== this.lastScrollTop;
+    const isAtRest = this.queue.isEmpty && !isScrolling;
     this.boardInView = isAtRest && state.boards.length > 1 ? this.locateBoard() : "";
     for (const [key, frame] of this.frames) {
       if (this.state.boards.some((board) => board.key === key)) continue;

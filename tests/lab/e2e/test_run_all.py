@@ -26,7 +26,12 @@ HBox([Board(a), Board(b)])"""
 SCROLL_TO_TEXT = """async (text) => {
   const notebook = window.jupyterapp.shell.currentWidget.content;
   const cell = notebook.widgets.find(({model}) => model.sharedModel.source.includes(text));
-  await notebook.scrollToCell(cell, 'center');
+  // Outputs that are still being rendered move the text, so keep scrolling until it stays, as a reader would.
+  for (let top, turn = 0; turn < 20 && top !== cell.node.getBoundingClientRect().top; turn++) {
+    top = cell.node.getBoundingClientRect().top;
+    await notebook.scrollToCell(cell, 'center');
+    await new Promise((resolve) => setTimeout(resolve, 300));
+  }
 }"""
 
 
@@ -52,6 +57,8 @@ def test_run_all_shows_plots_and_board_follows_text(
     page.evaluate(RESTART)
     browser.run_all(page)
     lab_page.save_screenshot(f"run-all-{lesson}")
+    page.mouse.move(300, 300)
+    page.mouse.wheel(0, -100)  # The lesson keeps its last cell in view until the reader scrolls.
     for text, tab in tabs.items():
         page.evaluate(SCROLL_TO_TEXT, text)
         lab_page.wait_for_text(".hasim-dock-bar [aria-pressed=true]", tab)
