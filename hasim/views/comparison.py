@@ -21,6 +21,8 @@ from hasim.replay.settings import read_setting
 from hasim.replay.timeline import OutageInterval, Timeline
 from hasim.views.timeline_series import choose_resource, format_action
 
+_JOIN_SECONDS = 10
+
 
 class SessionOutcome(NamedTuple):
     """What became of one primitive and of the service that contains it. `Comparison.summary` describes the fields."""
@@ -280,9 +282,13 @@ def _explain_setting(name: str, session: Replay, resource: str, lang: str) -> It
 
 def _explain_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> Iterator[str]:
     timeline = session.timeline()
-    # A node that is starting has no quorum either, but has not lost it.
+    # A node has no quorum while it joins, which matters only if it has to wait for the others.
     boots = {(row.node, row.end) for row in timeline.node_states if row.state in ("off", "offline")}
-    lost = {row.node for row in timeline.node_states if row.state == "inquorate" and (row.node, row.start) not in boots}
+    lost = set()
+    for row in timeline.node_states:
+        is_brief = row.end is not None and row.end - row.start < _JOIN_SECONDS
+        if row.state == "inquorate" and not (is_brief and (row.node, row.start) in boots):
+            lost.add(row.node)
     if lost:
         policy = read_setting(session.world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
@@ -314,6 +320,8 @@ def _explain_scores(session: Replay, resource: str, lang: str) -> Iterator[str]:
     rival = max(scores, key=scores.__getitem__, default="")
     if not rival or scores[rival] < 0:
         yield translate("what_if.why.only_node", lang, resource=resource)
+    elif own == scores[rival] == INFINITY:
+        yield translate("what_if.why.tie_infinite", lang, resource=resource, node=node, rival=rival)
     elif own >= scores[rival]:
         key = "what_if.why.tie" if own == scores[rival] else "what_if.why.highest"
         yield translate(

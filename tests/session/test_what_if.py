@@ -288,3 +288,20 @@ def test_outage_that_needed_repair_has_no_range() -> None:
     cluster.wait(100)
     cluster.cleanup("web")
     assert measure_outage_range(cluster, "web") is None
+
+
+@pytest.mark.slow
+def test_node_that_boots_alone_is_not_said_to_keep_quorum() -> None:
+    session = Session("tutorial")
+    for node, is_on in (("node1", False), ("node2", False), ("node1", True)):
+        session.power(node, is_on)
+    comparison = session.what_if(no_quorum_policy="stop")
+    assert not comparison.alternative.has_quorum("node1")
+    assert "lets no resource run there" in comparison.explanation
+
+
+@pytest.mark.slow
+def test_tie_at_infinity_does_not_advise_higher_score() -> None:
+    session = Session("tutorial")
+    session.add_location("web", "node2", INFINITY)
+    assert session.what_if(stickiness=INFINITY // 2).explanation.endswith("INFINITY, and in this tie httpd stays put.")
