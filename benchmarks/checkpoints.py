@@ -23,8 +23,8 @@ from IPython.utils.capture import capture_output
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.compiled import LESSONS
 from hasim.lab import kernel
 from hasim.lab.lesson.follower import LessonFollower
 from hasim.lab.notebook import impersonate_cell

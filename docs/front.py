@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable
 
 from hasim import Session
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.compiled import LESSONS
 from hasim.i18n import translate
 
 FRONT_PAGES = {"en": "index.md", "ja": "index-ja.md"}

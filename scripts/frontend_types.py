@@ -18,8 +18,8 @@ from typing import Any, Literal, NotRequired, Required, Union, get_args, get_ori
 import traitlets
 
 import hasim.lab
-from hasim.course.cell_kinds import CellMetadata
-from hasim.course.record import RecordData
+from hasim.course.learner.record import RecordData
+from hasim.course.lessons.cell_kinds import CellMetadata
 from hasim.lab.dock import BoardPlaceholder, DockState
 from hasim.lab.panels.plots import PlotReply
 from hasim.lab.panels.terminal_messages import TerminalMessage

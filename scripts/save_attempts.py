@@ -7,12 +7,12 @@ import argparse
 import json
 from pathlib import Path
 
-from hasim.course.activity import Activity, build_activity
-from hasim.course.lessons import COMPILED_FOLDER, COMPILED_SUFFIX
-from hasim.course.question import is_correct
-from hasim.course.quiz import Question
-from hasim.course.registry import PRACTICE_EXAM, find_revisions, list_gradable_ids
-from hasim.course.revisions import archive_release
+from hasim.course.activities.factory import Activity, build_activity
+from hasim.course.activities.revisions import archive_release
+from hasim.course.lessons.compiled import COMPILED_FOLDER, COMPILED_SUFFIX
+from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, list_gradable_ids
+from hasim.course.questions.question import is_correct
+from hasim.course.questions.quiz import Question
 from hasim.replay.autosave_journal import FIRST_ANSWER_KEY
 
 PATH = Path(__file__).parents[1] / "tests" / "course" / "grading" / "saved_attempts.json"

@@ -73,7 +73,7 @@ def reset_notebook_record() -> None:
     """Start each test without the attempts, answers, and activities of earlier tests."""
     if module := sys.modules.get("hasim.lab.record"):
         module.RECORD.reset()
-    if module := sys.modules.get("hasim.course.registry"):
+    if module := sys.modules.get("hasim.course.lessons.registry"):
         module._registered.clear()
 
 

@@ -21,9 +21,9 @@ from docs.examples import find_blocks
 from docs.generators import coverage
 from docs.update import PAGES, SECTION, TABLES, update_tables
 from hasim import Session
-from hasim.course.lessons import LESSONS
-from hasim.course.notebooks import resolve_lesson_language
-from hasim.course.selections import list_incident_ids
+from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.notebooks import resolve_lesson_language
+from hasim.course.lessons.selections import list_incident_ids
 from hasim.i18n import LANGUAGES
 from hasim.lab import export_project
 from scripts.fetch_suite import NEWER_CASES

@@ -31,7 +31,7 @@ def test_autosave_does_not_import_simulator() -> None:
 
 def test_creating_board_defers_unused_imports() -> None:
     begin = "from hasim import Session; from hasim.lab import Board; Board(Session('tutorial'), autosave=False)"
-    deferred = {"hasim.analysis", "hasim.course.registry", "hasim.tools.completion"}
+    deferred = {"hasim.analysis", "hasim.course.lessons.registry", "hasim.tools.completion"}
     assert list_imported_modules(begin) & {"pandas", "networkx", "jinja2", "rich", *deferred} == set()
 
 

@@ -35,7 +35,7 @@ assert panel.check()
 """
 LIST_LESSONS = """
 import hasim, sys
-from hasim.course.notebooks import find_lessons_folder
+from hasim.course.lessons.notebooks import find_lessons_folder
 folder = find_lessons_folder()
 print(hasim.__file__)
 print(*sorted(path.relative_to(folder).as_posix() for path in folder.rglob("*.ipynb")), sep="\\n")

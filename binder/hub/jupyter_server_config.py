@@ -3,7 +3,7 @@
 On The Littlest JupyterHub, install it in /opt/tljh/user/etc/jupyter/. In a container, use /usr/local/etc/jupyter/.
 """
 
-from hasim.course.notebooks import copy_lessons, get_learner_folder
+from hasim.course.lessons.notebooks import copy_lessons, get_learner_folder
 
 c = get_config()  # type: ignore[name-defined]  # noqa: F821
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from hasim.course import load_exercises
-from hasim.course.lessons import LESSONS, get_lesson
+from hasim.course.lessons.compiled import LESSONS, get_lesson
 from hasim.i18n import translate
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"

@@ -15,7 +15,7 @@ from typing import Any
 from PIL import Image
 
 from docs import publisher
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.compiled import LESSONS
 from hasim.i18n import translate
 from scripts import ROOT, browser
 

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from pathlib import Path
 
-from hasim.course.lessons import LESSONS
-from hasim.course.selections import list_incident_ids
+from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.selections import list_incident_ids
 from scripts.real_nodes.compare import RESULT_KINDS, count_matches, read_recording
 from scripts.real_nodes.course import (
     EDITIONS,

@@ -12,8 +12,8 @@ from hasim.cli.arguments import CommandParser
 from hasim.cli.console import CommandError, ExitStatus, escape_control_characters, print_error, report_write_errors
 from hasim.course.authoring.build import Build, LessonBuild, LibraryBuild, list_course
 from hasim.course.authoring.source import SourceError
-from hasim.course.notebooks import find_sources_folder
-from hasim.course.registry import isolate_registry
+from hasim.course.lessons.notebooks import find_sources_folder
+from hasim.course.lessons.registry import isolate_registry
 from hasim.host_files import write_text
 
 EXAMPLES = ("hasim build week3.md", "hasim build week3.md --student handout", "hasim build --check lessons")

@@ -25,7 +25,7 @@ from hasim.course.grading.class_progress import (
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, SessionGrader
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SESSION_SUFFIX, LearnerSubmission, SubmittedSession
-from hasim.course.registry import PRACTICE_EXAM
+from hasim.course.lessons.registry import PRACTICE_EXAM
 
 WATCH_INTERVAL_SECONDS = 15
 """Seconds between updates with ``--watch``."""

@@ -26,7 +26,7 @@ from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
-from hasim.course.registry import PRACTICE_EXAM
+from hasim.course.lessons.registry import PRACTICE_EXAM
 from hasim.host_files import read_text, write_text
 from hasim.i18n import translate
 

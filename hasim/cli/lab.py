@@ -22,8 +22,8 @@ from hasim.cli.console import (
     ExitStatus,
     print_error,
 )
-from hasim.course import notebooks
-from hasim.course.notebooks import detect_system_language, get_learner_folder
+from hasim.course.lessons import notebooks
+from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
 from hasim.host_files import read_bytes, write_bytes, write_text
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config

@@ -19,7 +19,12 @@ from hasim.cli.hosted_lesson_links import (
     find_repository,
 )
 from hasim.cli.lab import LESSON_HELP, resolve_lesson
-from hasim.course.notebooks import detect_system_language, find_lesson, find_lessons_folder, resolve_lesson_language
+from hasim.course.lessons.notebooks import (
+    detect_system_language,
+    find_lesson,
+    find_lessons_folder,
+    resolve_lesson_language,
+)
 from hasim.host_files import read_text
 from hasim.i18n import translate
 

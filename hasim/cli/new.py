@@ -13,8 +13,8 @@ from hasim.cli.console import CommandError, ExitStatus, report_write_errors
 from hasim.course.authoring.compiler import NAME_PATTERN, NAME_RULE, LessonSource
 from hasim.course.authoring.starter import copy_source
 from hasim.course.errors import describe_unknown
-from hasim.course.lessons import GUIDED_NOTEBOOKS, LESSONS, Edition
-from hasim.course.notebooks import find_lesson, find_sources_folder
+from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, LESSONS, Edition
+from hasim.course.lessons.notebooks import find_lesson, find_sources_folder
 from hasim.course.variants import TOOLS
 from hasim.host_files import read_text, write_text
 from hasim.tools.equivalents.verbs import CRM

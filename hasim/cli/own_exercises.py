@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import report_read_errors
+from hasim.course.activities.revisions import list_graded_ids
 from hasim.course.errors import ExerciseError
 from hasim.course.grading.exercise_file import load_exercise_file
-from hasim.course.revisions import list_graded_ids
 
 
 def add_exercises_option(parser: CommandParser) -> None:

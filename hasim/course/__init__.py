@@ -13,16 +13,16 @@ from typing import TYPE_CHECKING, Any
 
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult, ExerciseSetup
-from hasim.course.question import ClusterQuestion
+from hasim.course.questions.question import ClusterQuestion
 
 if TYPE_CHECKING:
-    from hasim.course.attempt import TaskAttempt, load_incident, load_task
+    from hasim.course.activities.task import Task
     from hasim.course.grading.autograde import SessionGrade, grade_session
     from hasim.course.grading.report import ClassReport, grade_submissions
-    from hasim.course.quiz import Question
-    from hasim.course.registry import get_exercise, load_exercises
-    from hasim.course.selections import list_incidents
-    from hasim.course.task import Task
+    from hasim.course.lessons.attempt import TaskAttempt, load_incident, load_task
+    from hasim.course.lessons.registry import get_exercise, load_exercises
+    from hasim.course.lessons.selections import list_incidents
+    from hasim.course.questions.quiz import Question
 
 __all__ = [
     "ClassReport",
@@ -43,13 +43,13 @@ __all__ = [
     "load_task",
 ]
 _LAZY_NAMES = {
-    "attempt": ("TaskAttempt", "load_incident", "load_task"),
+    "lessons.attempt": ("TaskAttempt", "load_incident", "load_task"),
     "grading.autograde": ("SessionGrade", "grade_session"),
     "grading.report": ("ClassReport", "grade_submissions"),
-    "quiz": ("Question",),
-    "registry": ("get_exercise", "load_exercises"),
-    "selections": ("list_incidents",),
-    "task": ("Task",),
+    "questions.quiz": ("Question",),
+    "lessons.registry": ("get_exercise", "load_exercises"),
+    "lessons.selections": ("list_incidents",),
+    "activities.task": ("Task",),
 }
 
 

@@ -4,7 +4,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from hasim.course.notebooks import language
+    from hasim.course.lessons.notebooks import language
     from hasim.lab.board import Board
     from hasim.lab.lesson.course import show_progress, start_lesson, switch_cluster
     from hasim.lab.lesson.demo import demo, demo_notes
@@ -49,7 +49,7 @@ _MODULES = {
     "export_project": "hasim.lab.lesson.project",
     "incident": "hasim.lab.lesson.incident",
     "on_call": "hasim.lab.lesson.on_call",
-    "language": "hasim.course.notebooks",
+    "language": "hasim.course.lessons.notebooks",
     "open_playground": "hasim.lab.lesson.playground",
     "practice": "hasim.lab.lesson.practice",
     "short_test": "hasim.lab.lesson.pre_post_test",

@@ -9,8 +9,8 @@ from weakref import WeakSet, WeakValueDictionary
 
 from IPython.core.error import UsageError
 
-from hasim.course.notebooks import language
-from hasim.course.progress import Credit, Entry
+from hasim.course.lessons.continuation import Credit, Entry
+from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board_view import BoardView
 from hasim.session import Session

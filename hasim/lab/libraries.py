@@ -13,7 +13,7 @@ from typing import Any, Final
 
 from IPython.core.getipython import get_ipython
 
-from hasim.course.notebooks import language
+from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
 from hasim.lab.preload import preload_modules

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import ipywidgets as widgets
 
-from hasim.course.notebooks import is_installed_lesson
+from hasim.course.lessons.notebooks import is_installed_lesson
 from hasim.lab import kernel
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook

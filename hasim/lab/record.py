@@ -15,7 +15,7 @@ from uuid import uuid4
 
 from IPython.core.getipython import get_ipython
 
-from hasim.course.record import MIME_TYPE, RECORD_SUFFIX, NotebookRecord
+from hasim.course.learner.record import MIME_TYPE, RECORD_SUFFIX, NotebookRecord
 from hasim.host_files import read_text, write_text
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name, list_orphaned_files
 from hasim.lab.notebook import display_output, send_to_page

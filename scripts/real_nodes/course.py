@@ -13,12 +13,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from hasim.course import Task, load_exercises
-from hasim.course.activity import build_task
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.incidents import INCIDENT_PREFIX
-from hasim.course.lessons import LESSONS, Lesson
-from hasim.course.project import build_sample_project
-from hasim.course.registry import get_table, require_id
+from hasim.course.activities.factory import build_task
+from hasim.course.activities.incidents import INCIDENT_PREFIX
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.compiled import LESSONS, Lesson
+from hasim.course.lessons.project import build_sample_project
+from hasim.course.lessons.registry import get_table, require_id
 from hasim.course.variants import select_variant
 from hasim.export.script import FILE_NAME, export_script
 from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES

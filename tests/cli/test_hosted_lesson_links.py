@@ -18,7 +18,7 @@ from hasim.cli.hosted_lesson_links import (
     build_pages_url,
     find_repository,
 )
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.compiled import LESSONS
 from tests.support import ROOT
 
 LESSON = "ja/05-scores-and-constraints.ipynb"

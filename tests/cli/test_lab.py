@@ -16,7 +16,7 @@ import pytest
 from jupyter_client.manager import start_new_kernel
 
 from hasim.cli import lab, main
-from hasim.course import notebooks
+from hasim.course.lessons import notebooks
 from hasim.importers import parse_config
 from scripts.browser import find_free_port
 

@@ -3,7 +3,7 @@
 import pytest
 
 from hasim import Session
-from hasim.course.harm import Baseline
+from hasim.course.harm.graded import Baseline
 from hasim.importers import parse_config
 
 pytestmark = pytest.mark.slow

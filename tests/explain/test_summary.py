@@ -5,7 +5,7 @@ from itertools import takewhile
 import pytest
 
 from hasim import Session
-from hasim.course import checkpoints
+from hasim.course.lessons import checkpoints
 from hasim.explain.summary import MAX_LEAD_WIDTH, split_lead, summarize_explanation
 from hasim.i18n import LANGUAGES, split_sentences
 from hasim.i18n.display import measure_width

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.course.predicates import find_tied_nodes
+from hasim.course.goals.queries import find_tied_nodes
 from hasim.session import Session
 
 DB = "primitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"

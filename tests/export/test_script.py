@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib
-from hasim.course.project import PROJECT, build_sample_project
-from hasim.course.record import METADATA_KEY, NotebookRecord
+from hasim.course.learner.record import METADATA_KEY, NotebookRecord
+from hasim.course.lessons.project import PROJECT, build_sample_project
 from hasim.export.script import ClusterScript, NoClusterError, export_script
 from hasim.lab import export_project
 from hasim.session import Session

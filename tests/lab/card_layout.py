@@ -4,7 +4,7 @@ from contextlib import suppress
 from typing import Any
 
 from hasim.course import Question, get_exercise
-from hasim.course.question import is_correct
+from hasim.course.questions.question import is_correct
 from scripts import browser
 from tests.lab.terminal_pane import PaneDriver
 

@@ -10,7 +10,7 @@ import ipywidgets as widgets
 import pytest
 
 from hasim import Session
-from hasim.course.registry import get_table
+from hasim.course.lessons.registry import get_table
 from hasim.export.markdown import render_markdown
 from hasim.export.report import render_report
 from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from nbformat import NotebookNode
 
-from hasim.course.notebooks import resolve_lesson_language
-from hasim.course.question import KINDS, is_correct
+from hasim.course.lessons.notebooks import resolve_lesson_language
+from hasim.course.questions.question import KINDS, is_correct
 from hasim.i18n import LANGUAGES
 from tests.support.lesson_runner import NOTEBOOKS, LessonRunner, get_cell_output
 from tests.support.snapshots import Snapshots

@@ -10,8 +10,8 @@ from xml.etree.ElementTree import Element, fromstring
 import pytest
 
 from hasim import Session
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.compiled import LESSONS
 from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.display import format_duration
 from hasim.lab import Board

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from hasim import Session
-from hasim.course.record import METADATA_KEY, MIME_TYPE, NotebookRecord
+from hasim.course.learner.record import METADATA_KEY, MIME_TYPE, NotebookRecord
 from hasim.lab import Board, autosave_folder, record
 from hasim.lab.model import autosave
 from hasim.lab.record import RECORD, RecordKeeper

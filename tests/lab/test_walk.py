@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.compiled import LESSONS
 from scripts import browser
 from tests.lab.board_layout import check_board, check_live_status
 from tests.lab.card_layout import check_card

@@ -10,8 +10,8 @@ from matplotlib import pyplot, rc_context
 from matplotlib.figure import Figure
 
 from hasim import Session
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.compiled import LESSONS
 from hasim.i18n import LANGUAGES, translate
 from hasim.plotting import rendering
 from hasim.plotting._axes import _load_japanese_font, select_fonts

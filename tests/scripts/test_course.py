@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from docs.generators.real_lessons import count_repeats, describe_edition, index_recordings, render_slips
-from hasim.course.lessons import get_lesson
+from hasim.course.lessons.compiled import get_lesson
 from scripts.real_nodes import course
 from scripts.real_nodes.__main__ import UNPLAYABLE, main
 from scripts.real_nodes.compare import find_differences, read_recording

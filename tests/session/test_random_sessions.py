@@ -24,7 +24,7 @@ import matplotlib.pyplot as plt
 import pytest
 
 from hasim import Session
-from hasim.course import checkpoints
+from hasim.course.lessons import checkpoints
 from hasim.linux.services.unitfile import list_units
 from hasim.plotting.accessor import PlotAccessor
 from hasim.replay.admin_node import read_resources

@@ -5,7 +5,7 @@ from itertools import product
 import pytest
 
 from hasim import Session
-from hasim.course.predicates import get_node_state
+from hasim.course.goals.queries import get_node_state
 from hasim.lab.panels.explanation import render_answer
 from hasim.session import UnknownNameError
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from hasim import INFINITY, Cluster, Session
-from hasim.course import checkpoints
+from hasim.course.lessons import checkpoints
 from hasim.lab import Board
 from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings, read_first_values
 from hasim.replay.settings import get_settings

@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from typing import Any
 
-from hasim.course.activity import build_task
-from hasim.course.registry import PRACTICE_EXAM, get_table, register_activities
-from hasim.course.revisions import update_archive
-from hasim.course.schema import compile_activity
-from hasim.course.task import Task
+from hasim.course.activities.factory import build_task
+from hasim.course.activities.revisions import update_archive
+from hasim.course.activities.task import Task
+from hasim.course.authoring.schema import compile_activity
+from hasim.course.lessons.registry import PRACTICE_EXAM, get_table, register_activities
 
 Inputs = tuple[Mapping[str, Any], ...]
 SETTLE: Mapping[str, Any] = {"settle": True}

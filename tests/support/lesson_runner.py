@@ -7,7 +7,7 @@ import nbformat
 from filelock import FileLock
 from nbclient import NotebookClient
 
-from hasim.course import lessons
+from hasim.course.lessons import compiled as lessons
 
 NOTEBOOKS = Path(__file__).resolve().parents[2] / "notebooks"
 LESSONS = {lesson.name for lesson in lessons.LESSONS}

@@ -1,6 +1,6 @@
 """Checks of the facts in a verdict, against the states before and after the question and the records between them.
 
-The checks read the English text, so they share no code with `hasim.course.feedback` and also cover the clauses that it
+The checks read the English text, so they share no code with `hasim.course.questions.feedback` and also cover the clauses that it
 takes from `hasim.explain`.
 """
 
@@ -12,7 +12,7 @@ from typing import Any
 
 from hasim.cib import INFINITY
 from hasim.cluster.status.cluster_status import ClusterStatus
-from hasim.course.question import ClusterQuestion
+from hasim.course.questions.question import ClusterQuestion
 from hasim.i18n import split_sentences
 from hasim.session import Session
 

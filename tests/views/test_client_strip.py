@@ -7,8 +7,8 @@ import pytest
 
 from hasim import Cluster, Session
 from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.compiled import LESSONS
 from hasim.replay.timeline import WEBSITE
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import build_client_series, describe_history, select_primitives

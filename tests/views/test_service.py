@@ -3,8 +3,8 @@
 import pytest
 
 from hasim import Session
-from hasim.course import predicates
-from hasim.course.measurements import measure_outage
+from hasim.course.goals import queries as predicates
+from hasim.course.questions.measurements import measure_outage
 from hasim.replay.state_sampling import StateSampler
 from hasim.views.animation import build_animation, build_headline
 from hasim.views.animation.serialize import describe_outage

@@ -8,18 +8,20 @@ from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
-from hasim.course.activity import classify_table
+from hasim.course.activities.factory import classify_table
+from hasim.course.activities.incidents import INCIDENT_PREFIX
+from hasim.course.activities.revisions import update_archive
 from hasim.course.authoring.compiler import COURSE_DEFAULTS, NAME_PATTERN, NAME_RULE, EditionCell, LessonSource
 from hasim.course.authoring.notebook import LANGUAGE_KEY, format_notebook
+from hasim.course.authoring.schema import compile_activity
+from hasim.course.authoring.self_test import verify_activity
 from hasim.course.authoring.source import Block, SourceError
 from hasim.course.authoring.stamps import check_stamps, write_stamps
 from hasim.course.authoring.student_copy import remove_solutions
-from hasim.course.checkpoints import RecordedCell, format_cells, parse_cells
-from hasim.course.demos import verify_demo
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseSetup
-from hasim.course.incidents import INCIDENT_PREFIX
-from hasim.course.lessons import (
+from hasim.course.lessons.checkpoints import RecordedCell, format_cells, parse_cells
+from hasim.course.lessons.compiled import (
     COMPILED_FOLDER,
     COMPILED_FORMAT,
     COMPILED_SUFFIX,
@@ -28,12 +30,10 @@ from hasim.course.lessons import (
     Lesson,
     read_compiled,
 )
-from hasim.course.notebooks import find_lessons_folder, find_sources_folder
-from hasim.course.registry import register_activities
-from hasim.course.revisions import update_archive
-from hasim.course.schema import compile_activity
-from hasim.course.setup_errors import create_session, find_broken_line, list_causes
-from hasim.course.verification import verify_activity
+from hasim.course.lessons.demos import verify_demo
+from hasim.course.lessons.notebooks import find_lessons_folder, find_sources_folder
+from hasim.course.lessons.registry import register_activities
+from hasim.course.lessons.setup_errors import create_session, find_broken_line, list_causes
 from hasim.host_files import read_text
 from hasim.replay.inputs import RunAction
 from hasim.replay.steps import Step

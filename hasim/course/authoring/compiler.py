@@ -12,7 +12,16 @@ from itertools import chain, count
 from pathlib import Path
 from typing import Any, Final
 
-from hasim.course.activity import classify_table
+from hasim.course.activities.factory import classify_table
+from hasim.course.activities.incidents import INCIDENT_PREFIX
+from hasim.course.authoring.schema import (
+    STRING,
+    compile_activity,
+    describe_demo,
+    describe_lesson,
+    describe_table,
+    validate_table,
+)
 from hasim.course.authoring.source import (
     ACTIVITY_KINDS,
     TEXT,
@@ -25,10 +34,8 @@ from hasim.course.authoring.source import (
 )
 from hasim.course.authoring.stamps import compute_stamp
 from hasim.course.errors import describe_unknown
-from hasim.course.incidents import INCIDENT_PREFIX
-from hasim.course.lessons import CELL_FUNCTIONS, COMPILED_FORMAT, Edition, Lesson
-from hasim.course.registry import STEP_SUFFIX, expand_id, get_table, list_tables
-from hasim.course.schema import STRING, compile_activity, describe_demo, describe_lesson, describe_table, validate_table
+from hasim.course.lessons.compiled import CELL_FUNCTIONS, COMPILED_FORMAT, Edition, Lesson
+from hasim.course.lessons.registry import STEP_SUFFIX, expand_id, get_table, list_tables
 from hasim.course.variants import TOOLS, resolve_tools
 from hasim.tools.equivalents.verbs import CRM
 

@@ -9,9 +9,9 @@ from typing import Any, Final
 import nbformat
 
 from hasim.course.authoring.compiler import EditionCell, LessonSource
-from hasim.course.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
-from hasim.course.lessons import Edition, Lesson
-from hasim.course.navigation import format_header, format_lesson_table, format_next_steps
+from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
+from hasim.course.lessons.compiled import Edition, Lesson
+from hasim.course.lessons.navigation import format_header, format_lesson_table, format_next_steps
 from hasim.course.variants import select_variant
 from hasim.export.markdown import render_code_spans
 from hasim.i18n import translate

@@ -20,7 +20,7 @@ from hasim.course.authoring.source import (
 )
 from hasim.course.authoring.stamps import write_stamps
 from hasim.course.authoring.toml_lines import split_statements
-from hasim.course.lessons import Edition
+from hasim.course.lessons.compiled import Edition
 from hasim.course.variants import TOOLS
 from hasim.i18n import LANGUAGES
 

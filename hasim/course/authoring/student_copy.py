@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from hasim.course.activity import classify_table
-from hasim.course.lessons import STUDENT_COPY_KEY
+from hasim.course.activities.factory import classify_table
+from hasim.course.lessons.compiled import STUDENT_COPY_KEY
 from hasim.course.variants import Table
 
 _SOLUTION_KEYS: Final = ("solution", "alternatives", "wrong", "evidence", "symptom", "causes")

@@ -10,14 +10,14 @@ from itertools import islice
 from os import PathLike
 
 from hasim._version import __version__
-from hasim.course.activity import TASK_POINTS, Activity, build_activity, get_max_points
+from hasim.course.activities.factory import TASK_POINTS, Activity, build_activity, get_max_points
+from hasim.course.activities.revisions import read_revisions
+from hasim.course.activities.task import Task
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult
 from hasim.course.grading.exercise_file import load_exercise_file
-from hasim.course.quiz import Question
-from hasim.course.registry import PRACTICE_EXAM, find_revisions
-from hasim.course.revisions import read_revisions
-from hasim.course.task import Task
+from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions
+from hasim.course.questions.quiz import Question
 from hasim.course.variants import Table
 from hasim.i18n import translate
 from hasim.replay.autosave_journal import (

@@ -6,7 +6,7 @@ from os import PathLike
 from pathlib import Path
 
 from hasim.course.errors import ExerciseError
-from hasim.course.lessons import COMPILED_SUFFIX, STUDENT_COPY_KEY, read_compiled
+from hasim.course.lessons.compiled import COMPILED_SUFFIX, STUDENT_COPY_KEY, read_compiled
 from hasim.course.variants import Table
 
 

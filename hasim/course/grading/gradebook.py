@@ -12,7 +12,7 @@ from unicodedata import category, normalize
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submitted_files import SubmittedAnswer
-from hasim.course.selections import PHASES, build_test
+from hasim.course.lessons.selections import PHASES, build_test
 from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"

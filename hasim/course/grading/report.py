@@ -9,7 +9,8 @@ from os import PathLike, fspath
 from statistics import mode
 from typing import TYPE_CHECKING
 
-from hasim.course.activity import get_max_points
+from hasim.course.activities.factory import get_max_points
+from hasim.course.activities.revisions import list_graded_ids, read_revisions
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.grading.feedback_pages import create_attempt_context
 from hasim.course.grading.gradebook import (
@@ -24,9 +25,8 @@ from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SubmittedAnswer
-from hasim.course.registry import PRACTICE_EXAM, find_revisions, list_gradable_ids
-from hasim.course.revisions import list_graded_ids, read_revisions
-from hasim.course.selections import build_exam
+from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, list_gradable_ids
+from hasim.course.lessons.selections import build_exam
 from hasim.course.variants import select_variant
 from hasim.export.templating import render_template
 from hasim.i18n import translate

@@ -20,9 +20,9 @@ from typing import IO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
 from hasim.cib.encoding import UnknownEncodingError, decode_bytes
-from hasim.course import checkpoints
-from hasim.course.record import PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord
-from hasim.course.spaced_repetition import LOG_FILE
+from hasim.course.learner.record import PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord
+from hasim.course.learner.spaced_repetition import LOG_FILE
+from hasim.course.lessons import checkpoints
 from hasim.host_files import read_bytes
 from hasim.i18n import translate
 from hasim.i18n.display import truncate

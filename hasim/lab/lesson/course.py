@@ -8,13 +8,13 @@ from pathlib import Path
 
 from IPython.core.error import UsageError
 
-from hasim.course.checkpoints import RecordedCell, parse_cells
 from hasim.course.errors import ExerciseError
-from hasim.course.lessons import COMPILED_SUFFIX, LESSONS, Edition, Lesson, get_lesson, read_lesson
-from hasim.course.navigation import format_progress
-from hasim.course.notebooks import OPEN_NOTEBOOK, detect_command_language, language
-from hasim.course.registry import register_activities
-from hasim.course.spaced_repetition import read_attempts
+from hasim.course.learner.spaced_repetition import read_attempts
+from hasim.course.lessons.checkpoints import RecordedCell, parse_cells
+from hasim.course.lessons.compiled import COMPILED_SUFFIX, LESSONS, Edition, Lesson, get_lesson, read_lesson
+from hasim.course.lessons.navigation import format_progress
+from hasim.course.lessons.notebooks import OPEN_NOTEBOOK, detect_command_language, language
+from hasim.course.lessons.registry import register_activities
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab import kernel

@@ -12,10 +12,10 @@ from typing import Any
 import ipywidgets as widgets
 from IPython.display import HTML, display
 
-from hasim.course.demos import build_demo, estimate_minutes
-from hasim.course.lessons import LESSONS, Lesson, list_own_lessons
-from hasim.course.navigation import format_title
-from hasim.course.notebooks import detect_command_language, language
+from hasim.course.lessons.compiled import LESSONS, Lesson, list_own_lessons
+from hasim.course.lessons.demos import build_demo, estimate_minutes
+from hasim.course.lessons.navigation import format_title
+from hasim.course.lessons.notebooks import detect_command_language, language
 from hasim.course.variants import select_variant
 from hasim.host_files import read_text
 from hasim.i18n import translate

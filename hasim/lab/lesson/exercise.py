@@ -14,12 +14,12 @@ from typing import Any, TypeVar
 
 from hasim.core.errors import SessionError
 from hasim.course import ExerciseError, ExerciseResult, Question
-from hasim.course.activity import Activity, build_activity
+from hasim.course.activities.factory import Activity, build_activity
+from hasim.course.activities.task import Task, list_observations
 from hasim.course.exercise import Inputs
-from hasim.course.notebooks import detect_command_language, language
-from hasim.course.registry import PRACTICE_EXAM, find_revisions, get_table, list_ids
-from hasim.course.spaced_repetition import PracticeAttempt, record_attempt
-from hasim.course.task import Task, list_observations
+from hasim.course.learner.spaced_repetition import PracticeAttempt, record_attempt
+from hasim.course.lessons.notebooks import detect_command_language, language
+from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, get_table, list_ids
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board

@@ -22,17 +22,17 @@ from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
 from hasim.cib.score import format_score
-from hasim.course.cell_kinds import CARD_KINDS
-from hasim.course.checkpoints import (
+from hasim.course.lessons.cell_kinds import CARD_KINDS
+from hasim.course.lessons.checkpoints import (
     FOLDER,
     SUFFIX,
     RecordedCell,
     parse_cells,
     read_fail_counts,
 )
-from hasim.course.lessons import CELL_FUNCTIONS, Lesson, list_own_lessons
-from hasim.course.notebooks import detect_command_language
-from hasim.course.progress import ClusterProgress, Credit, Entry, Keep, Reset
+from hasim.course.lessons.compiled import CELL_FUNCTIONS, Lesson, list_own_lessons
+from hasim.course.lessons.continuation import ClusterProgress, Credit, Entry, Keep, Reset
+from hasim.course.lessons.notebooks import detect_command_language
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab import kernel

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import ipywidgets as widgets
 
-from hasim.course.notebooks import language
+from hasim.course.lessons.notebooks import language
 from hasim.host_files import read_bytes
 from hasim.importers import ImportedConfig
 from hasim.lab.board import Board

@@ -10,15 +10,15 @@ from secrets import randbelow
 from typing import Any, Final
 from uuid import uuid4
 
-from hasim.course.activity import build_task
+from hasim.course.activities.factory import build_task
+from hasim.course.activities.incidents import INCIDENT_PREFIX, Incident
+from hasim.course.activities.task import Task
 from hasim.course.exercise import ExerciseResult, ExerciseSetup
-from hasim.course.incidents import INCIDENT_PREFIX, Incident
-from hasim.course.lessons import get_lesson
-from hasim.course.navigation import format_title
-from hasim.course.notebooks import detect_command_language, language
-from hasim.course.registry import expand_id, get_table, list_ids
-from hasim.course.selections import select_incidents
-from hasim.course.task import Task
+from hasim.course.lessons.compiled import get_lesson
+from hasim.course.lessons.navigation import format_title
+from hasim.course.lessons.notebooks import detect_command_language, language
+from hasim.course.lessons.registry import expand_id, get_table, list_ids
+from hasim.course.lessons.selections import select_incidents
 from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
 from hasim.i18n.display import format_seconds

@@ -6,9 +6,9 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.course.notebooks import language
-from hasim.course.selections import select_incidents
-from hasim.course.spaced_repetition import read_attempts, recommend_exercise
+from hasim.course.learner.spaced_repetition import read_attempts, recommend_exercise
+from hasim.course.lessons.notebooks import language
+from hasim.course.lessons.selections import select_incidents
 from hasim.course.variants import select_variant
 from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import translate

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 import ipywidgets as widgets
 
-from hasim.course.notebooks import language
+from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.model.user_actions import StepOutcome

@@ -5,10 +5,10 @@ from __future__ import annotations
 from datetime import date
 from functools import partial
 
-from hasim.course.notebooks import language
-from hasim.course.registry import get_exercise, list_ids
-from hasim.course.selections import select_reviews
-from hasim.course.spaced_repetition import read_attempts
+from hasim.course.learner.spaced_repetition import read_attempts
+from hasim.course.lessons.notebooks import language
+from hasim.course.lessons.registry import get_exercise, list_ids
+from hasim.course.lessons.selections import select_reviews
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel

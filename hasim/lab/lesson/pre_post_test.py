@@ -5,9 +5,9 @@ from __future__ import annotations
 from functools import partial
 from itertools import takewhile
 
-from hasim.course.notebooks import language
-from hasim.course.quiz import Question
-from hasim.course.selections import AFTER, BEFORE, PHASES, build_test
+from hasim.course.lessons.notebooks import language
+from hasim.course.lessons.selections import AFTER, BEFORE, PHASES, build_test
+from hasim.course.questions.quiz import Question
 from hasim.i18n import translate
 from hasim.lab.lesson.exercise import find_answered_revision, get_first_answer, keep_first_answer
 from hasim.lab.record import RECORD

@@ -6,9 +6,9 @@ import json
 from contextlib import suppress
 from html import escape
 
-from hasim.course.notebooks import detect_command_language, language
-from hasim.course.project import PROJECT, build_sample_project, export_own_project
-from hasim.course.record import NotebookRecord
+from hasim.course.learner.record import NotebookRecord
+from hasim.course.lessons.notebooks import detect_command_language, language
+from hasim.course.lessons.project import PROJECT, build_sample_project, export_own_project
 from hasim.export.markdown import render_markdown
 from hasim.export.script import FILE_NAME, export_script
 from hasim.host_files import read_text

@@ -18,12 +18,12 @@ from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from traitlets.config import Config
 
-from hasim.course.checkpoints import RecordedCell
 from hasim.course.errors import ExerciseError, TableError
-from hasim.course.lessons import Edition, Lesson
-from hasim.course.notebooks import OPEN_NOTEBOOK
-from hasim.course.registry import isolate_registry, register_activities
-from hasim.course.setup_errors import list_causes
+from hasim.course.lessons.checkpoints import RecordedCell
+from hasim.course.lessons.compiled import Edition, Lesson
+from hasim.course.lessons.notebooks import OPEN_NOTEBOOK
+from hasim.course.lessons.registry import isolate_registry, register_activities
+from hasim.course.lessons.setup_errors import list_causes
 from hasim.lab import kernel
 from hasim.lab.lesson.course import open_lesson
 from hasim.lab.magics.predict import check_names, parse_question

@@ -10,12 +10,12 @@ from typing import Any, Final
 
 from hasim.cib import Unsupported
 from hasim.course import ExerciseError, Task
-from hasim.course.checkpoints import is_read_only, summarize_state
-from hasim.course.notebooks import language
-from hasim.course.progress import Credit, Keep
-from hasim.course.record import STEP_PREFIX
-from hasim.course.registry import list_ids, load_step
-from hasim.course.task import list_observations
+from hasim.course.activities.task import list_observations
+from hasim.course.learner.record import STEP_PREFIX
+from hasim.course.lessons.checkpoints import is_read_only, summarize_state
+from hasim.course.lessons.continuation import Credit, Keep
+from hasim.course.lessons.notebooks import language
+from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.refusals import is_changing_command
 from hasim.i18n import translate
 from hasim.lab import kernel

@@ -15,13 +15,13 @@ from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
 
 from hasim.core.errors import UnknownNameError, check_name
-from hasim.course import quiz
 from hasim.course.errors import TableError
-from hasim.course.feedback import explain_answer
-from hasim.course.predictions import GradedPrediction, Prediction
-from hasim.course.progress import Credit
-from hasim.course.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
-from hasim.course.record import PREDICTION_PREFIX
+from hasim.course.learner.record import PREDICTION_PREFIX
+from hasim.course.lessons.continuation import Credit
+from hasim.course.questions import quiz
+from hasim.course.questions.feedback import explain_answer
+from hasim.course.questions.predictions import GradedPrediction, Prediction
+from hasim.course.questions.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
 from hasim.explain.summary import split_lead
 from hasim.i18n import join_sentences, translate
 from hasim.lab import kernel

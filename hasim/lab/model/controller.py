@@ -10,8 +10,8 @@ from hasim.cluster import Simulation
 from hasim.cluster.settle import is_busy
 from hasim.cluster.status.event_text import describe_record
 from hasim.core.configuration import MONITOR_SECONDS
-from hasim.course.notebooks import detect_command_language
-from hasim.course.predictions import PredictionLog
+from hasim.course.lessons.notebooks import detect_command_language
+from hasim.course.questions.predictions import PredictionLog
 from hasim.i18n import format_list, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.autosave import Autosave

@@ -8,7 +8,7 @@ import pytest
 from hasim.cli import main
 from hasim.course import get_exercise, grade_submissions, load_task
 from hasim.course.grading.feedback_pages import name_pages
-from hasim.course.record import METADATA_KEY, NotebookRecord
+from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from hasim.replay.autosave_journal import ATTEMPT_KEY
 
 TASK, INCIDENT = "failover/bring-back", "incidents/no-failover"

@@ -9,14 +9,14 @@ import pytest
 
 from hasim.cli import main
 from hasim.course import get_exercise, grade_session, grade_submissions
-from hasim.course.activity import build_activity
+from hasim.course.activities.factory import build_activity
+from hasim.course.activities.revisions import archive_release, compute_revision, read_revisions, update_archive
+from hasim.course.authoring.schema import compile_activity
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
-from hasim.course.lessons import COMPILED_FORMAT, read_compiled
-from hasim.course.quiz import Question
-from hasim.course.registry import find_revisions
-from hasim.course.revisions import archive_release, compute_revision, read_revisions, update_archive
-from hasim.course.schema import compile_activity
+from hasim.course.lessons.compiled import COMPILED_FORMAT, read_compiled
+from hasim.course.lessons.registry import find_revisions
+from hasim.course.questions.quiz import Question
 from hasim.data import load_toml
 from scripts.save_attempts import find_missing, read_attempts, solve_activity
 from tests.support.exercise_cases import define_activity, revise_activity

@@ -17,7 +17,7 @@ from hasim.course.grading import submitted_files
 from hasim.course.grading.roster import RosterEntry, apply_roster, parse_roster
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
-from hasim.course.record import METADATA_KEY, NotebookRecord
+from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from tests.support.exercise_cases import list_solution
 
 TASK = "failover/bring-back"

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from hasim.course.record import RECORD_SUFFIX, STEP_PREFIX, NotebookRecord
+from hasim.course.learner.record import RECORD_SUFFIX, STEP_PREFIX, NotebookRecord
 from hasim.lab.autosave_folder import HIDDEN_FOLDER
 from scripts import browser
 from tests.lab.lab_page import LabPage

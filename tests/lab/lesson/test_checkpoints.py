@@ -10,8 +10,8 @@ from unittest.mock import patch
 
 import pytest
 
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons import GUIDED_NOTEBOOKS, LESSONS, Edition
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, LESSONS, Edition
 from hasim.lab import kernel
 from hasim.lab.lesson.recorder import record_cells
 from hasim.lab.magics import predict

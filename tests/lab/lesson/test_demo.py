@@ -8,12 +8,12 @@ from typing import Any
 
 import pytest
 
-from hasim.course import lessons
-from hasim.course.conditions import is_met
-from hasim.course.demos import verify_demo
+from hasim.course.authoring.schema import describe_demo, validate_table
 from hasim.course.errors import TableError
-from hasim.course.notebooks import find_lesson
-from hasim.course.schema import describe_demo, validate_table
+from hasim.course.goals.conditions import is_met
+from hasim.course.lessons import compiled as lessons
+from hasim.course.lessons.demos import verify_demo
+from hasim.course.lessons.notebooks import find_lesson
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, demo, demo_notes
 from hasim.lab.lesson.demo import list_demos

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from hasim.course import Question, get_exercise, grade_session
-from hasim.course.selections import list_incident_ids
+from hasim.course.lessons.selections import list_incident_ids
 from hasim.export.report import render_report
 from hasim.i18n import translate
 from hasim.lab import incident

@@ -19,9 +19,9 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from hasim.course.cell_kinds import CARD_KINDS
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.progress import ClusterProgress
+from hasim.course.lessons.cell_kinds import CARD_KINDS
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.continuation import ClusterProgress
 from hasim.lab.lesson import follower
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.magics.predict import PredictionPrompt

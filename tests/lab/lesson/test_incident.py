@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from hasim.course import TaskAttempt, grade_session
-from hasim.course.incidents import HINT_STAGES
-from hasim.course.selections import list_incident_ids
-from hasim.course.spaced_repetition import PracticeAttempt, read_attempts, recommend_exercise, record_attempt
+from hasim.course.activities.incidents import HINT_STAGES
+from hasim.course.learner.spaced_repetition import PracticeAttempt, read_attempts, recommend_exercise, record_attempt
+from hasim.course.lessons.selections import list_incident_ids
 from hasim.export.markdown import render_markdown
 from hasim.lab import exercise, incident, on_call, practice
 from hasim.lab.dock import DOCK

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from hasim import Session
-from hasim.course.notebooks import find_lesson
+from hasim.course.lessons.notebooks import find_lesson
 from hasim.lab import demo, open_playground
 from hasim.lab.magics.shell import on
 from hasim.lab.model.relations import describe_constraint

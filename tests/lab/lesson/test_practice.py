@@ -7,8 +7,7 @@ import pytest
 
 from hasim.course.grading.autograde import grade_session
 from hasim.course.grading.gradebook import LearnerGrades, summarize_learning_gain
-from hasim.course.selections import AFTER, BEFORE, PHASES, build_test
-from hasim.course.spaced_repetition import (
+from hasim.course.learner.spaced_repetition import (
     INTERVAL_DAYS,
     LOG_FILE,
     PracticeAttempt,
@@ -16,6 +15,7 @@ from hasim.course.spaced_repetition import (
     record_attempt,
     schedule_reviews,
 )
+from hasim.course.lessons.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, get_first_answer, identify_attempt
 from hasim.lab.lesson.practice import practice
 from hasim.lab.lesson.pre_post_test import short_test

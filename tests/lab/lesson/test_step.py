@@ -10,8 +10,8 @@ from unittest.mock import patch
 import pytest
 
 from hasim.course import ExerciseError
-from hasim.course.record import STEP_PREFIX
-from hasim.course.registry import load_step
+from hasim.course.learner.record import STEP_PREFIX
+from hasim.course.lessons.registry import load_step
 from hasim.lab import Board, kernel, your_turn
 from hasim.lab.lesson import follower
 from hasim.lab.lesson.step import StepPanel

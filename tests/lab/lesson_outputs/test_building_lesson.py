@@ -5,7 +5,7 @@ import re
 import pytest
 
 from hasim import Session
-from hasim.course.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
 LESSON = "11-centos7-walkthrough.ipynb"

@@ -3,8 +3,8 @@
 import pytest
 
 from hasim import Session
-from hasim.course.checkpoints import get_builtin_path, parse_cells
-from hasim.course.conditions import is_met
+from hasim.course.goals.conditions import is_met
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from hasim.replay.sandbox import simulate
 
 

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 from IPython.core.error import UsageError
 
-from hasim.course.predictions import Prediction
-from hasim.course.question import ClusterQuestion, list_choices
+from hasim.course.questions.predictions import Prediction
+from hasim.course.questions.question import ClusterQuestion, list_choices
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.magics import predict

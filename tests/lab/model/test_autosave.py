@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from hasim.course.predictions import Prediction, PredictionLog
-from hasim.course.question import ClusterQuestion
+from hasim.course.questions.predictions import Prediction, PredictionLog
+from hasim.course.questions.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, autosave_folder
 from hasim.lab import notebook as output

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from hasim.course.predictions import Prediction
-from hasim.course.question import ClusterQuestion
+from hasim.course.questions.predictions import Prediction
+from hasim.course.questions.question import ClusterQuestion
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, import_cluster, kernel
 from hasim.session import Session

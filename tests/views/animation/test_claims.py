@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from hasim.cluster import World
-from hasim.course import checkpoints
+from hasim.course.lessons import checkpoints
 from hasim.replay.steps import Step
 from hasim.session import Session
 from hasim.views.animation.headline import compose_headline

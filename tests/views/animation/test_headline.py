@@ -5,8 +5,8 @@ from itertools import pairwise
 
 import pytest
 
-from hasim.course.demos import build_demo
-from hasim.course.lessons import LESSONS
+from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.demos import build_demo
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
 from hasim.views.animation import build_headline

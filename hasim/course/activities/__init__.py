@@ -1,0 +1,1 @@
+"""Tasks and incidents, built from their definitions in a lesson."""

@@ -1,0 +1,130 @@
+"""Incidents: clusters that are broken for a reason that the learner must find."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timedelta
+from functools import cached_property, partial
+from itertools import pairwise
+from typing import Any, Final, NamedTuple
+
+from hasim.course.exercise import ExerciseSetup, Inputs
+from hasim.course.goals.log_answers import LogAnswer, find_answer, format_template
+from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
+from hasim.course.variants import Table, Text, select_variant
+from hasim.i18n import translate
+from hasim.linux.time_formats import get_timezone
+from hasim.replay.sandbox import Sandbox, simulate
+from hasim.session import Session
+
+INCIDENT_PREFIX: Final = "incidents/"
+"""The prefix that turns the name of a built-in incident into its activity id."""
+LEVELS: Final = (1, 2, 3)
+TOPICS: Final = ("resources", "constraints", "quorum", "fencing", "storage", "operations")
+KINDS: Final = ("outage", "post-mortem", "risk")
+HINT_STAGES: Final = ("look", "notice", "cause", "fix")
+
+
+class Evidence(NamedTuple):
+    """The lines of a command's output that reveal the cause of an incident."""
+
+    node: str
+    command: str
+    lines: list[str]
+
+
+class Incident:
+    """The part of a task that describes how its cluster broke.
+
+    The inputs of `setup` build the healthy cluster, plant the cause from `history_index` on, and expose it from
+    `trigger_index` on.
+    """
+
+    def __init__(self, variant: Table, tools: str = "crm") -> None:
+        self._variant, self._tools, self._home = variant, tools, variant["values"]["home"]
+        base, own, values = variant["base"], variant.get("setup", {}), variant["values"]
+        start = datetime.fromisoformat(values["start"]) + timedelta(seconds=int(values.get("start_second", 0)))
+        settings = {"start": start.isoformat(), **base["setup"], **own}
+        settings["configure"] = base["setup"]["configure"] + own.get("configure", "")
+        self._nodes = settings["nodes"]
+        preparation = self.parse_inputs(base.get("inputs", ()))
+        history = (*preparation, {"wait": 60}, *self.parse_inputs(variant.get("history", ())), {"wait": 300})
+        self.history_index, self.trigger_index = len(preparation), len(history)
+        inputs = (*history, *self.parse_inputs(variant["trigger"]), {"wait": int(values.get("elapsed_seconds", 60))})
+        self.setup = ExerciseSetup("two-servers", inputs, settings)
+        # The fix also shows the solution, so it is never the first hint.
+        self._hints = {"look": partial(translate, "incident.default_hint"), **variant.get("hints", {})}
+        if "solution" in variant:
+            self._hints.setdefault("fix", "")
+        self.hint_stages = [stage for stage in HINT_STAGES if stage in self._hints]
+
+    def parse_inputs(self, items: Solution, tools: str = "crm") -> Inputs:
+        """Convert commands and faults to inputs. The cluster settles after each item, except at a wait."""
+        parts = [list(parse_solution(item, self._nodes, self._home, tools)) for item in list_items(items, tools=tools)]
+        inputs: list[dict[str, Any]] = []
+        for part, following in pairwise([*filter(None, parts), []]):
+            is_timed = following and (is_wait(part[-1]) or is_wait(following[0]))
+            inputs += part if is_timed else [*part, {"settle": True}]
+        return tuple(inputs)
+
+    @cached_property
+    def start(self) -> Session:
+        """The broken cluster. It is shared, so do not modify it."""
+        return self.setup.create_session()
+
+    @cached_property
+    def answer(self) -> LogAnswer | None:
+        """The answer to the incident's question, if it has one."""
+        return find_answer(self.start.world, **self._variant["answer"]) if "answer" in self._variant else None
+
+    def format_text(self, value: Any, lang: str) -> str:
+        """Render a text, in which ``{time}`` stands for the time of the trigger."""
+        text = Text(value, self._tools).render(lang)
+        if "{time}" not in text:
+            return text
+        world = self.start.setup_steps[self.trigger_index - 1].world
+        return text.replace("{time}", f"{datetime.fromtimestamp(world.now, get_timezone(world.timezone)):%H:%M}")
+
+    def format_hint(self, stage: str, lang: str) -> str:
+        """Return the hint for one of `hint_stages` as Markdown."""
+        return self.format_text(self._hints[stage], lang)
+
+    def format_ticket(self, lang: str) -> str:
+        """Return the ticket, the request, any question, and the site notes as Markdown."""
+        ticket = self.format_text(self._variant["text"], lang).strip().replace("\n", "\n> ")
+        request = translate(f"incident.request.{self._variant['kind']}", lang)
+        if self.answer:
+            question = self.format_text(self._variant["question"], lang)
+            command = format_template(len(self.answer.words))
+            request += "\n\n" + translate("incident.question", lang, question=question, command=command)
+        return f"> {ticket}\n\n{request}\n\n{self.format_text(self._variant['base']['notes'], lang)}"
+
+    def collect_evidence(self, tools: str = "crm") -> list[Evidence]:
+        """Run the revealing commands on a copy of the broken cluster, and return their relevant lines."""
+        evidence = []
+        for item in list_items(self._variant.get("evidence", [])):
+            node, command = item.get("at", self._home), select_variant(item["run"], tools=tools)
+            result = Sandbox(self.start.world).run(node, command)
+            lines = (result.stdout + result.stderr).splitlines()
+            evidence.append(Evidence(node, command, [line for line in lines if re.search(item["match"], line)]))
+        if self.answer and not any(self.answer.line in lines for _, _, lines in evidence):
+            evidence.insert(0, Evidence(self.answer.node, "journalctl", [self.answer.line]))
+        return evidence
+
+    def measure_added_downtime(self, attempt: Session) -> float:
+        """Return the seconds of the outages that began during an attempt, less those that would have begun anyway."""
+        start, resources = self.start, self._variant["base"]["failover"]["resources"]
+
+        def measure(session: Session) -> float:
+            timeline, total, until = session.timeline(), 0.0, start.time
+            outages = sorted(timeline.select_outages(resources), key=lambda outage: outage.start)
+            was_down = {item.start for item in start.timeline().select_outages(resources)}
+            for outage in outages:  # The outages of the resources overlap, and each second counts only once.
+                end = max(until, timeline.resolve_end(outage.end))
+                total += 0 if outage.start in was_down else end - max(until, outage.start)
+                until = end
+            return total
+
+        if not (seconds := measure(attempt)):
+            return 0.0
+        return max(0.0, seconds - measure(simulate(start, {"wait": attempt.time - start.time}, settle=False)))

@@ -1,0 +1,336 @@
+"""Tasks, which ask the learner to bring a cluster into a given state."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final
+
+from hasim.cluster.world import World
+from hasim.course.activities.incidents import Incident
+from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
+from hasim.course.goals.availability import run_trial
+from hasim.course.goals.conditions import ConditionChecker, Finding
+from hasim.course.goals.log_answers import format_command
+from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
+from hasim.course.variants import TOOLS, Table, Text
+from hasim.i18n import join_sentences, translate
+from hasim.replay.sandbox import hide_history, simulate
+from hasim.session import Session, SessionError
+
+if TYPE_CHECKING:
+    from hasim.course.harm.graded import Baseline
+    from hasim.course.harm.step_harm import StepBaseline
+
+_SENTENCE = re.compile(r"(?:“[^”]*”|「[^」]*」|`[^`]*`|.)+?(?:\. |。|$)", re.DOTALL)
+"""Matches a sentence. A period in a quoted command does not end it."""
+
+_LEARNER_ERRORS: Final = (LookupError, SessionError)
+"""The errors of conditions that indicate a missing or stopped part of the learner's cluster."""
+
+
+@dataclass(slots=True)
+class Goal:
+    """A condition that the learner's cluster must satisfy. An opaque goal does not say what was observed."""
+
+    text: Text
+    condition: Table
+    hint: Text
+    is_opaque: bool = False
+    hint_if: Table = field(default_factory=dict)
+    """The conditions that show the cause that `hint` names."""
+    _last: tuple[World, tuple[str, int], Finding] | None = field(default=None, init=False, repr=False, compare=False)
+
+    @classmethod
+    def from_table(cls, table: Table, tools: str = "crm") -> Goal:
+        """Return the goal for a table with conditions and optionally ``text``, ``hint``, and ``hint_if``."""
+        condition = {key: value for key, value in table.items() if key not in ("text", "hint", "hint_if")}
+        text, hint = (Text(table.get(key, ""), tools) for key in ("text", "hint"))
+        return cls(text, condition, hint, hint_if=table.get("hint_if", {}))
+
+    def examine(self, session: Session, lang: str) -> Finding:
+        """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
+        # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
+        key = lang, len(session.history)
+        if self._last is None or self._last[0] is not session.world or self._last[1] != key:
+            try:
+                finding = ConditionChecker(session, lang).evaluate(self.condition)
+            except _LEARNER_ERRORS:
+                finding = Finding(False)
+            self._last = session.world, key, Finding(finding.met) if self.is_opaque else finding
+        return self._last[2]
+
+    def is_met(self, session: Session) -> bool:
+        """Return whether a session meets the goal."""
+        return self.examine(session, session.lang).met
+
+    def explain(self, session: Session, lang: str) -> str:
+        """Return what was observed and what to do next, or ""."""
+        applies = not self.hint_if or Goal.from_table(self.hint_if).is_met(session)
+        return join_sentences([self.examine(session, lang).text, self.hint.render(lang) if applies else ""], lang)
+
+
+def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
+    """Build an incident's goals. Check explains only the first unmet one, so their order keeps the cause hidden."""
+    base = variant["base"]
+    failover = {"failover": base["failover"] | variant.get("failover", {})}
+    if inputs := variant.get("before_failover"):
+        failover = {"after": {"inputs": inputs, **failover}}
+    conditions = {
+        "up": base["up"],
+        "answer": variant.get("answer") and {"answer": variant["answer"]},
+        "repaired": variant.get("repaired"),
+        "failover": failover,
+    }
+    hints = {key: partial(translate, f"incident.unmet.{key}") for key in ("up", "answer", "repaired")}
+    opaque = "up", "repaired"
+    return tuple(
+        Goal(Text(partial(translate, f"incident.goal.{key}")), condition, Text(hints.get(key, "")), key in opaque)
+        for key, condition in conditions.items()
+        if condition
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Misconception:
+    """A known mistake in solving a task. The gradebook reports its `name`, and the learner sees its `hint`."""
+
+    name: str
+    hint: Text
+    table: Table
+
+    def is_present(self, session: Session, goals: Sequence[Goal], lang: str) -> bool:
+        """Return whether the learner has made the mistake. The results of the goals and their trials are reused."""
+        if "problem" in self.table:
+            errors = (
+                run_trial(session, **goal.condition["failover"]) for goal in goals if "failover" in goal.condition
+            )
+            try:
+                if not any(error and error.key in self.table["problem"] for error in errors):
+                    return False
+            except _LEARNER_ERRORS:
+                return False
+        own = {key: value for key, value in self.table.items() if key not in ("example", "met", "unmet", "problem")}
+        expected = [(goals[number - 1], key == "met") for key in ("met", "unmet") for number in self.table.get(key, ())]
+        return all(goal.examine(session, lang).met == met for goal, met in [*expected, (Goal.from_table(own), True)])
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Task:
+    """An activity that asks the learner to bring a cluster into a given state.
+
+    A step uses the lesson's cluster. An exercise, an exam task, and an incident have their own, and are graded.
+
+    Attributes
+    ----------
+    name : str
+        The id, such as ``"scores/home"``.
+    title, text : object
+        ``render(lang)`` returns the heading and the Markdown description.
+    setup : ExerciseSetup
+        The initial cluster. A step does not use it.
+    table : dict
+        The definition, as compiled by ``hasim build``.
+    seed : int
+        The number of the variant or of the exam.
+    variant : dict
+        The definition with its placeholders filled in.
+    goals : tuple
+        The conditions that must all hold.
+    misconceptions : tuple
+        Checked in order while the task is unsolved. The first match provides the hint.
+    incident : object or None
+        The history, the hints, and the evidence, if the task is an incident.
+
+    Examples
+    --------
+    >>> from hasim.course import get_exercise
+    >>> task = get_exercise("failover/bring-back")
+    >>> task.evaluate(task.setup.create_session()).misconception
+    'counted-forever'
+    """
+
+    name: str
+    title: Text
+    text: Text
+    setup: ExerciseSetup
+    table: Table
+    seed: int
+    variant: Table
+    goals: tuple[Goal, ...]
+    misconceptions: tuple[Misconception, ...] = ()
+    incident: Incident | None = None
+    _baselines: list[tuple[World, Baseline]] = field(default_factory=list, init=False, compare=False)
+    _step_baselines: list[tuple[World, StepBaseline, Session]] = field(default_factory=list, init=False, compare=False)
+
+    def __repr__(self) -> str:
+        return f"<Task {self.name!r}>"
+
+    @property
+    def values(self) -> dict[str, str]:
+        """The names and values that the seed has selected."""
+        return dict(self.variant.get("values", {}))
+
+    @property
+    def is_step(self) -> bool:
+        """Whether the task uses the lesson's cluster."""
+        return self.incident is None and "setup" not in self.table
+
+    @property
+    def is_exam(self) -> bool:
+        """Whether the seed is the instructor's exam number, and the solution stays hidden."""
+        return bool(self.table.get("exam"))
+
+    @property
+    def has_solution(self) -> bool:
+        """Whether the task has a sample solution, which a student copy omits."""
+        return "solution" in self.variant
+
+    @property
+    def checks_commands(self) -> bool:
+        """Whether a goal asks for a command to be run, so that a read-only command can be an attempt."""
+        return any(_has_key(goal.condition, "ran") for goal in self.goals)
+
+    def list_hints(self, lang: str) -> list[str]:
+        """Return the hints of a step in the language `lang`."""
+        return list_items(self.variant.get("hints", []), lang, self.text.tools)
+
+    def list_inputs(self, session: Session, tools: str = "crm") -> list[dict[str, Any]]:
+        """Return the commands and faults of a step's solution for `tools` on the nodes of `session`."""
+        return list(parse_solution(self.variant["solution"], session.nodes, self.variant.get("node", ""), tools))
+
+    def list_solution(self, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
+        """Return the solution for `tools`, with the waits between its inputs. `nodes` defaults to the setup's."""
+        return self.parse_inputs(self.variant["solution"], tools, nodes) if self.has_solution else ()
+
+    def parse_inputs(self, answer: Solution, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
+        """Convert `answer`, which is written like a solution, as `list_solution` does for `tools` and `nodes`.
+
+        If an incident has a question, the inputs begin with the command that answers it.
+        """
+        if tools not in TOOLS:
+            raise ValueError(f"tools must be 'crm' or 'pcs', not {tools!r}")
+        if self.incident:
+            reply = [format_command(self.incident.answer.words)] if self.incident.answer else []
+            return self.incident.parse_inputs([*reply, *list_items(answer, tools=tools)], tools)
+        entries = parse_solution(answer, nodes or self.setup.nodes, self.variant.get("node", ""), tools)
+        return tuple(data for entry in entries for data in (entry, {"settle": True}))
+
+    def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
+        """Evaluate the goals against a session.
+
+        A cluster that meets them is also compared with the initial and the solved cluster. Any other harm adds an
+        unmet goal. Testing it last keeps a live checklist fast and the cause of an incident hidden.
+
+        Parameters
+        ----------
+        session : Session
+            The learner's session. It is not modified.
+        answer : str, optional
+            Ignored.
+        lang : str, default "en"
+            The language of the goal descriptions and the hint.
+
+        Returns
+        -------
+        ExerciseResult
+            The state of each goal, and a hint if the task is unsolved.
+        """
+        goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
+        if all(met for _, met in goals):
+            for key, found in self._examine_harm(session, lang):
+                if not found.met:
+                    goals = (*goals, (translate(key, lang), False))
+                    return ExerciseResult(False, goals, hint=found.text, trial=found.trial)
+            return ExerciseResult(True, goals)
+        unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
+        trial: Inputs = next(filter(None, (goal.examine(session, lang).trial for goal in unmet)), ())
+        for mistake in self.misconceptions:
+            if mistake.is_present(session, self.goals, lang):
+                return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
+        return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
+
+    def _examine_harm(self, session: Session, lang: str) -> Iterator[tuple[str, Finding]]:
+        """Yield the message key of each shared goal, with a finding."""
+        from hasim.course.harm.graded import Baseline  # Not needed for the first cluster view.
+
+        if not self.has_solution:  # There is nothing to compare the attempt with.
+            return
+        if self.is_step:
+            yield from self._examine_step_harm(session, lang)
+            return
+        start = session.initial_world
+        if not self._baselines or self._baselines[0][0] is not start:
+            healthy = session.setup_steps[self.incident.history_index].world if self.incident else None
+            solution = self.list_solution(nodes=session.nodes)
+            self._baselines[:] = [(start, Baseline(start, solution, healthy, self.variant.get("removes", ())))]
+        yield "harm.goal", self._baselines[0][1].examine(session.world, lang)
+
+    def _examine_step_harm(self, session: Session, lang: str) -> Iterator[tuple[str, Finding]]:
+        from hasim.course.harm.regressions import Trials, find_regression
+        from hasim.course.harm.side_effects import SideEffects
+        from hasim.course.harm.step_harm import StepBaseline, examine_crashes
+
+        solution = self.list_inputs(session, session.tools if session.tools in TOOLS else self.text.tools)
+        commands = [data for data in solution if not is_wait(data)]
+        applied = [data for step in session.history if not is_wait(data := step.input.to_json())]
+        if len(applied) <= len(commands) and all(
+            a.items() >= b.items() for a, b in zip(applied, commands, strict=False)
+        ):
+            return  # The attempt is the solution.
+        if not self._step_baselines or self._step_baselines[0][0] is not session.initial_world:
+            start = session.fork()
+            start.reset()
+            solved = start
+            with suppress(SessionError):  # An input does not fit the learner's cluster.
+                solved = simulate(start, *solution)
+            baseline = StepBaseline(start.world, solved.world, partial(self._meets_goals, solved))
+            self._step_baselines[:] = [(start.world, baseline, solved)]
+        _, baseline, solved = self._step_baselines[0]
+        yield "harm.goal", baseline.examine(session.world, lang)
+        yield "harm.goal", examine_crashes(session, solved, self._meets_goals, lang)
+        effects = SideEffects(session, solved.world, baseline.is_solved)
+        yield "side_effect.goal", effects.examine(self._meets_goals, lang)
+        if effects.exist():  # Last, because a checklist repeats the earlier tests for as long as one fails.
+            found = find_regression(Trials(session.world), baseline.trials, lang)
+            if not found.met and baseline.is_solved():  # A solution that does not fit is no standard.
+                yield "harm.goal", found
+
+    def _meets_goals(self, session: Session) -> bool:
+        # The copies leave the attempt's results cached.
+        return all(replace(goal).is_met(session) for goal in self.goals)
+
+    def evaluate_since(self, session: Session, since: int) -> ExerciseResult:
+        """Evaluate a step that began when the history of `session` had the length `since`."""
+        return self.evaluate(hide_history(session, since), lang=session.lang)
+
+
+def list_observations(task: Task, session: Session, result: ExerciseResult, lang: str) -> list[str]:
+    """Return what was observed for each goal, without advice. It is "" if the goal is met or would repeat another."""
+    observations: list[str] = []
+    for goal, (_, is_met) in zip(task.goals, result.goals, strict=False):
+        text = ""
+        if not is_met:
+            count = 2 if goal.examine(session, lang).trial else 1  # A test is described before its result.
+            text = "".join(_SENTENCE.findall(goal.explain(session, lang))[:count]).strip()
+        observations.append("" if any(text in earlier for earlier in observations) else text)
+    return observations + [result.hint] * (len(result.goals) - len(task.goals))  # What else was harmed.
+
+
+def _has_key(value: object, key: str) -> bool:
+    if isinstance(value, Mapping):
+        return key in value or _has_key(list(value.values()), key)
+    return isinstance(value, list | tuple) and any(_has_key(item, key) for item in value)
+
+
+def _explain_goals(unmet: list[Goal], session: Session, lang: str) -> str:
+    """Return the first available hint, falling back to the first unmet goal and the resource placement."""
+    for goal in unmet:
+        if hint := goal.explain(session, lang):
+            return hint
+    places = ", ".join(f"{name} ({', '.join(nodes)})" for name, nodes in session.running().items() if nodes)
+    running = places or translate("exercise.none", lang)
+    return translate("exercise.unmet", lang, goal=unmet[0].text.render(lang), running=running)

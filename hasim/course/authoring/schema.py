@@ -1,0 +1,460 @@
+"""The JSON Schema of tasks and questions, and the validator that explains a violation to the author.
+
+The schemas of conditions are derived from the signatures of their functions. Only ``hasim build`` needs this module.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from difflib import get_close_matches
+from functools import cache
+from inspect import Parameter, signature
+from typing import Any, Final
+
+from jsonschema import Draft202012Validator, ValidationError, validators
+
+from hasim.analysis import failover_trial
+from hasim.cluster.support.settings import SettingScope
+from hasim.course.activities.factory import classify_table
+from hasim.course.activities.incidents import HINT_STAGES, INCIDENT_PREFIX, KINDS, LEVELS, TOPICS
+from hasim.course.errors import TableError, describe_unknown
+from hasim.course.goals.conditions import ConditionChecker
+from hasim.course.goals.named_conditions import CHECKS
+from hasim.course.lessons.registry import expand_id, get_table, list_ids
+from hasim.course.questions.quiz import parse_question
+from hasim.course.solutions import list_items
+from hasim.course.variants import TOOLS, Table, build_variant
+from hasim.data import load_toml
+from hasim.engine import EventRecord
+from hasim.i18n import LANGUAGES
+from hasim.replay import inputs
+
+Schema = dict[str, Any]
+"""A JSON Schema with two more keywords.
+
+``name`` marks a string as the name of a resource or a node, and ``options`` marks the keys of a table as Pacemaker's.
+"""
+
+
+def describe_table(keys: Mapping[str, Schema], *required: str) -> Schema:
+    """Return the schema of a table that has no other keys."""
+    return {"type": "object", "properties": dict(keys), "additionalProperties": False, "required": list(required)}
+
+
+def _describe_list(item: Schema) -> Schema:
+    return {"type": "array", "items": item}
+
+
+def _describe_mapping(value: Schema) -> Schema:
+    return {"type": "object", "additionalProperties": value}
+
+
+def _describe_options(scope: SettingScope) -> Schema:
+    return _describe_mapping(_EXPECTED) | {"options": scope.value}
+
+
+def _describe_choice(title: str, choices: Iterable[object]) -> Schema:
+    return {"title": title, "enum": list(choices)}
+
+
+def _branch(test: Schema, then: Schema, otherwise: Schema) -> Schema:
+    """Combine alternatives. Unlike ``anyOf``, this reports only the errors of the one that the author meant."""
+    return {"if": test, "then": then, "else": otherwise}
+
+
+def _allow_list(item: Schema) -> Schema:
+    return _branch({"type": "array"}, _describe_list(item), item)
+
+
+def _require_any(*keys: str) -> Schema:
+    return {"type": "object", "anyOf": [{"required": [key]} for key in keys]}
+
+
+def _allow_variants(value: Schema, nested: Schema, keys: Iterable[str] = (*LANGUAGES, *TOOLS)) -> Schema:
+    return _branch({"type": "object"}, describe_table(dict.fromkeys(keys, nested)) | {"minProperties": 1}, value)
+
+
+def _forbid(test: Schema, reason: str) -> Schema:
+    return {"not": test, "description": reason}
+
+
+STRING: Final[Schema] = {"type": "string"}
+BOOLEAN: Final[Schema] = {"type": "boolean"}
+TEXT, INPUTS, SOLUTION, SETUP, _HINTS, _CONDITION, _EXPECTED = (
+    {"$ref": f"#/$defs/{name}"} for name in ("text", "inputs", "solution", "setup", "hints", "condition", "expected")
+)
+_NUMBER: Final[Schema] = {"type": "number", "minimum": 0}
+_INTEGER: Final[Schema] = {"type": "integer"}
+_SCALAR: Final[Schema] = {"type": ["string", "number", "boolean"]}
+_STRINGS: Final = _describe_list(STRING)
+_PATTERN: Final = STRING | {"format": "regex"}
+_RESOURCE, _PRIMITIVE, _NODE = (STRING | {"name": kind} for kind in ("resource", "primitive", "node"))
+_NODES: Final = _branch({"const": "all"}, {}, _allow_list(_NODE))
+_COMMAND: Final = _allow_variants(STRING, STRING, TOOLS)
+_HEADER_KEYS: Final[dict[str, Schema]] = {
+    **dict.fromkeys(("dialect", "os", "start", "timezone", "cib", "configure", "corosync_conf", "system_vg"), STRING),
+    **dict.fromkeys(("nodes", "remotes", "domains"), _STRINGS | {"minItems": 1}),
+    **{key: {"type": ["string", "array", "object"]} for key in ("addresses", "interface", "power_switch", "sbd")},
+    "links": {"enum": [1, 2]},
+}
+_BY_ANNOTATION: Final[dict[str, Schema]] = {
+    "str": STRING,
+    "bool": BOOLEAN,
+    "float": _NUMBER,
+    "Nodes": _NODES,
+    "Any": _EXPECTED,
+    "Table": _describe_mapping(_EXPECTED),
+    "list[Table]": _describe_list(_CONDITION) | {"minItems": 1},
+    "str | list[str]": _allow_list(STRING),
+    **dict.fromkeys(("list[str]", "Iterable[str]", "Sequence[str]"), _STRINGS),
+}
+_BY_PARAMETER: Final[dict[str, Schema]] = {
+    **dict.fromkeys(("resource", "id", "same_node_as", "apart_from", "primary", "first", "then"), _RESOURCE),
+    **dict.fromkeys(("resources", "members", "kill"), _describe_list(_RESOURCE) | {"minItems": 1}),
+    **dict.fromkeys(("promoted", "before"), _PRIMITIVE),
+    **dict.fromkeys(("pattern", "output"), _PATTERN),
+    "match": _allow_list(_PATTERN),
+    "node": _NODE,
+    "state": _allow_list(
+        _describe_choice("state", ("online", "offline", "standby", "maintenance", "unclean", "pending"))
+    ),
+    "role": _describe_choice("role", ("Started", "Promoted", "Unpromoted", "Master", "Slave")),
+    "type": _describe_choice("constraint type", ("location", "colocation", "order", "ticket")),
+    "faults": _describe_list(
+        _describe_choice("fault", ("kill", *failover_trial.NODE_FAULTS, *failover_trial.EVICTING_FAULTS))
+    ),
+}
+_TYPE_NAMES: Final = {
+    "string": "a string in quotes",
+    "object": "a table",
+    "array": "a list in square brackets",
+    "boolean": "true or false",
+    "integer": "an integer",
+    "number": "a number",
+}
+
+
+def _describe_input(command: Schema, **extras: Schema) -> Schema:
+    faults = {
+        inputs.NODE_FAULTS: ["node"],
+        inputs.PATH_FAULTS: ["between"],
+        inputs.REACH_FAULTS: ["node", "host"],
+        inputs.HOST_FAULTS: ["host"],
+        inputs.DISK_FAULTS: ["node", "disk"],
+    }
+    targets = {"node": _NODE, "between": _describe_list(_NODE), "host": STRING, "disk": STRING, "link": _INTEGER}
+    needs = [
+        {"if": {"properties": {"fault": {"enum": list(kinds)}}}, "then": {"required": keys}}
+        for kinds, keys in faults.items()
+    ]
+    kinds = _describe_choice("fault", (kind for group in faults for kind in group))
+    kinds = _branch({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), kinds)
+    actions = {
+        "freeze_sbd": describe_table({"freeze_sbd": _NODE}),
+        "power": describe_table({"power": _NODE, "on": BOOLEAN}, "on"),
+        "online": describe_table({"online": _NODE}),
+        "standby": describe_table({"standby": _NODE}),
+        "unmove": describe_table({"unmove": _RESOURCE}),
+        "move": describe_table({"move": _RESOURCE, "node": _NODE, "force": BOOLEAN}, "node"),
+        "cleanup": describe_table({"cleanup": _RESOURCE, "node": _NODE}),
+        "kill": describe_table({"kill": _RESOURCE, "node": _NODE}),
+        "settle": describe_table({"settle": {"const": True}}),
+        "wait": describe_table({"wait": _NUMBER}),
+        "fault": describe_table({"fault": kinds, **targets}) | {"allOf": needs},
+        "write": describe_table({"at": _NODES, "write": STRING, "text": STRING}, "text"),
+        "run": describe_table({"at": _NODES, "run": command, "typed": {"type": "array"}}),
+    }
+    schema = describe_table(
+        {key: {} for group in (*(each["properties"] for each in actions.values()), TOOLS) for key in group}
+    )
+    schema |= _forbid({}, f"an input needs one of the keys {', '.join(reversed(actions))}")
+    for key, action in actions.items():
+        schema = _branch({"required": [key]}, action | {"properties": action["properties"] | extras}, schema)
+    return _branch({"type": "object"}, schema, STRING)
+
+
+def _list_parameters(function: Callable[..., object]) -> list[Parameter]:
+    return [each for each in signature(function).parameters.values() if each.name not in ("self", "session")]
+
+
+def _describe_arguments(function: Callable[..., object], **overrides: Schema) -> Schema:
+    """Return the schema of a table with the arguments of a function."""
+    parameters = _list_parameters(function)
+    keys = {
+        each.name: _BY_PARAMETER.get(each.name) or _BY_ANNOTATION[each.annotation.removesuffix(" | None")]
+        for each in parameters
+    }
+    return describe_table(keys | overrides, *(each.name for each in parameters if each.default is each.empty))
+
+
+def _describe_method(method: Callable[..., object], **overrides: Schema) -> Schema:
+    """Return the schema of a condition's value, which is a table of arguments or only the first argument."""
+    first, table = _list_parameters(method)[0], _describe_arguments(method, **overrides)
+    value: Schema = table["properties"][first.name]
+    if first.kind is Parameter.VAR_KEYWORD:
+        return _describe_mapping(value)
+    if first.kind is Parameter.POSITIONAL_ONLY:
+        return value
+    return table if len(table["required"]) > 1 else _branch({"type": "object"}, table, value)
+
+
+def _describe_tagged(tag: str, title: str, tables: Mapping[str, Schema]) -> Schema:
+    """Return the schema of a table whose key `tag` selects one of `tables`. Without arguments, the name is enough."""
+    choice = _describe_choice(title, tables)
+    cases = [
+        {
+            "if": {"required": [tag], "properties": {tag: {"const": name}}},
+            "then": table | {"properties": table["properties"] | {tag: {}}},
+        }
+        for name, table in tables.items()
+    ]
+    with_arguments = {"enum": [name for name, table in tables.items() if table["required"]]}
+    short = choice | _forbid(with_arguments, f"expected a table with the {tag} and the arguments")
+    return _branch({"type": "object"}, {"required": [tag], "properties": {tag: choice}, "allOf": cases}, short)
+
+
+def _iter_events(base: type[EventRecord] = EventRecord) -> Iterator[tuple[str, Schema]]:
+    for record in base.__subclasses__():
+        if hasattr(record, "kind"):
+            names = {"resource": _RESOURCE, "node": _NODE, "target": _NODE}
+            yield record.kind, describe_table({key: names.get(key, _SCALAR) for key in record.__dataclass_fields__})
+        yield from _iter_events(record)
+
+
+def _list_conditions() -> list[str]:
+    return [name.removeprefix("check_") for name in vars(ConditionChecker) if name.startswith("check_")]
+
+
+def _describe_conditions(others: Mapping[str, Schema], *required: str, **tests: Schema) -> Schema:
+    """Return the schema of a table with other keys and at least one condition or one of the keys in `tests`."""
+    conditions = {name: {"$ref": f"#/$defs/check_{name}"} for name in _list_conditions()}
+    is_empty = {"type": "object", "propertyNames": {"enum": list(others)}}
+    schema = describe_table({**others, **tests, **conditions}, *required) | {"title": "condition"}
+    return schema | _forbid(is_empty, 'a condition is missing, such as runs = "web"')
+
+
+@cache
+def _build_definitions() -> dict[str, Schema]:
+    """Build the schemas that are recursive."""
+    scenario = _describe_choice("scenario", ("tutorial", "two-servers", "bare", "own"))
+    setup = {"scenario": scenario, "inputs": INPUTS, "import": STRING, "alternatives": _describe_list(SETUP)}
+    by_tool, limit = _require_any(*TOOLS), {"type": ["string", "number"]}
+    shared = _forbid({}, "these commands define the cluster of every edition, so give only one version")
+    places = _branch({"enum": ["anywhere", "nowhere"]}, {}, _NODES)
+    return {
+        **{
+            f"check_{name}": _describe_method(getattr(ConditionChecker, f"check_{name}")) for name in _list_conditions()
+        },
+        "check_runs": _describe_method(ConditionChecker.check_runs, on=places),
+        "check_resource": _describe_method(
+            ConditionChecker.check_resource,
+            meta=_describe_options(SettingScope.RESOURCE),
+            operations=_describe_mapping(_describe_options(SettingScope.OPERATION)),
+        ),
+        "check_property": _describe_options(SettingScope.CLUSTER),
+        "check_resource_defaults": _describe_options(SettingScope.RESOURCE),
+        "check_operation_defaults": _describe_options(SettingScope.OPERATION),
+        "check_not": _CONDITION,
+        "check_after": _describe_conditions({"inputs": INPUTS, "settle": BOOLEAN}, "inputs"),
+        "check_cli_constraint": _describe_choice("kind", ("any", "ban", "prefer")),
+        "check_failover": _describe_arguments(failover_trial.FailoverTrial),
+        "check_event": _describe_tagged("kind", "event", dict(_iter_events())),
+        "check_check": _describe_tagged("name", "check", {name: _describe_arguments(CHECKS[name]) for name in CHECKS}),
+        "condition": _describe_conditions({}),
+        "expected": _allow_list(_branch({"type": "object"}, describe_table({"min": limit, "max": limit}), _SCALAR)),
+        "text": _allow_variants(STRING, TEXT),
+        "hints": _allow_list(_allow_variants(STRING, _HINTS)),
+        "inputs": _allow_list(_branch(by_tool, shared, _describe_input(STRING))),
+        "solution": _allow_list(_branch(by_tool, _allow_variants({}, SOLUTION, TOOLS), _describe_input(_COMMAND))),
+        "setup": _branch({"type": "object"}, describe_table(setup | _HEADER_KEYS), scenario),
+    }
+
+
+def _describe_values() -> Schema:
+    options = _describe_list(_branch({"type": "object"}, _describe_mapping(_SCALAR), _SCALAR)) | {"minItems": 1}
+    table = describe_table({"min": _INTEGER, "max": _INTEGER, "from": options, "names": _STRINGS, "draw": STRING})
+    table |= _branch({"required": ["from"]}, {}, {"required": ["min", "max"]})
+    return _describe_mapping(_branch({"type": "object"}, table, _branch({"type": "array"}, options, _SCALAR)))
+
+
+def _describe_forms(goal_count: int) -> dict[str, Schema]:
+    """Return the schema of each form of activity, after its placeholders have been filled in."""
+    goals = _allow_list(_describe_conditions({"text": TEXT, "hint": TEXT, "hint_if": _CONDITION})) | {"minItems": 1}
+    numbers = _describe_list(_describe_choice("goal number", range(1, goal_count + 1)))
+    mistake = _describe_conditions(
+        {"hint": TEXT, "example": SOLUTION}, "hint", met=numbers, unmet=numbers, problem=_allow_list(STRING)
+    )
+    answers = _describe_mapping(SOLUTION)
+    task = {"text": TEXT, "solution": SOLUTION, "alternatives": answers, "wrong": answers}
+    points: Schema = _INTEGER | {"minimum": 0}
+    graded: dict[str, Schema] = {"title": TEXT, "text": TEXT, "points": points, "values": _describe_values()}
+    own_cluster = {"setup": SETUP, "node": _NODE, "exam": BOOLEAN}
+    removes, lesson = _describe_list(_PRIMITIVE), _INTEGER | {"minimum": 1}
+    step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
+    exercise = {
+        "goals": goals,
+        "live": BOOLEAN,
+        "removes": removes,
+        "misconceptions": _describe_mapping(mistake),
+    }
+    incident = {
+        "base": {},
+        "setup": describe_table(_HEADER_KEYS),
+        "history": INPUTS,
+        "trigger": INPUTS,
+        "symptom": _CONDITION,
+        "question": TEXT,
+        "answer": _describe_arguments(ConditionChecker.check_answer),
+        "repaired": _CONDITION,
+        "failover": {"$ref": "#/$defs/check_failover"},
+        "before_failover": INPUTS,
+        "removes": removes,
+        "evidence": _allow_list(describe_table({"at": _NODE, "run": _COMMAND, "match": _PATTERN}, "run", "match")),
+        "hints": describe_table(dict.fromkeys(HINT_STAGES, TEXT)),
+        "level": _describe_choice("level", LEVELS),
+        "topic": _describe_choice("topic", TOPICS),
+        "kind": _describe_choice("kind", KINDS),
+        "lesson": lesson,
+        "causes": _STRINGS,
+    }
+    quiz = {
+        "ask": STRING,
+        "inputs": INPUTS,
+        "choices": _STRINGS,
+        "labels": _describe_mapping(TEXT),
+        "misconceptions": _describe_mapping(describe_table({"answer": STRING, "hint": TEXT}, "answer", "hint")),
+        "lesson": lesson,
+    }
+    incidents = [name.removeprefix(INCIDENT_PREFIX) for name in list_ids("incident")]
+    candidates = _describe_list(_describe_choice("incident", incidents)) | {"minItems": 1}
+    return {
+        "step": describe_table(task | step, "text", "goals", "solution"),
+        "exercise": describe_table(task | graded | own_cluster | exercise, "title", "text", "goals", "solution"),
+        "incident": describe_table(task | graded | incident, "title", "text", "solution"),
+        "quiz": describe_table(graded | own_cluster | quiz, "title", "text", "ask", "inputs"),
+        "one_of": describe_table({"title": TEXT, "points": points, "exam": BOOLEAN, "one_of": candidates}, "title"),
+    }
+
+
+def describe_lesson() -> Schema:
+    """Return the schema of a lesson's settings. With ``setup.exercise``, its cluster is graded as that task."""
+    setup, nonempty_set = _build_definitions()["setup"], {"minItems": 1, "uniqueItems": True}
+    keys: dict[str, Schema] = {
+        "languages": _describe_list(_describe_choice("language", LANGUAGES)) | nonempty_set,
+        "tools": _describe_list(_describe_choice("tool", TOOLS)) | nonempty_set,
+        "topics": _describe_list(STRING | {"pattern": "^[A-Za-z0-9_-]+$"}) | nonempty_set,
+        "setup": setup | {"then": describe_table(setup["then"]["properties"] | {"exercise": STRING})},
+        "clusters": {"type": "object", "additionalProperties": SETUP},
+        "pause_seconds": _NUMBER,
+        "is_core": BOOLEAN,
+        **dict.fromkeys(("minutes", "prerequisite"), _INTEGER),
+    }
+    return describe_table(keys)
+
+
+def describe_demo() -> Schema:
+    """Return the schema of a demo. ``running``, ``expect``, ``prints``, and ``fails`` state what its text claims."""
+    running = _describe_mapping(_STRINGS)
+    script = _allow_list(_describe_input(STRING, running=running, prints=_PATTERN, fails=BOOLEAN))
+    results = {"running": running, "expect": _CONDITION}
+    scene = describe_table({"note": TEXT, "answer": TEXT, "hide": BOOLEAN, "inputs": script, **results}, "note")
+    keys = {"setup": SETUP, "inputs": script, "scenes": _describe_list(scene) | {"minItems": 1}}
+    return describe_table(keys, "scenes")
+
+
+_FORM_NAMES: Final = {
+    "step": "a step (a task without 'setup' or 'trigger')",
+    "exercise": "an exercise (a task with 'setup')",
+    "incident": "an incident (a task with 'trigger')",
+    "quiz": "a question",
+    "one_of": "a task with 'one_of'",
+}
+
+
+def validate_table(table: Any, schema: Schema, names: Mapping[str, Collection[str]] | None = None) -> None:
+    """Raise TableError unless a table fits a schema. `names` lists the valid names of each kind that is checked."""
+
+    def check_name(_validator: object, kind: str, value: object, _schema: object) -> Iterator[ValidationError]:
+        if names and kind in names and value not in names[kind]:
+            yield ValidationError(describe_unknown(kind, value, sorted(names[kind])))
+
+    def check_options(_validator: object, kind: str, value: Any, _schema: object) -> Iterator[ValidationError]:
+        # Pacemaker accepts any name, so only one that resembles a known name counts as a mistake.
+        for key in value if names and kind in names and isinstance(value, dict) else ():
+            if names and key not in names[kind] and get_close_matches(key.lower(), names[kind]):
+                yield ValidationError(describe_unknown(kind, key, sorted(names[kind])), path=[key])
+
+    validator = validators.extend(Draft202012Validator, {"name": check_name, "options": check_options})(
+        schema | {"$defs": _build_definitions()}, format_checker=Draft202012Validator.FORMAT_CHECKER
+    )
+    # A misspelled key is also a missing key, but only the former error can suggest the correction.
+    if errors := sorted(validator.iter_errors(table), key=lambda error: error.validator != "additionalProperties"):
+        raise _explain_error(errors[0], schema.get("properties", ()))
+
+
+def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
+    path, schema, value, reason = tuple(error.absolute_path), error.schema, error.instance, error.message
+    match error.validator:
+        case "additionalProperties":
+            key = next(key for key in value if key not in schema["properties"])
+            path, reason = (*path, key), describe_unknown(schema.get("title", "key"), key, schema["properties"])
+            # 'setup' and 'trigger' select the form, and 'node' is more often a wrong guess at an argument.
+            if path[1:] and key in {*top_keys, "setup", "trigger"} - {"node"}:
+                reason = f"{key!r} does not belong here; put it above the first line in square brackets"
+        case "required":
+            reason = f"missing key {next(key for key in error.validator_value if key not in value)!r}"
+        case "enum":
+            reason = describe_unknown(schema.get("title", "value"), value, error.validator_value)
+        case "type":
+            expected = " or ".join(_TYPE_NAMES[name] for name in list_items(error.validator_value))
+            keys = f"; its keys are: {', '.join(schema['properties'])}" if "properties" in schema else ""
+            reason = f"expected {expected}, not {value!r}{keys}"
+        case "not":
+            reason = schema["description"]
+        case "format":
+            reason = f"invalid regular expression: {error.cause}"
+    return TableError(path, reason)
+
+
+def validate_names(variant: Table, names: Mapping[str, Collection[str]]) -> None:
+    """Raise TableError if an activity has a name, such as that of a "node" or a "resource", that is not in `names`."""
+    validate_table(variant, _describe_forms(len(list_items(variant.get("goals"))))[classify_table(variant)], names)
+
+
+def _include_base(table: Table) -> dict[str, Any]:
+    """Return an incident's table with its healthy cluster and the shared values, so that it needs no other file."""
+    shared = load_toml("incident_bases")
+    base = shared["bases"][table.get("base", "web")]
+    base = shared["bases"].get(base.get("extends"), {}) | base
+    values = shared["values"] | base.pop("values", {}) | table.get("values", {})
+    values |= shared["question_values"] if "answer" in table else {}
+    return {"kind": KINDS[0], **table, "base": base, "values": values}
+
+
+def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, Any]:
+    """Validate the table of a "task" or a "question", and return it with everything that it refers to.
+
+    >>> compile_activity("week3/up", {"text": "Start it.", "goals": {"rnus": "web"}, "solution": "true"})
+    Traceback (most recent call last):
+    hasim.course.errors.TableError: goals.rnus: unknown condition 'rnus'; did you mean 'runs'?
+    """
+    forms = _describe_forms(len(list_items(table.get("goals"))))
+    form = "one_of" if "one_of" in table else classify_table({key: table[key] for key in table.keys() - {"ask"}})
+    form = "quiz" if kind == "question" else form
+    # The form depends on the keys, so look for misspelled ones first.
+    keys: dict[str, Schema] = {key: {} for schema in forms.values() for key in schema["properties"]}
+    keys |= {"values": _describe_values(), "base": _describe_choice("base", load_toml("incident_bases")["bases"])}
+    validate_table(table, describe_table(keys))
+    for key in table:
+        if key not in forms[form]["properties"]:
+            owners = " or ".join(_FORM_NAMES[other] for other in forms if key in forms[other]["properties"])
+            raise TableError((key,), f"this is {_FORM_NAMES[form]}, but {key!r} belongs to {owners}")
+    compiled = _include_base(table) if form == "incident" else dict(table)
+    validate_table(variant := build_variant(name, compiled, 0), forms[form])
+    if variant.get("kind") == "post-mortem" or variant.keys() & {"question", "answer"}:
+        validate_table(variant, {"required": ["question", "answer"]})
+    if form == "quiz":
+        parse_question(variant["ask"])
+    if form == "one_of":
+        compiled["one_of"] = {each: get_table(expand_id(each)) for each in table["one_of"]}
+    return compiled

@@ -1,0 +1,250 @@
+"""Test an activity on the simulator: its names exist, doing nothing fails, and its solutions pass."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+
+from hasim.cib import CibError
+from hasim.cluster.status.cluster_status import find_running
+from hasim.cluster.support.settings import SETTINGS
+from hasim.cluster.world import World
+from hasim.course.activities.factory import Activity, build_activity
+from hasim.course.activities.incidents import Incident
+from hasim.course.activities.task import Task
+from hasim.course.authoring.schema import validate_names
+from hasim.course.errors import KeyPath, TableError, describe_unknown
+from hasim.course.goals.conditions import ConditionChecker
+from hasim.course.goals.log_answers import matches_answer
+from hasim.course.lessons.setup_errors import apply_inputs, create_session, find_broken_line, list_causes
+from hasim.course.questions.question import is_correct
+from hasim.course.questions.quiz import Question
+from hasim.course.solutions import Solution
+from hasim.course.variants import TOOLS, Table
+from hasim.replay.admin_node import read_resources
+from hasim.replay.inputs import RunAction
+from hasim.replay.sandbox import Sandbox, hide_history, simulate
+from hasim.replay.steps import Step
+from hasim.session import Session
+
+
+def verify_activity(
+    name: str,
+    table: Table,
+    tools: Sequence[str] = TOOLS,
+    start: Session | None = None,
+    thorough: bool = True,
+    seeds: Sequence[int] = (1, 0),
+) -> None:
+    """Raise TableError if a compiled activity does not work.
+
+    A step needs `start`, the lesson's session before it, which is not modified. `thorough` also tests the alternative
+    solutions, the wrong ones, and the examples of misconceptions, with the first seed.
+    """
+    for seed in seeds if table.keys() & {"values", "one_of"} else seeds[:1]:
+        with _locate_errors(("setup",)):
+            activity = build_activity(name, table, seed)
+        try:
+            _verify_variant(activity, tools, start, thorough and seed == seeds[0])
+        except TableError as error:
+            if "values" not in table:
+                if braces := re.search(r"(?<![$%])\{\w+\}", error.quote):
+                    note = f"{braces[0]} is not replaced: only incidents and tasks with 'values' have placeholders."
+                    raise TableError(error.path, f"{error.reason}\n{note}", error.quote) from None
+                raise
+            # A common cause is a literal name where the variant needs a placeholder.
+            values = activity.variant["values"]
+            keys = ("home", "peer", "group", "vip", "server") if "trigger" in table else values
+            names = ", ".join(f"{{{key}}} is {values[key]!r}" for key in keys)
+            raise TableError(error.path, f"{error.reason}\nIn variant {seed}, {names}.", error.quote) from None
+
+
+def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool) -> None:
+    if isinstance(activity, Question):
+        _verify_question(activity, _create_session(activity))
+        return
+    session = (
+        hide_history(start, len(start.history)) if start is not None and activity.is_step else _create_session(activity)
+    )
+    with _locate_errors(("goals",)):
+        _verify_task(activity, session, tools)
+        if thorough:
+            _verify_other_answers(activity, session, tools[0])
+
+
+@contextmanager
+def _locate_errors(path: KeyPath) -> Iterator[None]:
+    """Report invalid input at `path`."""
+    try:
+        yield
+    except TableError:
+        raise
+    except (ValueError, CibError) as error:
+        raise TableError(path, str(error)) from None
+
+
+@contextmanager
+def _prefer_unknown_node(activity: Activity, start: Session | None = None) -> Iterator[None]:
+    """Replace an error with that of a misspelled node in `activity`, if there is one."""
+    try:
+        yield
+    except TableError:
+        start = start or create_session(replace(activity.setup, inputs=()), ("setup",))
+        validate_names(activity.variant, {"node": start.machines})
+        raise
+
+
+def _create_session(activity: Activity) -> Session:
+    incident = activity.incident if isinstance(activity, Task) else None
+
+    def locate(index: int) -> KeyPath:
+        if incident:
+            return ("history" if index < incident.trigger_index else "trigger",)
+        return "setup", "inputs"
+
+    with _prefer_unknown_node(activity):
+        session = create_session(activity.setup, ("setup",), locate)
+    for index, step in enumerate(session.setup_steps):
+        _require_success(locate(index), [step])
+    if incident:
+        incident.start = session
+        with _locate_errors(("answer",)):
+            _verify_answer(incident)
+    return session
+
+
+def _verify_answer(incident: Incident) -> None:
+    """Require that the answer to an incident's question is in the logs, and that the status does not show its time."""
+    if (answer := incident.answer) is None:
+        return
+    status = Sandbox(incident.start.world).run(answer.node, "crm_mon -1rfA --fence-history=3").stdout
+    if any(matches_answer([time], answer.words[:1]) for time in re.findall(r"\d\d:\d\d:\d\d", status)):
+        raise TableError(("answer",), f"crm_mon also shows the time of this line: {answer.line}")
+
+
+def _find_failures(steps: Iterable[Step]) -> dict[str, str]:
+    """Describe each command that has failed, by its line."""
+    return {
+        action.line: f"{action.line!r} fails: {(step.result.stderr or step.result.stdout).strip() or 'no output'}"
+        for step in steps
+        if step.result.exit and isinstance(action := step.input.action, RunAction)
+    }
+
+
+def _require_success(path: KeyPath, steps: Iterable[Step]) -> None:
+    for line, failure in _find_failures(steps).items():
+        raise TableError(path, failure, line)
+
+
+def _collect_names(worlds: Sequence[World]) -> dict[str, set[str]]:
+    primitives = {name for world in worlds for name in find_running(world)}
+    resources = primitives | {name for world in worlds for name in read_resources(world)}
+    return {
+        "node": {name for world in worlds for name in world.machines},
+        "primitive": primitives,
+        "resource": resources,
+    }
+
+
+def _list_options() -> dict[str, set[str]]:
+    return {scope.value: {name.partition("=")[0] for name in names} for scope, names in SETTINGS.items()}
+
+
+def _verify_question(quiz: Question, before: Session) -> None:
+    with _prefer_unknown_node(quiz, before):
+        after = apply_inputs(before, quiz.inputs, lambda _: ("inputs",))
+    _require_success(("inputs",), after.history)
+    question, names = quiz.question, _collect_names([before.world, after.world])
+    subject = "resource" if question.kind == "downtime" else "primitive"
+    for kind, name in ((subject, question.resource), ("node", question.node)):
+        if name and name not in names[kind]:
+            raise TableError(("ask",), describe_unknown(kind, name, sorted(names[kind])))
+    truth, choices = question.solve(after, before), quiz.list_choices(before)
+    if not any(is_correct(choice, truth) for choice in choices):
+        reason = f"the correct answer {truth!r} is not among the choices: {', '.join(choices)}"
+        raise TableError(("choices",), "\n".join([reason, *list_causes(after)]))
+    for mistake in quiz.misconceptions:
+        path = ("misconceptions", mistake.name, "answer")
+        if mistake.answer not in choices:
+            raise TableError(path, describe_unknown("choice", mistake.answer, choices))
+        if is_correct(mistake.answer, truth):
+            raise TableError(path, f"{mistake.answer!r} is the correct answer")
+
+
+def _apply_answer(task: Task, start: Session, path: KeyPath, answer: Solution, tools: str) -> Session:
+    with _prefer_unknown_node(task, start), _locate_errors(path):
+        return apply_inputs(start, task.parse_inputs(answer, tools, start.nodes), lambda _: path)
+
+
+def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
+    solution = task.variant["solution"]
+    distinct = {repr(task.list_solution(tool, start.nodes)): tool for tool in tools}.values()
+    solved: list[tuple[KeyPath, Session]] = []
+    for tool in distinct:
+        path = ("solution", tool) if isinstance(solution, dict) and tool in solution else ("solution",)
+        solved.append((path, _apply_answer(task, start, path, solution, tool)))
+    steps = [step for _, session in solved for step in session.history]
+    try:
+        validate_names(task.variant, _collect_names([start.world, *(step.world for step in steps)]))
+    except TableError as error:  # A failed command may be the reason why a resource is missing.
+        raise TableError(error.path, "\n".join([error.reason, *_find_failures(steps).values()])) from None
+    if task.incident:
+        _require_success(("solution",), steps)
+        _verify_incident(task.incident, task.variant, tools)
+    # Letting the cluster settle can be the whole point of a step.
+    for session in [start] if task.is_step else [start, simulate(start, {"settle": True}, settle=False)]:
+        if all(goal.is_met(session) for goal in task.goals):
+            raise TableError(("trigger" if task.incident else "goals",), "the task is solved without any action")
+    for place, session in solved:
+        _require_pass(task, place, session)
+
+
+def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
+    if result := task.evaluate(session):
+        return
+    validate_names(task.variant, _list_options())  # No solution meets a goal with a misspelled option.
+    observed = [replace(goal, is_opaque=False).examine(session, "en").text for goal in task.goals]
+    notes = [*observed, result.hint]
+    unmet = [
+        f"* {text.rstrip('.')}. {note}".rstrip()
+        for (text, met), note in zip(result.goals, notes, strict=False)
+        if not met
+    ]
+    failures, causes = _find_failures(session.history), list_causes(session)
+    lines = ["this solution does not meet these goals:", *unmet, *failures.values(), *causes]
+    if not failures and (line := find_broken_line(task.setup, session)) is not None:
+        lines[0] = "a resource never starts in this cluster, so the solution does not meet these goals:"
+        raise TableError(("setup", "configure"), "\n".join(lines), line)
+    raise TableError(path, "\n".join(lines), next(iter(failures), ""))
+
+
+def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -> None:
+    checker = ConditionChecker(incident.start, "en")
+    if not (symptom := checker.evaluate(variant.get("symptom", {}))).met:
+        raise TableError(("symptom",), f"the symptom is absent: {symptom.text}")
+    if "repaired" in variant and checker.evaluate(variant["repaired"]).met:
+        raise TableError(("repaired",), "the condition is met before the repair")
+    for tool in tools:
+        for index, item in enumerate(incident.collect_evidence(tool), -bool(incident.answer)):
+            if not item.lines:
+                raise TableError(("evidence", index), f"no line of the output of {item.command!r} matches")
+
+
+def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
+    path: KeyPath
+    for name, answer in task.variant.get("alternatives", {}).items():
+        path = ("alternatives", name)
+        _require_pass(task, path, _apply_answer(task, start, path, answer, tools))
+    for name, answer in task.variant.get("wrong", {}).items():
+        if task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools)):
+            raise TableError(("wrong", name), "this answer meets every goal")
+    for mistake in task.misconceptions:
+        if "example" in mistake.table:
+            path = ("misconceptions", mistake.name, "example")
+            found = task.evaluate(_apply_answer(task, start, path, mistake.table["example"], tools)).misconception
+            if found != mistake.name:
+                raise TableError(
+                    path, f"this example is detected as {found!r}" if found else "this example is not detected"
+                )

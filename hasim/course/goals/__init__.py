@@ -1,0 +1,1 @@
+"""The conditions that goals are made of."""

@@ -1,0 +1,286 @@
+"""The checks that conditions cannot express. A goal names one as ``check = "NAME"`` or ``check.name = "NAME"``.
+
+Archived tasks refer to these names and arguments, so add a new check instead of changing or removing one.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from math import inf
+from typing import Final
+
+from hasim.cib import Element
+from hasim.cib.duration import parse_duration
+from hasim.cib.value_parsing import is_true
+from hasim.cluster.fencing.devices import read_devices
+from hasim.cluster.primitive_lookup import list_primitives
+from hasim.cluster.status.cluster_status import get_current_cib
+from hasim.cluster.status.http_client import OK
+from hasim.cluster.status.records import (
+    ClientRecord,
+    FaultRecord,
+    JoinRecord,
+    MonitorFailureRecord,
+    OperationRecord,
+    OperationStartRecord,
+)
+from hasim.course.goals.queries import find_element, get_cib, get_serving_node, get_site_node, has_event
+from hasim.explain.hazards.configuration import find_long_fence_delay
+from hasim.replay.sandbox import simulate
+from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
+from hasim.session import Session
+
+KEY: Final = "/etc/corosync/authkey"
+CONF_FILE: Final = "/etc/corosync/corosync.conf"
+AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
+PID_FILE: Final = "/run/worker.pid"
+MANUAL_TEST: Final = (
+    ("monitor", 7, 0),
+    *[("start", 0, 1)] * 2,
+    ("monitor", 0, 1),
+    *[("stop", 0, 0)] * 2,
+    ("monitor", 7, 0),
+)
+"""The steps of the manual test: an action, its expected exit status, and the expected process count."""
+RECOVERY_MARGIN_SECONDS: Final = 1
+"""Seconds allowed for stopping and starting the web server."""
+
+# Corosync
+
+
+def is_one_cluster(session: Session) -> bool:
+    """Return whether both nodes see each other online, have quorum and agree on the DC."""
+    views = [session.view(node) for node in session.nodes]
+    return (
+        all(
+            view is not None and view.quorate and all(view.nodes.get(node) == "online" for node in session.nodes)
+            for view in views
+        )
+        and len({view.dc for view in views if view is not None}) == 1
+    )
+
+
+def is_port_closed(session: Session, node: str, port: str) -> bool:
+    """Return whether a firewall blocks a port for hosts that it has no rule for."""
+    return session.world.machines[node].is_blocking(port)
+
+
+def has_one_key(session: Session) -> bool:
+    """Return whether all nodes have the same authkey."""
+    filesystems = (session.world.machines[node].files for node in session.nodes)
+    return len({files.read(KEY) if files.is_file(KEY) else "" for files in filesystems}) == 1
+
+
+def is_encrypted(session: Session) -> bool:
+    """Return whether both the running and the on-disk Corosync configurations use encryption."""
+    running = [session.world.stacks[node].corosync for node in session.nodes]
+    files = [session.world.machines[node].files for node in session.nodes]
+    return all(daemon is not None and daemon.conf.cipher == "aes256" for daemon in running) and all(
+        re.search(r"^\s*crypto_cipher:\s*aes256\s*$", filesystem.read(CONF_FILE), re.MULTILINE) for filesystem in files
+    )
+
+
+# Tuning the website
+
+
+def get_interval(session: Session) -> float:
+    """Return the shortest interval, in seconds, of httpd's enabled monitors, or infinity if it has none."""
+    httpd = find_element(session, "httpd")
+    operations = [] if httpd is None else [op for op in httpd.walk() if op.tag == "op" and op.get("name") == "monitor"]
+    intervals = [parse_duration(op.get("interval", "0")) for op in operations if is_true(op.get("enabled", "true"))]
+    return min((interval / 1000 for interval in intervals if interval), default=inf)
+
+
+def crash(session: Session) -> Session:
+    """Return a fork in which the web server has crashed once and the cluster has reacted."""
+    node = get_site_node(session)
+    return simulate(session, {"at": node, "run": "pkill -9 httpd"}) if node else session
+
+
+def count_crashes_until_failover(session: Session) -> float:
+    """Count the crashes needed for another node to take over the site. Return infinity if five are not enough."""
+    node = get_site_node(session)
+    for count in range(1, 6) if node else ():
+        session = crash(session)
+        if get_site_node(session) not in (node, ""):
+            return count
+    return inf
+
+
+def has_interval(session: Session, min: float = 0, max: float = inf) -> bool:
+    """Return whether httpd's shortest monitor interval is within a range of seconds."""
+    return min <= get_interval(session) <= max
+
+
+def survives_crash(session: Session, in_place: bool = False) -> bool:
+    """Return whether the site is served after one crash, optionally by the same node."""
+    node = get_site_node(crash(session))
+    return bool(node) and (not in_place or node == get_site_node(session))
+
+
+def fails_over_after(session: Session, min: float = 0, max: float = inf) -> bool:
+    """Return whether the number of crashes that cause a failover is within a range."""
+    return min <= count_crashes_until_failover(session) <= max
+
+
+def limits_downtime(session: Session, max: float) -> bool:
+    """Return whether the crashes up to a failover cost at most `max` seconds in the worst case."""
+    return count_crashes_until_failover(session) * (get_interval(session) + RECOVERY_MARGIN_SECONDS) <= max
+
+
+def has_failed_over(session: Session) -> bool:
+    """Return whether the node that served the site has lost power, and another took over before it rejoined."""
+    start = session.fork()
+    start.reset()
+    server, lost = get_serving_node(start), None
+    for record in (record for step in session.history for record in step.records):
+        if isinstance(record, FaultRecord) and record.fault in ("power-off", "crash", "broken"):
+            lost = record.node if record.node == server else lost
+        elif isinstance(record, JoinRecord) and record.node == lost:
+            lost = None
+        elif isinstance(record, ClientRecord) and record.address == VIRTUAL_ADDRESS:
+            server = record.servers[0] if record.seen == OK else ""
+            if server and lost not in (None, server):
+                return True
+    return False
+
+
+# The Worker agent
+
+
+def list_process_nodes(session: Session) -> list[str]:
+    """List the nodes on which the worker process exists, without relying on what the agent reports."""
+    probe = session.fork()
+    return [node for node in session.nodes if probe.run(node, "pgrep -x sleep").exit == 0]
+
+
+def recovers_on(session: Session, node: str) -> bool:
+    """Return whether the process runs when only `node` is available, and is restarted there after a crash."""
+    peers = (peer for peer in session.nodes if peer != node)
+    moved = simulate(session, *({"at": node, "run": f"crm_standby -N {peer} -v on"} for peer in peers))
+    crashed = simulate(moved, {"at": node, "run": "pkill -9 -x sleep"}, {"wait": 15})
+    is_detected = has_event(crashed, MonitorFailureRecord, since=len(moved.history))
+    return is_detected and list_process_nodes(moved) == list_process_nodes(crashed) == [node]
+
+
+def _prepare_manual_test(session: Session, node: str) -> Session:
+    probe = simulate(session, {"at": node, "run": "crm_attribute -n maintenance-mode -v true"})
+    probe.run(node, f"pkill -9 -x sleep; rm -f {PID_FILE}; export OCF_ROOT=/usr/lib/ocf")
+    return probe
+
+
+def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
+    """Run the lesson's manual agent test outside the cluster. Return whether it passed, and its error output."""
+    probe = _prepare_manual_test(session, node)
+    passed, errors = True, ""
+    for action, status, processes in MANUAL_TEST:
+        result = probe.run(node, f"{AGENT} {action}")
+        passed &= (result.exit, len(probe.run(node, "pgrep -x sleep").stdout.split())) == (status, processes)
+        errors += result.stderr
+    return passed, errors
+
+
+def run_after_crash(session: Session, node: str, action: str) -> int | None:
+    """Return an action's exit status after a crash outside the cluster, or None if the agent starts no process."""
+    probe = _prepare_manual_test(session, node)
+    return (
+        None if probe.run(node, f"{AGENT} start; pkill -9 -x sleep").exit else probe.run(node, f"{AGENT} {action}").exit
+    )
+
+
+def _is_agent_correct(session: Session, node: str) -> bool:
+    monitor, stop = (run_after_crash(session, node, action) for action in ("monitor", "stop"))
+    return bool(monitor) and stop == 0 and run_manual_test(session, node)[0]
+
+
+def _leaves_process(session: Session, node: str) -> bool:
+    return not _prepare_manual_test(session, node).run(node, f"{AGENT} start; {AGENT} stop && pgrep -x sleep").exit
+
+
+# The configuration
+
+
+def has_fencing_delay(session: Session, delay: str) -> bool:
+    """Return whether there are fence devices and each waits for exactly this time before it fences a node."""
+    delays = {
+        limit + parse_duration(device.parameters.get("delay"))
+        for device in read_devices(get_cib(session), int(session.world.now))
+        for node in session.nodes
+        if node in (device.hosts or device.aliases or session.nodes)
+        for limit in device.get_delay_range(node)
+    }
+    return delays == {parse_duration(delay)}
+
+
+def recovers_in_order(session: Session, first: str, then: str) -> bool:
+    """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
+    # An optional order also applies when both resources move, so `first` must recover in place.
+    line = f"crm_resource -r {first} --meta -p migration-threshold -v INFINITY; crm_resource -r {first} --force-stop"
+    trial = simulate(session, *({"at": node, "run": line} for node in session.running().get(first, ())))
+    events = [
+        (record.resource, record.operation)
+        for step in trial.history[len(session.history) :]
+        for record in step.records
+        if isinstance(record, OperationStartRecord | OperationRecord)
+        and record.resource in (first, then)
+        and record.operation in ("stop", "start")
+    ]
+    # Each operation has one record for its start and one for its result, so overlapping operations do not match.
+    expected = [(then, "stop"), (first, "stop"), (first, "start"), (then, "start")]
+    return events == [event for event in expected for _ in range(2)]
+
+
+def has_same_resources(session: Session) -> bool:
+    """Return whether no primitive has been added or removed."""
+    cibs = get_current_cib(session.initial_world), get_cib(session)
+    before, after = ({primitive.id for primitive in list_primitives(cib)} if cib else None for cib in cibs)
+    return before == after
+
+
+def is_unchanged(session: Session, resource: str) -> bool:
+    """Return whether a resource's configuration is unchanged, ignoring target-role."""
+    initial, current = get_current_cib(session.initial_world), find_element(session, resource)
+    if initial is None or current is None:
+        return False
+    return any(each.id == resource and _normalize(each) == _normalize(current) for each in initial.resources.walk())
+
+
+NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset["NormalizedElement"]]
+
+
+def _normalize(element: Element) -> NormalizedElement:
+    """Return an element's content without ids, target-role and empty children, which tools may add."""
+    attributes = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
+    children = (child for child in element.children if child.get("name") != "target-role")
+    normalized = frozenset(_normalize(child) for child in children)
+    return element.tag, attributes, frozenset(child for child in normalized if child[1] or child[2])
+
+
+CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
+    "one-cluster": is_one_cluster,
+    "port-closed": is_port_closed,
+    "one-key": has_one_key,
+    "encrypted": is_encrypted,
+    "httpd-interval": has_interval,
+    "survives-crash": survives_crash,
+    "crashes-until-failover": fails_over_after,
+    "downtime-until-failover": limits_downtime,
+    "failed-over": has_failed_over,
+    "worker-runs-once": lambda session: len(list_process_nodes(session)) == 1,
+    "worker-recovers": recovers_on,
+    "agent-passes-test": lambda session: all(run_manual_test(session, node)[0] for node in session.nodes),
+    "agent-not-simulated": lambda session: any(
+        "not simulated by hasim" in run_manual_test(session, node)[1] for node in session.nodes
+    ),
+    "agent-leaves-process": lambda session: any(_leaves_process(session, node) for node in session.nodes),
+    "agent-correct-once": lambda session: sum(_is_agent_correct(session, node) for node in session.nodes) == 1,
+    "agent-misses-crash": lambda session: any(run_after_crash(session, node, "monitor") == 0 for node in session.nodes),
+    "agent-fails-to-stop": lambda session: any(run_after_crash(session, node, "stop") for node in session.nodes),
+    "fencing-delay": has_fencing_delay,
+    "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
+    "recovers-in-order": recovers_in_order,
+    "same-resources": has_same_resources,
+    "unchanged": is_unchanged,
+}
+"""The checks by name. Each takes the session and the other keys of its table."""

@@ -1,0 +1,1 @@
+"""Find the harm that an answer does outside its goals."""

@@ -1,0 +1,1 @@
+"""A learner's results and review schedule."""

@@ -1,0 +1,1 @@
+"""Compiled lessons, their notebooks and checkpoints, and the lookup of activities by id."""

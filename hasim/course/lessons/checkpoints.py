@@ -1,0 +1,244 @@
+"""The recorded inputs of a lesson's cells, and the states of the cluster between them.
+
+A checkpoint file is JSON Lines with one `RecordedCell` per code cell, starting with the set-up cell.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Container, Iterable, Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
+from hashlib import sha256
+from itertools import takewhile
+from pathlib import Path
+from typing import Any, Final
+
+from hasim.cib import Element
+from hasim.cluster import World
+from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_statuses
+from hasim.course.lessons.cell_kinds import CellKind, classify_cell
+from hasim.replay.inputs import Action, RunAction, SettleAction, WaitAction, parse_input
+from hasim.replay.sandbox import Sandbox, simulate
+from hasim.replay.steps import Step
+from hasim.session import Session, SessionError
+
+FOLDER: Final = Path(__file__).parents[1] / "recordings"
+"""The checkpoint files of the built-in lessons, which ``hasim build`` writes."""
+SUFFIX: Final = ".checkpoints.jsonl"
+_VOLATILE_FOLDERS: Final = ("/var/log/", "/var/lib/pacemaker/", "/var/lib/corosync/", "/run/", "/proc/")
+
+
+@dataclass(frozen=True, slots=True)
+class RecordedCell:
+    """A code cell of a lesson, with the session inputs that it applies when the lesson runs undisturbed.
+
+    `header` and `title` are set if the cell starts a new cluster for the lesson. `has_own_board` is set if it opens a
+    Board that is not the lesson's, such as that of an exercise.
+    """
+
+    id: str
+    source: str
+    inputs: list[Mapping[str, Any]] = field(default_factory=list)
+    header: Mapping[str, Any] = field(default_factory=dict)
+    title: str = ""
+    has_own_board: bool = False
+
+    @property
+    def kind(self) -> CellKind:
+        """The role of the cell in the lesson."""
+        return classify_cell(self.source)
+
+    @property
+    def uses_lesson_cluster(self) -> bool:
+        """Whether the cell starts from the state that the previous cell left."""
+        return not (self.header or self.has_own_board)
+
+
+def get_builtin_path(lesson: str, tools: str) -> Path:
+    """Return the checkpoint file of a built-in lesson, such as "01-failover", for "crm" or "pcs"."""
+    return FOLDER / f"{lesson}.{tools}{SUFFIX}"
+
+
+def format_cells(cells: Iterable[RecordedCell]) -> str:
+    """Return the text of a checkpoint file."""
+    rows = ({key: value for key, value in asdict(cell).items() if value or key in ("id", "source")} for cell in cells)
+    return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in rows)
+
+
+def parse_cells(text: str) -> list[RecordedCell]:
+    """Parse a checkpoint file, or raise SessionError."""
+    try:
+        cells = [RecordedCell(**json.loads(line)) for line in text.split("\n") if line]
+    except (TypeError, ValueError):
+        cells = []
+    if not cells or not cells[0].header:
+        raise SessionError("not a checkpoint file")
+    return cells
+
+
+class Checkpoints:
+    """The states that one cluster of a lesson passes through, computed on demand.
+
+    A position is the number of recorded inputs that have been applied. `session` supplies the initial state.
+    """
+
+    def __init__(self, session: Session, inputs: Iterable[Mapping[str, Any]]) -> None:
+        self._inputs = list(inputs)
+        self._actions = [parse_input(dict(data), _list_machines(data, session)).action for data in self._inputs]
+        self._reference = session.fork()
+        self._reference.reset()
+
+    def advance(self) -> bool:
+        """Compute one more state, and return False if all of them are known."""
+        position = len(self._reference.history)
+        if position < len(self._inputs):
+            self._reference.apply(self._inputs[position])
+        return position < len(self._inputs)
+
+    def get(self, position: int) -> Session:
+        """Return a new session in the state at a position."""
+        while len(self._reference.history) < position and self.advance():
+            pass
+        session = self._reference.fork()
+        session.seek(position)
+        return session.fork()
+
+    def can_continue(self, session: Session, start: int, end: int) -> bool:
+        """Return whether the inputs between two positions have their recorded effect on a learner's session."""
+        pairs = zip(session.history, self._actions, strict=False)
+        shared = sum(1 for _ in takewhile(lambda pair: pair[0].input.action == pair[1], pairs))
+        if shared > len(self._reference.history):  # Reuse the states that the learner has already computed.
+            self._reference = session.fork()
+            self._reference.seek(shared)
+        if shared == start == len(session.history):
+            return True
+        if summarize_state(session.world) != summarize_state(self.get(start).world):
+            return False
+        trial, expected = Sandbox(session.world), self.get(end).history[start:]
+        for step in expected:
+            trial.apply(step.input.to_json())
+            if trial.steps[-1].result.exit != step.result.exit:
+                return False
+        return not expected or summarize_state(trial.world) == summarize_state(expected[-1].world)
+
+    def try_inputs(self, session: Session, start: int, end: int) -> Session | None:
+        """Apply the inputs between two positions to a fork. Return it if it behaves as recorded, however configured."""
+        if not _matches_status(session.world, self.get(start).world):
+            return None
+        trial, expected = simulate(session, *self._inputs[start:end], settle=False), self.get(end)
+        pairs = zip(trial.history[len(session.history) :], expected.history[start:], strict=True)
+        has_same_exits = all(step.result.exit == recorded.result.exit for step, recorded in pairs)
+        return trial if has_same_exits and _matches_status(trial.world, expected.world) else None
+
+    def find_position(self, session: Session, *, with_undone: bool = False) -> int | None:
+        """Return how many of the recorded commands and faults a session has applied, or None if it has own changes.
+
+        Waits and read-only commands are not changes.
+        """
+        commands, count = [action for action in self._actions if not _is_wait(action)], 0
+        world = session.initial_world
+        for step in (*session.history, *(session.redo_stack if with_undone else ())):
+            if [step.input.action] == commands[count : count + 1]:
+                count += 1
+            elif not (_is_wait(step.input.action) or is_read_only(world, step)):
+                return None
+            world = step.world
+        return count
+
+    def count_commands(self, position: int) -> int:
+        """Return the number of recorded commands and faults before a position."""
+        return sum(not _is_wait(action) for action in self._actions[:position])
+
+
+def _list_machines(data: Mapping[str, Any], session: Session) -> Sequence[str]:
+    """Return the valid machine names for an input, which may run on a guest that does not exist yet."""
+    return [*session.machines, str(data.get("at", ""))]
+
+
+def _is_wait(action: Action) -> bool:
+    return isinstance(action, WaitAction | SettleAction)
+
+
+def is_read_only(before: World, step: Step) -> bool:
+    """Return whether a step is a command that has changed neither the cluster nor a file."""
+    if not isinstance(step.input.action, RunAction) or summarize_state(before) != summarize_state(step.world):
+        return False
+    if any(record.kind == "killed" for record in step.records):  # A daemon that respawns leaves no other trace.
+        return False
+    return has_same_files(before, step.world)
+
+
+def has_same_files(before: World, after: World) -> bool:
+    """Return whether no file has changed, apart from logs and the state of daemons."""
+    for name, machine in before.machines.items():
+        old, new = machine.files.entries, after.machines[name].files.entries
+        changed = (path for path in {*old, *new} if old.get(path) is not new.get(path))
+        if old is not new and not all(path.startswith(_VOLATILE_FOLDERS) for path in changed):
+            return False
+    return True
+
+
+def summarize_state(world: World) -> object:
+    """Return a comparable summary of what a lesson's text relies on. It excludes times, logs, and process ids."""
+    attributes = {node: view.attributes for node, view in read_statuses(world).items()}
+    return summarize_status(world), summarize_configuration(world), attributes
+
+
+def summarize_configuration(world: World) -> object:
+    """Return a comparable summary of each node's copy of the cluster configuration."""
+    copies = {node: get_node_cib(world, node) for node in world.nodes}
+    return {node: _summarize_element(cib.configuration) for node, cib in copies.items() if cib is not None}
+
+
+def hash_configuration(world: World) -> str:
+    """Return a hash of the cluster configuration that is the same in every process."""
+    return sha256(json.dumps(summarize_configuration(world), sort_keys=True).encode()).hexdigest()[:16]
+
+
+def read_fail_counts(world: World) -> dict[tuple[str, str], int]:
+    """Return the fail counts that are not 0, by resource and node."""
+    return {
+        (resource, node): count
+        for view in read_statuses(world).values()
+        for resource, counts in view.failcounts.items()
+        for node, count in counts.items()
+        if count
+    }
+
+
+def _matches_status(world: World, recorded: World) -> bool:
+    """Compare two statuses, but only the fail counts of resources that have failed in the recording."""
+    failed = {resource for resource, _ in read_fail_counts(recorded)}
+    return summarize_status(world, failed) == summarize_status(recorded, failed)
+
+
+def summarize_status(world: World, resources: Container[str] | None = None) -> object:
+    """Return a comparable summary of the machines, the network, the membership, the placement, and the failures.
+
+    If `resources` is given, the failures of other resources are left out.
+    """
+    machines = {
+        name: (
+            machine.power,
+            machine.chains,
+            {unit for unit, state in machine.units.items() if state.active == "active"},
+        )
+        for name, machine in world.machines.items()
+    }
+    statuses = {
+        node: (
+            (view.dc, view.quorate, view.nodes, view.settled),
+            {name: counts for name, counts in view.failcounts.items() if resources is None or name in resources},
+        )
+        for node, view in read_statuses(world).items()
+    }
+    network = replace(world.network, hypervisor_keys=frozenset())  # Each generated key is different.
+    return machines, network, find_running(world), statuses
+
+
+def _summarize_element(element: Element) -> object:
+    """Return an element's content without the order of its constraints and the time of the last cleanup."""
+    children = [_summarize_element(child) for child in element.children if child.get("name") != "last-lrm-refresh"]
+    if element.tag == "constraints":
+        children.sort(key=repr)
+    return element.tag, sorted(element.attributes.items()), children

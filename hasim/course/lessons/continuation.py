@@ -1,0 +1,244 @@
+"""How a lesson continues on the learner's cluster. This module needs neither a kernel nor widgets.
+
+Before a cell runs, `ClusterProgress.decide_entry` returns `Keep`, `Credit` or `Reset`, and the caller carries it out.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import takewhile
+from typing import TypeAlias
+
+from hasim.course.lessons.cell_kinds import CARD_KINDS
+from hasim.course.lessons.checkpoints import (
+    Checkpoints,
+    RecordedCell,
+    has_same_files,
+    hash_configuration,
+    summarize_state,
+    summarize_status,
+)
+from hasim.course.questions.question import ClusterQuestion, list_correct_choices
+from hasim.replay.autosave_journal import ACCEPTED_KEY, has_same_start
+from hasim.replay.steps import Step
+from hasim.session import Session
+
+
+@dataclass(frozen=True, slots=True)
+class Keep:
+    """The cell works on the learner's cluster.
+
+    `before` is where the cell starts, which is in the past if the learner has begun a step early. `trial` is the result
+    that the cell will have, if it builds on a correct answer that differs from the recorded one.
+    """
+
+    before: Session
+    trial: Session | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Credit:
+    """The learner has already done what the cell does, between the states `before` and `after`.
+
+    `steps` are the cell's own inputs with the results that they would have had.
+    """
+
+    before: Session
+    after: Session
+    steps: Sequence[Step]
+
+
+@dataclass(frozen=True, slots=True)
+class Reset:
+    """The cell needs the recorded state `checkpoint`.
+
+    With `follows_solution`, the cluster is the unchanged result of a correct answer. With `is_in_use`, the learner has
+    changed or undone something since the previous cell, so only an explicit request may replace it.
+    """
+
+    checkpoint: Session
+    follows_solution: bool = False
+    is_in_use: bool = False
+
+
+Entry: TypeAlias = Keep | Credit | Reset
+
+
+class ClusterProgress:
+    """The learner's progress on one cluster of a lesson.
+
+    Parameters
+    ----------
+    cells : sequence of RecordedCell
+        All code cells of the lesson. The methods take indexes into them.
+    opening : int
+        The cell that starts this cluster.
+    session : Session
+        A session with the recorded header. What it has done so far is never credited to a cell.
+    """
+
+    def __init__(self, cells: Sequence[RecordedCell], opening: int, session: Session) -> None:
+        self._cells, self._opening, self._initial = cells, opening, session.fork()
+        self._stop = next((index for index in range(opening + 1, len(cells)) if cells[index].header), len(cells))
+        self._reached = session.history
+        """The history when a cell last started or finished. Later steps are the learner's own."""
+        self._accepted_status: object = None
+        """The status that the last correct answer has led to. Any other status is the result of an experiment."""
+        self._has_entered = False
+        """Whether a cell has started. Until then, the work in a resumed session counts as recent."""
+
+    @cached_property
+    def _checkpoints(self) -> Checkpoints:
+        inputs = (data for cell in self._cells[self._opening : self._stop] for data in cell.inputs)
+        return Checkpoints(self._initial, inputs)
+
+    def compute_checkpoint(self) -> bool:
+        """Compute one more recorded state, and return False if all of them are known."""
+        return self._checkpoints.advance()
+
+    def get_checkpoint(self, index: int) -> Session:
+        """Return a new session in the recorded state before a cell."""
+        return self._checkpoints.get(self._count_inputs(index))
+
+    def _count_inputs(self, index: int) -> int:
+        return sum(len(cell.inputs) for cell in self._cells[self._opening : index])
+
+    def _locate(self, index: int) -> tuple[int, int]:
+        """Return the positions of the recorded states before and after a cell. The opening cell has already run."""
+        return self._count_inputs(max(index, self._opening + 1)), self._count_inputs(index + 1)
+
+    # Decisions
+
+    def decide_entry(self, index: int, session: Session, *, is_attended: bool) -> Entry:
+        """Decide how a cell starts on the learner's session, which is not changed.
+
+        With `is_attended`, the learner can get credit, and a card waits for them instead of applying its inputs.
+        """
+        checkpoint = self._checkpoints.get(self._locate(index)[0])
+        if not self.is_own(session):
+            return Reset(checkpoint, is_in_use=True)
+        if keep := self._try_keeping(index, session, may_ask=is_attended):
+            return keep
+        start = self._count_reached(session)
+        before = _rewind(session, start)
+        if is_attended and self._try_keeping(index, before, may_ask=False):
+            if entry := self._follow(index, session, start):
+                return entry
+        has_accepted_status = self._accepted_status == summarize_status(session.world)
+        follows_solution = has_accepted_status and self._is_accepted(index, session)
+        has_worked = summarize_state(before.world) != summarize_state(session.world)
+        has_undone = start < len(self._reached)
+        has_resumed = not self._has_entered and self.has_own_work(self._initial) and self.has_own_work(session)
+        return Reset(checkpoint, follows_solution, has_worked or has_undone or has_resumed or follows_solution)
+
+    def is_own(self, session: Session) -> bool:
+        """Return whether a session is one of this cluster, and not a file that the learner has opened."""
+        return has_same_start(session.header, self._cells[self._opening].header)
+
+    def can_continue(self, index: int, session: Session) -> bool:
+        """Return whether a cell has its recorded effect on a session."""
+        return self._checkpoints.can_continue(session, *self._locate(index))
+
+    def has_only_waited(self, index: int, session: Session) -> bool:
+        """Return whether a session has exactly the recorded commands before a cell, so a reset needs no notice."""
+        return self._checkpoints.find_position(session) == self._checkpoints.count_commands(self._locate(index)[0])
+
+    def has_own_work(self, session: Session) -> bool:
+        """Return whether a reset would lose anything, including undone steps, that running the cells cannot restore."""
+        return self._checkpoints.find_position(session, with_undone=True) is None
+
+    def list_answers(self, index: int) -> list[str]:
+        """Return the correct answers to the question of a cell, on the recorded cluster."""
+        return list_correct_choices(self._parse(index), self.get_checkpoint(index), self.get_checkpoint(index + 1))
+
+    def _parse(self, index: int) -> ClusterQuestion:
+        from hasim.course.questions.quiz import parse_question  # Slow to import, and the set-up cell does not need it.
+
+        return parse_question(self._cells[index].source.strip().splitlines()[0].removeprefix("%%predict"))
+
+    def _has_recorded_answer(self, index: int, before: Session, after: Session) -> bool:
+        if self._cells[index].kind != "question":
+            return True
+        return list_correct_choices(self._parse(index), before, after) == self.list_answers(index)
+
+    def _try_keeping(self, index: int, session: Session, *, may_ask: bool) -> Keep | None:
+        kind = self._cells[index].kind
+        if self._is_accepted(index, session):
+            # The sample solution need not fit the learner's configuration, but extra failures must not get in its way.
+            expected = summarize_status(self.get_checkpoint(index).world)
+            if may_ask and kind == "step" and summarize_status(session.world) == expected:
+                return Keep(session.fork())
+            trial = self._checkpoints.try_inputs(session, *self._locate(index))
+            if trial is not None and self._has_recorded_answer(index, session, trial):
+                return Keep(session.fork(), None if may_ask and kind in CARD_KINDS else trial)
+        return Keep(session.fork()) if self.can_continue(index, session) else None
+
+    def _follow(self, index: int, session: Session, start: int) -> Keep | Credit | None:
+        """Match the learner's steps from `start` with this cell and the next ones. None of them may be left over."""
+        if index == self._stop or self._cells[index].kind not in ("shell", *CARD_KINDS):
+            return None
+        before, history, present = _rewind(session, start), session.history, summarize_state(session.world)
+        trial = self._checkpoints.try_inputs(before, *self._locate(index))
+        if trial is None or not has_same_files(before.world, trial.world):  # The status does not show an edited file.
+            return None
+        steps, target = trial.history[start:], summarize_state(trial.world)
+        if target == summarize_state(before.world):
+            return None
+        for end in range(start + 1, len(history) + 1):
+            if summarize_state(history[end - 1].world) != target:
+                continue
+            after = _rewind(session, end)
+            if self._has_recorded_answer(index, before, after) and (
+                target == present or self._follow(index + 1, session, end)
+            ):
+                return Credit(before, after, steps)
+        is_begun = self._cells[index].kind == "step" and any(summarize_state(step.world) == present for step in steps)
+        return Keep(before) if is_begun else None
+
+    # Bookkeeping
+
+    def mark_reached(self, session: Session) -> None:
+        """Note that the lesson has accounted for all steps of a session."""
+        self._reached = session.history
+
+    def _count_reached(self, session: Session) -> int:
+        pairs = zip(self._reached, session.history, strict=False)
+        return sum(1 for _ in takewhile(lambda pair: pair[0] is pair[1], pairs))
+
+    def accept(self, index: int, result: Session, session: Session) -> None:
+        """Note that `result` is a correct outcome of a cell. The note is saved in the header of `session`."""
+        self._accepted_status = summarize_status(result.world)
+        accepted, position = _read_accepted(session), str(self._count_inputs(index + 1))
+        if accepted.get(position) != (digest := hash_configuration(result.world)):
+            session.set_metadata(ACCEPTED_KEY, accepted | {position: digest})
+
+    def _is_accepted(self, index: int, session: Session) -> bool:
+        """Return whether a session has the configuration of a correct answer to the cells before `index`."""
+        return _read_accepted(session).get(str(self._locate(index)[0])) == hash_configuration(session.world)
+
+    def enter(self, index: int, session: Session, entry: Entry) -> None:
+        """Note that a cell has started as `entry` says. After a `Reset`, `session` is the restored one."""
+        self._has_entered = True
+        match entry:
+            case Credit(after=after):
+                self.mark_reached(after)
+                self.accept(index, after, session)
+            case Keep(before, trial):
+                self.mark_reached(before)
+                if trial is not None:
+                    self.accept(index, trial, session)
+            case Reset():
+                self.mark_reached(session)
+
+
+def _read_accepted(session: Session) -> dict[str, str]:
+    accepted = session.header.get(ACCEPTED_KEY)
+    return accepted if isinstance(accepted, dict) else {}
+
+
+def _rewind(session: Session, position: int) -> Session:
+    earlier = session.fork()
+    earlier.seek(position)
+    return earlier.fork()

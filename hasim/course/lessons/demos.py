@@ -1,0 +1,93 @@
+"""Convert the ``{demo}`` table of a lesson to a cluster and a lecture script, and verify it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from hasim.course.errors import ExerciseError, TableError
+from hasim.course.exercise import ExerciseSetup
+from hasim.course.goals.conditions import ConditionChecker
+from hasim.course.lessons.setup_errors import create_session, quote_input
+from hasim.course.solutions import parse_script
+from hasim.course.variants import resolve_tools
+from hasim.replay.sandbox import resolve_inputs
+from hasim.session import Session, SessionError
+
+Row = dict[str, Any]
+
+SCENE_MINUTES = 1
+QUESTION_MINUTES = 1
+"""The additional time that a class needs to vote on a hidden result."""
+
+
+def estimate_minutes(table: Mapping[str, Any]) -> int:
+    """Estimate how long it takes to present a demo.
+
+    >>> estimate_minutes({"scenes": [{"note": "A cluster."}, {"note": "What now?", "hide": True}]})
+    3
+    """
+    return sum(SCENE_MINUTES + (QUESTION_MINUTES if scene.get("hide") else 0) for scene in table["scenes"])
+
+
+def build_demo(table: Mapping[str, Any], lang: str, tools: str) -> tuple[Session, list[Row]]:
+    """Return a demo's initial cluster and its script, in which a row with a ``note`` starts a scene."""
+    table = resolve_tools(table, tools)
+    session = ExerciseSetup.from_table(table["setup"]).create_session(lang)
+    rows = [row for part in (table, *table["scenes"]) for row in _list_rows(part, session.nodes)]
+    return session, resolve_inputs(session.world, rows, tools)
+
+
+def _list_rows(scene: Mapping[str, Any], nodes: Sequence[str]) -> list[Row]:
+    rows = list(parse_script(scene.get("inputs", []), nodes))
+    if "note" in scene:
+        rows = rows or [{}]
+        rows[0] |= {key: scene[key] for key in ("note", "hide") if key in scene}
+        rows[-1] |= {"running": scene["running"]} if "running" in scene else {}
+    return rows
+
+
+def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
+    """Play a demo with each tool, and raise TableError if an input is invalid or has an unexpected result."""
+    versions = [resolve_tools(table, name) for name in tools]
+    for version in (each for index, each in enumerate(versions) if each not in versions[:index]):
+        session = create_session(ExerciseSetup.from_table(version["setup"]), ("setup",))
+        for index, scene in enumerate([version, *version["scenes"]], -1):
+            try:
+                for row in _list_rows(scene, session.nodes):
+                    _verify_row(row, session)
+                if "expect" in scene:
+                    _verify_condition(scene["expect"], session)
+            except (ExerciseError, SessionError) as error:
+                path = () if scene is version else ("scenes", index)
+                if isinstance(error, TableError):
+                    raise TableError((*path, *error.path), error.reason, error.quote) from None
+                raise TableError(path or ("inputs",), str(error)) from None
+
+
+def _verify_condition(condition: Mapping[str, Any], session: Session) -> None:
+    finding = ConditionChecker(session, "en").evaluate(condition)
+    if not finding.met:
+        raise ExerciseError(f"`expect` is not met: {finding.text}")
+
+
+def _verify_row(row: Row, session: Session) -> None:
+    if row.keys() - {"note", "hide", "running"}:
+        try:
+            _verify_input(row, session)
+        except (ExerciseError, SessionError) as error:
+            entry = {key: value for key, value in row.items() if key not in ("note", "hide", "running")}
+            raise TableError(("inputs",), str(error), quote_input(entry)) from None
+    for resource, expected in row.get("running", {}).items():
+        if (nodes := session.running().get(resource, [])) != expected:
+            raise ExerciseError(f"{resource} runs on {nodes}, not on {expected}")
+
+
+def _verify_input(row: Row, session: Session) -> None:
+    result = session.apply(row).result
+    if bool(result.exit) != row.get("fails", False):
+        output = (result.stderr or result.stdout).strip().partition("\n")[0] or "no output"
+        raise ExerciseError(f"{row.get('run')!r} exits with {result.exit} ({output}); if that is intended, set `fails`")
+    if not re.search(row.get("prints", ""), result.stdout + result.stderr):
+        raise ExerciseError(f"{row.get('run')!r} does not print {row['prints']!r}")

@@ -1,0 +1,1 @@
+"""Predictions and quiz questions, whose answers are computed by the simulator."""

@@ -1,0 +1,120 @@
+"""The states and records that a reason can use, and the tests of whether the scheduler agrees with them."""
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import schedule
+from hasim.course.questions import measurements
+from hasim.course.questions.question import NOWHERE, SEVERAL, ClusterQuestion
+from hasim.explain import live_cluster
+from hasim.explain.cause import Cause
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
+from hasim.explain.explanation import Explanation, describe_links
+from hasim.explain.resource import explain_resource
+from hasim.explain.runtime_facts import collect_runtime_facts
+from hasim.i18n import format_list, translate
+from hasim.linux.time_formats import get_timezone
+from hasim.session import Session
+
+LASTING_PROBLEMS = ("stopped", "blocked", "waiting", "stop-blocked", "unmanaged", "unpromoted")
+"""The situations that describe the present state of a resource, rather than a planned action."""
+
+
+class Explainer:
+    """A base class. Each ``_explain_<kind>`` method of a subclass yields sentences, which may be empty."""
+
+    def __init__(self, question: ClusterQuestion, answer: str, truth: str, before: Session, after: Session, lang: str):
+        self.question, self.answer, self.truth, self.lang = question, answer, truth, lang
+        self.before, self.after, self.world, self.resource = before, after, after.world, question.resource
+        self.events, self.zone = after.records()[len(before.records()) :], get_timezone(after.world.timezone)
+        self.chosen, self.actual = ([] if names == NOWHERE else names.split(",") for names in (answer, truth))
+        if answer == SEVERAL or answer.startswith("#"):
+            names = measurements.list_running_services(before) if question.kind == "restarted" else after.machines
+            self.chosen = list(names) if answer == SEVERAL or int(answer[1:]) > len(self.actual) else []
+
+    def explain(self) -> Iterator[str]:
+        """Explain the subject of the question or, if the answer is a set, the names on which it is wrong."""
+        kind = self.question.kind
+        extra = [name for name in self.chosen if name not in self.actual]
+        omitted = [name for name in self.actual if name not in self.chosen]
+        names = extra[:1] + omitted[:1] if kind in ("fenced", "restarted") else extra[:2] or omitted[:1]
+        for name in [self.question.node] if kind in ("fail_count", "score", "role", "downtime") else names:
+            yield from getattr(self, f"_explain_{kind}")(name)
+
+    def _say(self, key: str, **fields: object) -> str:
+        lists = {name: format_list(value, self.lang) for name, value in fields.items() if isinstance(value, list)}
+        return translate(f"feedback.{key}", self.lang, **{"resource": self.resource, **fields, **lists})
+
+    def _join(self, causes: Sequence[Cause]) -> str:
+        clauses = [*(cause.describe(self.lang) for cause in causes), *describe_links(causes, self.lang)[:1]]
+        return translate("why.separator", self.lang).join(clauses)
+
+    def _select(self, *kinds: type, **fields: object) -> list[Any]:
+        """List the events since the question that have one of these types and all of these field values."""
+        events = (event for event in self.events if isinstance(event, kinds))
+        return [event for event in events if all(getattr(event, name) == value for name, value in fields.items())]
+
+    def _search(self, node: str = "", past: live_cluster.PastTransition | None = None) -> BlockerSearch:
+        """Run the scheduler on the input of a past transition, or on the present CIB as `node` sees it."""
+        node = node if node in self.after.nodes and self.after.cib(node) else ""
+        if (cib := past.cib if past else self.after.cib(node or None)) is None:
+            raise LookupError("no cluster is running")
+        now = int(self.world.start + past.decided_ms / 1000 if past else self.world.now)
+        decision = schedule(cib, now, explain=True, zone=self.zone)
+        return BlockerSearch(decision) if past else BlockerSearch(decision, collect_runtime_facts(self.world, node))
+
+    def _list_members(self, node: str) -> Sequence[str]:
+        state = self.world.stacks[node].corosync if self.world.machines[node].on else None
+        return state.members if state else ()
+
+    def _has_pacemaker(self, node: str) -> bool:
+        stack = self.world.stacks[node]
+        return self.world.machines[node].on and bool(stack.cib or stack.remoted)
+
+    def _is_informed(self, search: BlockerSearch, node: str = "") -> bool:
+        """Return whether the scheduler knows of every instance that actually runs, on `node` or on any node."""
+        known = {(leaf.configured_id, host.name) for leaf in search.cluster.leaves() for host in leaf.active_on}
+        actual = {(name, host) for name, hosts in self.after.running().items() for host in hosts if node in ("", host)}
+        names = {leaf.configured_id for leaf in search.cluster.leaves() if not leaf.is_fence_device}
+        return all(name not in names for name, _ in actual - known)
+
+    def _is_current(self, cause: Cause) -> bool:
+        """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
+        hosts = cause.fields["hosts"].split() if cause.key == "unreachable" else ()
+        is_reachable = self.world.network.is_host_reachable
+        wired = [node for node in cause.nodes if hosts and self.world.machines[node].addresses]
+        return not any(all(is_reachable(node, host) for host in hosts) for node in wired)
+
+    def _diagnose(self, search: BlockerSearch, resource: str) -> Explanation:
+        now = search.cluster.now
+        return explain_resource(search.cib, now, resource, lang=self.lang, facts=search.facts, zone=self.zone)
+
+    def _find_leaf(self, search: BlockerSearch, node: str = "") -> Primitive:
+        """Return the primitive in question. For a clone, prefer the instance on `node`."""
+        leaves = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == self.resource]
+        return next((leaf for leaf in leaves if leaf.assigned and leaf.assigned.name == node), leaves[0])
+
+    def _describe_absence(self, node: str) -> str:
+        machine, stack = self.world.machines[node], self.world.stacks[node]
+        if not machine.on:
+            return self._say("powered_off" if machine.power == "off" else "booting", node=node)
+        member = self.after.cib() and self._search().cluster.node(node)
+        if stack.cib or stack.launcher or stack.remoted or (member and member.is_remote):
+            return ""
+        return self._say("pacemaker_off" if stack.corosync else "services_off", node=node)
+
+    def _describe_problem(self, search: BlockerSearch, resource: str = "") -> str:
+        """Describe a problem on which the cluster and the actual state agree, or a failure that it has not detected."""
+        state = self._diagnose(search, resource or self.resource)
+        actual = self.after.running().get(state.primitive, [])
+        if not (self._is_informed(search) and all(map(self._is_current, state.causes))):
+            return ""
+        if state.situation == "unmanaged" and not actual:
+            return self._say("unmanaged", resource=state.primitive, causes=self._join(state.causes[:1]))
+        if state.situation in LASTING_PROBLEMS:
+            return "" if state.situation == "unmanaged" and {*state.nodes} != {*actual} else state.cause
+        unnoticed = find_unnoticed_failure(self.world, search.cib, state.primitive, self.lang)
+        is_monitored = unnoticed and self._list_members(unnoticed.nodes[0])
+        return unnoticed.cause if unnoticed and is_monitored and state.situation == "running" else ""

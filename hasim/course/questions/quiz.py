@@ -1,0 +1,171 @@
+"""Multiple-choice questions that ask what the cluster will do after given inputs."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from hasim.cluster.status.records import MonitorFailureRecord
+from hasim.course.errors import TableError, describe_unknown
+from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
+from hasim.course.questions.question import KINDS, NOWHERE, ClusterQuestion, format_choice, is_correct
+from hasim.course.variants import Table, Text
+from hasim.i18n import join_sentences, translate
+from hasim.replay.sandbox import simulate
+from hasim.session import Session
+
+_DETECTION_SECONDS: Final = {"at once": 1, "next monitor": 10, "third time": float("inf")}
+"""The longest delay for each answer to a `DetectionDelayQuestion`."""
+
+
+class DetectionDelayQuestion(ClusterQuestion):
+    """A question about how soon a monitor detects a failure."""
+
+    def solve(self, session: Session, before: Session | None = None) -> str:
+        """Classify the time from `before` to the first failed monitor."""
+        since = before.time if before else 0.0
+        delays = (
+            record.time / 1000 - since for record in session.records() if isinstance(record, MonitorFailureRecord)
+        )
+        delay = next((delay for delay in delays if delay >= 0), float("inf"))
+        return next(answer for answer, seconds in _DETECTION_SECONDS.items() if delay <= seconds)
+
+
+def parse_question(text: str) -> ClusterQuestion:
+    """Parse the value of ``ask``, such as ``"fail-count httpd node1"``. Raise TableError if it is invalid."""
+    word, *values = text.split() or [""]
+    if (kind := word.replace("-", "_")) == "detection_delay":
+        return DetectionDelayQuestion(kind, *values[:1])
+    if kind not in KINDS:
+        raise TableError(("ask",), describe_unknown("question", word, (name.replace("_", "-") for name in KINDS)))
+    arguments = KINDS[kind].arguments.split()
+    if not sum("[" not in name for name in arguments) <= len(values) <= len(arguments):
+        raise TableError(("ask",), f"expected {' '.join([word, *arguments])!r}")
+    return ClusterQuestion(
+        kind, **{name.strip("[]").lower(): value for name, value in zip(arguments, values, strict=False)}
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Distractor:
+    """A known wrong answer. The gradebook reports its `name`, and the learner sees its `hint`."""
+
+    name: str
+    answer: str
+    hint: Text
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Question:
+    """An activity that asks about the cluster's state after a sequence of inputs.
+
+    The correct answer is not stored. It is computed by simulating the inputs.
+
+    Attributes
+    ----------
+    name, title, text, setup, table, seed, variant : object
+        As for `Task`.
+    inputs : tuple of dict
+        The session inputs whose effect the learner predicts.
+    question : ClusterQuestion
+        What is asked about the resulting state.
+    misconceptions : tuple
+        The wrong answers that have a hint.
+    choices : tuple of str
+        The answers offered. If it is empty, they depend on the kind of question.
+    labels : mapping
+        Labels for choices that are not names.
+
+    Examples
+    --------
+    >>> from hasim.course import get_exercise
+    >>> quiz = get_exercise("failover/one-more")
+    >>> session = quiz.setup.create_session()
+    >>> quiz.list_choices(session)
+    ('node1', 'node2', 'nowhere')
+    >>> quiz.solve()
+    'nowhere'
+    >>> quiz.evaluate(session, "node2").misconception
+    'restarted-in-place'
+    """
+
+    name: str
+    title: Text
+    text: Text
+    setup: ExerciseSetup
+    table: Table
+    seed: int
+    variant: Table
+    inputs: Inputs
+    question: ClusterQuestion
+    misconceptions: tuple[Distractor, ...]
+    choices: tuple[str, ...]
+    labels: Mapping[str, Text]
+
+    def __repr__(self) -> str:
+        return f"<Question {self.name!r}>"
+
+    def list_choices(self, session: Session) -> tuple[str, ...]:
+        """Return the answers offered for `session`, a session of this exercise."""
+        if self.choices or self.question.kind == "where":
+            return self.choices or (*session.nodes, NOWHERE)
+        if isinstance(self.question, DetectionDelayQuestion):
+            return tuple(_DETECTION_SECONDS)
+        return tuple(KINDS[self.question.kind].list_answers(self.question, session))
+
+    def format_choice(self, answer: str, lang: str) -> str:
+        """Return the label of `answer` in the language `lang`."""
+        if answer in self.labels:
+            return self.labels[answer].render(lang)
+        is_name_list = "," in answer and self.question.kind in KINDS
+        if self.choices and answer != NOWHERE and not is_name_list:
+            return answer
+        return format_choice(self.question, answer, lang)
+
+    def apply_inputs(self, before: Session) -> Session:
+        """Return a fork of `before` with the quiz's inputs applied."""
+        return simulate(before, *self.inputs, settle=False)
+
+    def solve(self) -> str:
+        """Simulate the inputs on a new session and return the correct answer."""
+        before = self.setup.create_session()
+        return self.question.solve(self.apply_inputs(before), before)
+
+    def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
+        """Evaluate an answer.
+
+        A node that lost only a scheduler tie-break is accepted, unless it is a distractor.
+
+        Parameters
+        ----------
+        session : Session
+            Ignored. The question always refers to the initial cluster.
+        answer : str, optional
+            One of `list_choices`.
+        lang : str, default "en"
+            The language of the feedback.
+
+        Returns
+        -------
+        ExerciseResult
+            Its `done` is None if `answer` is empty. The `hint` for a wrong answer says why the result differs.
+        """
+        if not answer:
+            return ExerciseResult(None)
+        before = self.setup.create_session(lang)
+        after = self.apply_inputs(before)
+        truth = self.question.solve(after, before)
+        feedback = translate("exercise.answer", lang, answer=self.format_choice(answer, lang))
+        if is_correct(answer, truth):
+            return ExerciseResult(True, ((feedback, True),))
+        known = next((each for each in self.misconceptions if each.answer == answer), None)
+        if known is None and self.question.is_tied(answer, after, before.time):
+            return ExerciseResult(True, ((translate("exercise.also_correct", lang, answer=answer, node=truth), True),))
+        from hasim.course.questions.feedback import explain_answer  # Not needed for the first cluster view.
+        from hasim.explain.summary import split_lead
+
+        is_choice = answer in self.list_choices(before)
+        reason = explain_answer(self.question, answer, before, after, lang) if is_choice else ""
+        hint = join_sentences([split_lead(reason, lang)[0], known.hint.render(lang) if known else ""], lang)
+        return ExerciseResult(False, ((feedback, False),), known.name if known else "", hint)

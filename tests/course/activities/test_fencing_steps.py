@@ -1,0 +1,56 @@
+"""Tests that the steps of the fencing lesson reject plausible mistakes."""
+
+from functools import cache
+
+import pytest
+
+from hasim import Session
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.registry import load_step
+
+DEVICE = (
+    "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc {} op monitor interval=60s"
+)
+DELAY = 'crm resource param switch set pcmk_delay_base "{}"'
+MISTAKES = {
+    "wrong password": ("device", DEVICE.format('password=secret pcmk_host_map="node1:1;node2:2"'), "password"),
+    "swapped outlets": ("device", DEVICE.format('password=apc pcmk_host_map="node1:2;node2:1"'), "pcmk_host_map"),
+    "missing node": ("device", DEVICE.format('password=apc pcmk_host_map="node1:1"'), "pcmk_host_map"),
+    "delay for the other node": ("delay", DELAY.format("node1:0s;node2:15s"), "Delay only"),
+    "same delay for both nodes": ("delay", DELAY.format("15s"), "Delay only"),
+}
+"""The cell, the command, and a part of the expected hint."""
+
+
+@cache
+def replay_until(cell_id: str) -> Session:
+    """Return the cluster just before the commands of a cell."""
+    cells = parse_cells(get_builtin_path("08-fencing", "crm").read_text(encoding="utf-8"))
+    session = Session.from_header(cells[0].header)
+    for cell in cells:
+        for data in cell.inputs:
+            if cell.id == cell_id and "run" in data:
+                return session
+            session.apply(data)
+    raise KeyError(cell_id)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("cell", "command", "hint"), MISTAKES.values(), ids=list(MISTAKES))
+def test_mistake_is_rejected_with_a_hint(cell: str, command: str, hint: str) -> None:
+    session = replay_until(cell).fork()
+    since = len(session.history)
+    assert session.run("node1", command).exit == 0
+    session.settle()
+    result = load_step(f"fencing/{cell}").evaluate_since(session, since)
+    assert not result.done
+    assert hint in result.hint
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+def test_unquoted_host_map_is_explained() -> None:
+    session = replay_until("device").fork()
+    session.run("node1", DEVICE.format("password=apc pcmk_host_map=node1:1;node2:2"))
+    assert "quotes around the host map" in load_step("fencing/device").evaluate(session).hint
