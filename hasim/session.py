@@ -1456,9 +1456,9 @@ class Session(Replay):
         ('node1',)
         """
         from hasim.explain import ScoreBreakdown, break_down_score
-        from hasim.explain.live_cluster import explain_stopped_cluster, explain_subject
-        from hasim.explain.scores import describe_unscored_causes
-        from hasim.explain.verification import Verifier
+        from hasim.explain.causes.scores import describe_unscored_causes
+        from hasim.explain.live.remedy_trials import Verifier
+        from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 
         lang = self._choose_language(lang)
         if moment is not None and abs(moment) > len(self._steps):
@@ -1508,8 +1508,8 @@ class Session(Replay):
         >>> Session("tutorial").diagnose()
         []
         """
-        from hasim.explain.refusals import PastCommand
-        from hasim.explain.triage import diagnose_cluster
+        from hasim.explain.live.diagnose import diagnose_cluster
+        from hasim.explain.live.refusals import PastCommand
 
         lang = self._choose_language(lang)
         worlds = (self._initial_world, *(step.world for step in self._steps))
@@ -1558,9 +1558,9 @@ class Session(Replay):
         >>> session.remedies("httpd")[0].commands
         ('crm resource meta web set target-role Started',)
         """
-        from hasim.explain.live_cluster import needs_setup
-        from hasim.explain.resource import suggest_remedies
-        from hasim.explain.verification import Verifier
+        from hasim.explain.causes.resource import suggest_remedies
+        from hasim.explain.live.remedy_trials import Verifier
+        from hasim.explain.live.subject import needs_setup
 
         lang, now, zone = self._choose_language(lang), int(self.timestamp()), get_timezone(self.world.timezone)
         viewpoint = _require_subject(self.world, resource, node, seen_from, lang)

@@ -1,4 +1,4 @@
-"""Configuration errors that only a running cluster reveals. `hasim.explain.checks` finds the others."""
+"""Configuration errors that only a running cluster reveals. `hasim.explain.mistakes.checks` finds the others."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from hasim.cluster.sbd.state import read_sysconfig
 from hasim.cluster.sbd.watchdog_checks import read_configured_timeout
 from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
-from hasim.explain.checks import ConfigError
+from hasim.explain.mistakes.checks import Mistake
 from hasim.i18n import translate
 from hasim.i18n.display import format_seconds
 
@@ -24,7 +24,7 @@ UNFENCED_MESSAGE: Final = "check.error.unfenced"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class SlowRecoveryError(ConfigError):
+class SlowRecoveryError(Mistake):
     """A service that recovers from the fault `event`, but not in time."""
 
     event: Disturbance
@@ -34,12 +34,12 @@ class SlowRecoveryError(ConfigError):
         return translate(self.message, lang, id=self.subject, fault=self.event.describe(lang), **self.fields)
 
 
-def build_unfenced_error(node: str) -> ConfigError:
+def build_unfenced_error(node: str) -> Mistake:
     """Return the error for a node that the cluster does not fence after it loses power."""
-    return ConfigError(f"node:{node} unfenced", node, frozenset(), UNFENCED_MESSAGE)
+    return Mistake(f"node:{node} unfenced", node, frozenset(), UNFENCED_MESSAGE)
 
 
-def find_slow_recoveries(world: World, rows: Iterable[FailoverRow], limit_seconds: float) -> list[ConfigError]:
+def find_slow_recoveries(world: World, rows: Iterable[FailoverRow], limit_seconds: float) -> list[Mistake]:
     """Return an error for each service and kind of fault whose recovery can take longer than a limit."""
     slowest: dict[tuple[str, str], tuple[float, Disturbance]] = {}
     for row in rows:
@@ -64,16 +64,16 @@ def find_slow_recoveries(world: World, rows: Iterable[FailoverRow], limit_second
     ]
 
 
-def find_watchdog_errors(world: World, cib: Cib) -> tuple[ConfigError, ...]:
+def find_watchdog_errors(world: World, cib: Cib) -> tuple[Mistake, ...]:
     """Return an error if ``stonith-watchdog-timeout`` is below the SBD timeout, or unset when only SBD can fence."""
     name, value = "stonith-watchdog-timeout", read_configured_timeout(cib).strip()
     if value in ("", "0", "0s") and len(world.nodes) > 1 and all(world.stacks[node].sbd for node in world.nodes):
         has_device = any(primitive.get("class") == "stonith" for primitive in list_primitives(cib))
         if not has_device and unpack_cluster(cib, int(world.now)).options.fencing_enabled:
-            return (ConfigError(f"property:{name} unset", name, frozenset(), "check.error.watchdog.unset"),)
+            return (Mistake(f"property:{name} unset", name, frozenset(), "check.error.watchdog.unset"),)
     settings = (read_sysconfig(world.machines[node].files) for node in world.nodes)
     longest = max((parse_duration(item.get("SBD_WATCHDOG_TIMEOUT")) for item in settings), default=0)
     if value.startswith("-") or not 0 < parse_duration(value) < longest:
         return ()
     fields = {"value": value, "seconds": str(longest // 1000)}
-    return (ConfigError(f"property:{name} short", name, frozenset(), "check.error.watchdog", fields),)
+    return (Mistake(f"property:{name} short", name, frozenset(), "check.error.watchdog", fields),)

@@ -25,9 +25,9 @@ from hasim.cluster.status.service_availability import Service, ServiceMonitor, f
 from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.causes.unnoticed_failure import describe_enabled_unit
-from hasim.explain.checks.dependencies import check_storage
 from hasim.explain.explanation import Explanation
-from hasim.explain.live_cluster import explain_subject
+from hasim.explain.live.subject import explain_subject
+from hasim.explain.mistakes.dependencies import check_storage
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.shell.quoting import quote_command
 from hasim.replay.sandbox import Sandbox

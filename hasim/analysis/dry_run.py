@@ -11,7 +11,7 @@ from hasim.cluster import World
 from hasim.cluster.status.cluster_status import read_status
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
-from hasim.explain.reason_text import describe_reason
+from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.replay import Replay
 from hasim.replay.sandbox import Sandbox

@@ -22,7 +22,7 @@ from hasim.cluster.status.service_availability import (
     read_activity,
 )
 from hasim.cluster.world import Simulation, World
-from hasim.explain.hazards.configuration import find_long_fence_delay
+from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import join_sentences, translate
 from hasim.replay.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox

@@ -30,7 +30,7 @@ from hasim.cluster.status.service_availability import (
 )
 from hasim.cluster.world import Simulation, World
 from hasim.core.scheduler import schedule
-from hasim.explain.checks.dependencies import find_stranded_addresses
+from hasim.explain.mistakes.dependencies import find_stranded_addresses
 from hasim.replay.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
 from hasim.util.fast_replace import replace

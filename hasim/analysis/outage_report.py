@@ -21,7 +21,7 @@ from hasim.analysis.verdict import CheckResult, Verdict, apply_baseline
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.status.service_availability import ServiceMonitor, find_stopped_ids
 from hasim.core.scheduler import schedule
-from hasim.explain.checks import ConfigError, find_config_errors
+from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
 
@@ -65,7 +65,7 @@ class OutageReport:
     max_depth: int = 1
     warnings: tuple[str, ...] = ()
     """Warnings from importing the configuration."""
-    config_errors: tuple[ConfigError, ...] = ()
+    config_errors: tuple[Mistake, ...] = ()
     assumptions: tuple[str, ...] = ()
     advisories: tuple[AvoidableInterruption, ...] = ()
     inactive_diagnosis: Diagnosis = field(default_factory=Diagnosis)

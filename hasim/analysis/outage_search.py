@@ -26,7 +26,7 @@ from hasim.cluster.status.service_availability import Service, ServicePartKind, 
 from hasim.cluster.support.settings import SettingSupport
 from hasim.cluster.world import Simulation, World
 from hasim.core.scheduler import schedule
-from hasim.explain.checks import ConfigError, find_config_errors
+from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
 from hasim.replay.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
@@ -123,7 +123,7 @@ class OutageSearch:
         self.max_depth = 1
         self.inactive_members = find_missing_members(session.world, self.services)
         cib = get_current_cib(session.world)
-        self._static_errors: tuple[ConfigError, ...] = ()
+        self._static_errors: tuple[Mistake, ...] = ()
         self._watchdog_errors = find_watchdog_errors(session.world, cib) if cib is not None else ()
         if cib is not None:
             errors = find_config_errors(schedule(cib, int(session.world.now)))
@@ -140,7 +140,7 @@ class OutageSearch:
         return self.session.world
 
     @property
-    def config_errors(self) -> tuple[ConfigError, ...]:
+    def config_errors(self) -> tuple[Mistake, ...]:
         """The errors found so far, such as invalid parameters and slow recoveries. Each has ``describe(lang)``."""
         if self._watchdog_errors:  # The watchdog errors already explain why no node is fenced.
             return self._static_errors

@@ -7,6 +7,6 @@ its import cheap.
 """
 
 from hasim.core.breakdown import ScoreBreakdown, describe_fact, describe_score_cause
-from hasim.explain.scores import break_down_score, list_scores
+from hasim.explain.causes.scores import break_down_score, list_scores
 
 __all__ = ["ScoreBreakdown", "break_down_score", "describe_fact", "describe_score_cause", "list_scores"]

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
 from hasim.explain.remedies.changes import RemedyChange
-from hasim.explain.what_if import CibEdit, compose_edits
+from hasim.explain.scheduling.what_if import CibEdit, compose_edits
 from hasim.i18n import format_list, translate
 
 

@@ -12,8 +12,8 @@ from hasim.cib import Cib, Element
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause
-from hasim.explain.reason_text import describe_result
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.scheduling.reason_text import describe_result
 from hasim.i18n import translate
 from hasim.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.tools.crm.language.object_index import CibObject

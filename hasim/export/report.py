@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 from hasim._version import __version__
 from hasim.cluster import World
 from hasim.cluster.status.event_text import describe_record
-from hasim.explain.live_cluster import explain_problems
+from hasim.explain.live.subject import explain_problems
 from hasim.export.templating import render_table, render_template
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration

@@ -9,14 +9,14 @@ from datetime import UTC, tzinfo
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.agents.node_attributes import find_external_attributes
-from hasim.explain.activity import describe_fencing, describe_operations, describe_other_actions
-from hasim.explain.checks import find_config_errors
+from hasim.explain.causes.activity import describe_fencing, describe_operations, describe_other_actions
+from hasim.explain.causes.node import explain_scheduled_node
+from hasim.explain.causes.resource import ResourceExplainer, find_unsettled_resources
 from hasim.explain.explanation import Explanation
-from hasim.explain.node import explain_scheduled_node
-from hasim.explain.resource import ResourceExplainer, find_unsettled_resources
+from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.runtime_facts import infer_runtime_facts
-from hasim.explain.transition_prediction import resolve_primitives
-from hasim.explain.what_if import WhatIfScheduler, count_affordable_runs
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.what_if import WhatIfScheduler, count_affordable_runs
 from hasim.i18n import translate
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
 

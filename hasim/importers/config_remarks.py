@@ -15,8 +15,8 @@ from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import split_toml
-from hasim.explain.checks import find_config_errors
-from hasim.explain.hazards import find_hazards, merge_hazards
+from hasim.explain.mistakes.checks import find_config_errors
+from hasim.explain.mistakes.hazards import find_hazards, merge_hazards
 from hasim.i18n import translate
 from hasim.replay.scenarios.host_requirements import get_agent_name
 

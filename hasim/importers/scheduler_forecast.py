@@ -17,7 +17,7 @@ from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.simulate.injection import Injections, inject
 from hasim.core.simulate.transition import simulate_transition
-from hasim.explain.what_if import CibEdit, WhatIfScheduler
+from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.replay.scenarios.sbd import infer_sbd_setup
 
 MAX_TRANSITIONS = 8

@@ -9,7 +9,7 @@ from hasim.analysis import Disturbance, OutageSearch
 from hasim.analysis.check_command import CheckOptions, run_check
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.core.scheduler import schedule
-from hasim.explain.checks import find_config_errors
+from hasim.explain.mistakes.checks import find_config_errors
 from hasim.importers import parse_config
 
 pytestmark = pytest.mark.slow

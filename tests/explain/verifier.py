@@ -10,9 +10,9 @@ from hasim.cib import Cib
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation
-from hasim.explain.resource import explain_resource
-from hasim.explain.transition_prediction import PredictedResourceRoles, TransitionPrediction
+from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles, TransitionPrediction
 from hasim.i18n import LANGUAGES
 from tests.explain.remedies.oracle import simulate_placement
 

@@ -13,7 +13,7 @@ from hasim.analysis.formatters.terminal import format_item, format_table, wrap_t
 from hasim.analysis.outage_report import ExplainedFinding, OutageReport
 from hasim.analysis.outage_search import OutageFinding
 from hasim.analysis.verdict import CheckResult
-from hasim.explain.checks import ConfigError
+from hasim.explain.mistakes.checks import Mistake
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 
@@ -86,7 +86,7 @@ def _iter_findings(report: OutageReport, lang: str, verbose: bool) -> Iterator[t
     yield from (_format_finding(entry, report, lang, verbose) for entry in leaders if not entry.finding.is_single_fault)
 
 
-def _merge_errors(errors: Sequence[ConfigError], lang: str) -> Iterator[tuple[list[str], list[str]]]:
+def _merge_errors(errors: Sequence[Mistake], lang: str) -> Iterator[tuple[list[str], list[str]]]:
     """Yield one finding for errors that differ only in their subject."""
     for first in errors[:1]:
         yield [replace(first, subject=format_names([error.subject for error in errors], lang)).describe(lang)], []

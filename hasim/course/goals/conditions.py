@@ -39,7 +39,7 @@ from hasim.course.goals.named_conditions import CHECKS
 from hasim.course.solutions import parse_solution
 from hasim.course.variants import Table
 from hasim.data import load_toml
-from hasim.explain.hazards.configuration import find_long_fence_delay
+from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.linux.time_formats import get_timezone

@@ -26,7 +26,7 @@ from hasim.cluster.status.records import (
     OperationStartRecord,
 )
 from hasim.course.goals.queries import find_element, get_cib, get_serving_node, get_site_node, has_event
-from hasim.explain.hazards.configuration import find_long_fence_delay
+from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session

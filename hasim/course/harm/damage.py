@@ -11,7 +11,7 @@ from typing import Final
 from hasim.cluster.status import http_client
 from hasim.cluster.world import World
 from hasim.course.harm.survey import Aspect
-from hasim.explain.hazards.machines import OUTSIDE_ADDRESS, VOLATILE_FOLDERS, list_settings
+from hasim.explain.mistakes.machine_hazards import OUTSIDE_ADDRESS, VOLATILE_FOLDERS, list_settings
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine
 

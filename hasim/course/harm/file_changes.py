@@ -16,7 +16,7 @@ from hasim.course.exercise import Inputs
 from hasim.course.harm.graded import SideEffect
 from hasim.course.harm.survey import Aspect
 from hasim.data import load_toml
-from hasim.explain.hazards.machines import AGENT_UNITS, VOLATILE_FOLDERS, list_settings
+from hasim.explain.mistakes.machine_hazards import AGENT_UNITS, VOLATILE_FOLDERS, list_settings
 from hasim.linux.filesystem import FileEntry, FileType
 from hasim.linux.machine import Machine
 from hasim.linux.packages.catalog import get_catalog

@@ -19,12 +19,12 @@ from hasim.course.exercise import Inputs
 from hasim.course.goals.conditions import Finding
 from hasim.course.harm.damage import compare_files, compare_firewalls
 from hasim.course.harm.survey import EITHER_NODE, Aspect, Survey
-from hasim.explain.checks import ConfigError
+from hasim.explain.mistakes.checks import Mistake
 from hasim.i18n import join_sentences, translate
 from hasim.linux.services.unitfile import list_boot_units, normalize_unit_name
 from hasim.replay.sandbox import Sandbox
 
-Harm = Aspect | ConfigError
+Harm = Aspect | Mistake
 _IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
     **dict.fromkeys(("votes", "links", "running", "connectivity"), operator.ge),
     "monitor": lambda actual, expected: actual >= expected / 2,
@@ -134,7 +134,7 @@ class Baseline:
 
 def describe_harm(aspect: Harm, lang: str) -> str:
     """Describe a lost quality, a leftover, or a hazard."""
-    if isinstance(aspect, ConfigError):
+    if isinstance(aspect, Mistake):
         return aspect.describe_briefly(lang)
     return translate(f"harm.{aspect.kind}", lang, name=aspect.name, node=aspect.node, other=aspect.other)
 

@@ -25,7 +25,7 @@ from hasim.course.harm.graded import Baseline, Harm, apply_inputs, describe_harm
 from hasim.course.harm.regressions import Trials
 from hasim.course.harm.survey import Aspect, Survey, read_corosync
 from hasim.course.solutions import is_wait
-from hasim.explain.hazards.machines import find_corosync_hazards
+from hasim.explain.mistakes.machine_hazards import find_corosync_hazards
 from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError, Step

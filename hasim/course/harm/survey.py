@@ -27,10 +27,10 @@ from hasim.core.scheduler.ordering.configured import read_order_kind
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.course.goals.conditions import iter_ordered_pairs, matches_value, unpack_with_constraints
-from hasim.explain.checks import ConfigError
-from hasim.explain.hazards import find_hazards
-from hasim.explain.hazards.configuration import list_monitors, read_fence_delays
-from hasim.explain.hazards.machines import KEY_FILES, read_apache
+from hasim.explain.mistakes.checks import Mistake
+from hasim.explain.mistakes.cib_hazards import list_monitors, read_fence_delays
+from hasim.explain.mistakes.hazards import find_hazards
+from hasim.explain.mistakes.machine_hazards import KEY_FILES, read_apache
 from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine, SELinuxMode
 from hasim.linux.services import postgres
@@ -104,7 +104,7 @@ class Survey:
         return dict([*found, *self._read_activity(), *self._read_replication()])
 
     @cached_property
-    def hazards(self) -> list[ConfigError]:
+    def hazards(self) -> list[Mistake]:
         """The unsafe settings."""
         now, zone = int(self.world.now), get_timezone(self.world.timezone)
         return find_hazards(schedule(self._cib, now, zone=zone).cluster if self._cib else None, self.world)

@@ -1,1 +1,1 @@
-"""Candidate causes of a resource's state, one module per kind. `hasim.explain.counterfactual` verifies them."""
+"""Candidate causes of a resource's state, one module per kind. `hasim.explain.causes.counterfactual` verifies them."""

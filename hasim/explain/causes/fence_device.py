@@ -13,7 +13,7 @@ from hasim.cluster.support.agent_notices import find_missing_hardware
 from hasim.cluster.world import Simulation, World
 from hasim.engine import EventRecord
 from hasim.explain.explanation import Explanation
-from hasim.explain.hazards.configuration import find_long_fence_delay
+from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.linux.network.reachability import resolve
 

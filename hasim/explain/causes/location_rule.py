@@ -23,7 +23,7 @@ from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.runtime_facts import RuntimeFacts
-from hasim.explain.what_if import CibEdit
+from hasim.explain.scheduling.what_if import CibEdit
 
 
 def blame_attribute(

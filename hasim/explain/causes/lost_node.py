@@ -14,7 +14,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.explain.runtime_facts import FencingProblem, RuntimeFacts
-from hasim.explain.what_if import compose_edits
+from hasim.explain.scheduling.what_if import compose_edits
 
 
 @dataclass(frozen=True, slots=True)

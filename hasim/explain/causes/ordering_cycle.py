@@ -16,7 +16,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause, CauseDepth
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import iter_lineage, list_referenced_ids
-from hasim.explain.what_if import CibEdit
+from hasim.explain.scheduling.what_if import CibEdit
 
 TASKS: Final = {
     "start": "start",

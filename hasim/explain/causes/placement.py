@@ -15,9 +15,9 @@ from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_cau
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.preference import explain_absence
 from hasim.explain.explanation import describe_links
-from hasim.explain.reason_text import describe_reason
 from hasim.explain.runtime_facts import RuntimeFacts
-from hasim.explain.transition_prediction import PredictedResourceRoles
+from hasim.explain.scheduling.reason_text import describe_reason
+from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles
 from hasim.i18n import format_list, translate
 
 RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")

@@ -11,7 +11,7 @@ from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.explain.cause import merge_causes
 from hasim.explain.causes.membership import diagnose_quorum_device
-from hasim.explain.checks.resources import check_fence_targets
+from hasim.explain.mistakes.resources import check_fence_targets
 from hasim.explain.runtime_facts import FencingProblem, find_fencing_obstacle
 from hasim.i18n import format_list, translate
 

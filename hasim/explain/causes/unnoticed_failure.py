@@ -12,10 +12,10 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.cause import Cause
-from hasim.explain.checks.resources import list_recurring_monitors
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
-from hasim.explain.transition_prediction import resolve_primitives
+from hasim.explain.mistakes.resources import list_recurring_monitors
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.i18n import format_list, translate
 from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.linux.time_formats import get_timezone

@@ -15,7 +15,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
-from hasim.explain.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
 
 _EXPRESSIONS = {"ne": "value", "not_defined": "any"}
 """The rule expression operations that become false when the attribute is set to the expression's value."""

@@ -12,7 +12,7 @@ from hasim.cib.dialect import infer_dialect
 from hasim.cib.score import INFINITY, parse_score
 from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.explain.remedies import cib_edits
-from hasim.explain.what_if import CibEdit, compose_edits
+from hasim.explain.scheduling.what_if import CibEdit, compose_edits
 from hasim.i18n import has_message, translate
 from hasim.tools.equivalents.diff import is_cli_constraint
 from hasim.tools.equivalents.pcs_releases import adapt_pcs_command

@@ -23,8 +23,8 @@ from hasim.explain.remedies import cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, list_candidates, list_instances
 from hasim.explain.remedies.changes import PREFERENCES, RemedyChange, adapt_changes, assess_risk, combine_edits
 from hasim.explain.remedies.remedy import Remedy, SideEffect
-from hasim.explain.transition_prediction import resolve_primitives
-from hasim.explain.what_if import EDIT_ERRORS, WhatIfScheduler, count_affordable_runs, measure_size
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.what_if import EDIT_ERRORS, WhatIfScheduler, count_affordable_runs, measure_size
 from hasim.i18n import translate
 
 MAX_CHANGES = 3

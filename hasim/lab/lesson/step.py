@@ -16,7 +16,7 @@ from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep
 from hasim.course.lessons.notebooks import language
 from hasim.course.lessons.registry import list_ids, load_step
-from hasim.explain.refusals import is_changing_command
+from hasim.explain.live.refusals import is_changing_command
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView

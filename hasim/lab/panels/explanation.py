@@ -9,9 +9,9 @@ from hasim.cib.score import INFINITY, format_score
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.scores import ScoreCause
 from hasim.explain import ScoreBreakdown, describe_score_cause
+from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.remedies import Remedy
-from hasim.explain.scores import ResourceScores, compare_scores, list_primitives
 from hasim.explain.summary import summarize_explanation
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController

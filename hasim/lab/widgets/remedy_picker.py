@@ -7,9 +7,9 @@ from itertools import chain, count
 
 import ipywidgets as widgets
 
+from hasim.explain.causes.resource import suggest_corrections
+from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
-from hasim.explain.resource import suggest_corrections
-from hasim.explain.verification import Verifier
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action

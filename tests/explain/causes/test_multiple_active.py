@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.explain.resource import explain_resource
+from hasim.explain.causes.resource import explain_resource
 from hasim.i18n import LANGUAGES
 from tests.explain.cib_builders import NOW, build_cluster, build_history, build_primitive
 

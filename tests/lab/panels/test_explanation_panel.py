@@ -8,10 +8,10 @@ import pytest
 from hasim.core.scheduler import schedule
 from hasim.core.scores import CauseDetail
 from hasim.explain import describe_fact
+from hasim.explain.causes.resource import explain_resource
+from hasim.explain.causes.scores import compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
-from hasim.explain.reason_text import get_reason_key
-from hasim.explain.resource import explain_resource
-from hasim.explain.scores import compare_scores, list_primitives
+from hasim.explain.scheduling.reason_text import get_reason_key
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.panels.explanation import render_answer

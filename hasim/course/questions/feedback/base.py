@@ -7,12 +7,12 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.course.questions import measurements
 from hasim.course.questions.question import NOWHERE, SEVERAL, ClusterQuestion
-from hasim.explain import live_cluster
 from hasim.explain.cause import Cause
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation, describe_links
-from hasim.explain.resource import explain_resource
+from hasim.explain.live import subject as live_cluster
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.linux.time_formats import get_timezone

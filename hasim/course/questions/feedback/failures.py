@@ -9,9 +9,9 @@ from hasim.cluster.status.viewpoint import is_outside_partition
 from hasim.course.questions import measurements
 from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import MANUAL
-from hasim.explain import live_cluster
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
-from hasim.explain.reason_text import TIMED_OUT
+from hasim.explain.live import subject as live_cluster
+from hasim.explain.scheduling.reason_text import TIMED_OUT
 from hasim.i18n.display import format_seconds
 
 

@@ -7,7 +7,7 @@ from hasim.cluster.status import records
 from hasim.cluster.status.event_text import translate_record
 from hasim.course.questions.feedback.base import Explainer
 from hasim.explain.causes.membership import diagnose_link
-from hasim.explain.node import explain_fencing
+from hasim.explain.causes.node import explain_fencing
 from hasim.i18n import translate
 
 

@@ -12,8 +12,9 @@ from hasim.core.scheduler.unpack.colocation import GROUP_COLOCATION_ID
 from hasim.course.questions import measurements
 from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import ClusterQuestion
-from hasim.explain import describe_score_cause, live_cluster
+from hasim.explain import describe_score_cause
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.live import subject as live_cluster
 
 POLICY_CAUSES = ("no-quorum", "maintenance", "unmanaged")
 """The prefixes of the keys of the causes that keep a resource from starting without lowering any score."""

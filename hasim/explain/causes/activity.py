@@ -1,0 +1,91 @@
+"""Report failures, pending operations and planned actions, which matter even if every resource ends up running."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from enum import IntEnum
+
+from hasim.cib.score import format_score
+from hasim.core.failcount import get_fail_count, get_failure_name, is_fail_count
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
+from hasim.core.scheduler.summary import FencingRow
+from hasim.explain.cause import Cause, format_names
+from hasim.explain.scheduling.reason_text import describe_reason, describe_result
+from hasim.i18n import translate
+
+
+class Activity(IntEnum):
+    """The kinds of past or planned activity of a primitive, most serious first."""
+
+    FAILED = 0
+    CHANGING = 1
+    FAILED_EARLIER = 2
+    NONE = 3
+
+
+def rank_activity(decision: Decision) -> dict[Primitive, Activity]:
+    """Map each primitive that has a failure or a planned action to its kind of activity."""
+    cluster = decision.cluster
+    changing = {row.resource for row in decision.summary.resources}
+    ranks = dict.fromkeys((failure.resource for failure in cluster.failures), Activity.FAILED_EARLIER)
+    for leaf in cluster.leaves():
+        if leaf.failed or leaf.id in changing:
+            ranks[leaf] = Activity.FAILED if leaf.failed else Activity.CHANGING
+    return ranks
+
+
+def describe_operations(
+    decision: Decision, leaves: Collection[Primitive], lang: str, causes: Iterable[Cause]
+) -> list[str]:
+    """Describe the failed and unfinished operations of primitives, omitting any already named in `causes`."""
+    mentioned = {(id_, node) for cause in causes for id_ in cause.elements for node in cause.nodes}
+    cluster = decision.cluster
+    failures = [failure for failure in cluster.failures if failure.resource in leaves]
+    lines = [
+        translate(
+            "explanation.failed",
+            lang,
+            operation=failure.operation.operation,
+            resource=failure.resource.name,
+            node=failure.node.name,
+            result=describe_result(failure.operation.rc, failure.operation.status, failure.operation.exit_reason),
+        )
+        for failure in failures
+        if (failure.operation.id, failure.node.name) not in mentioned
+    ]
+    explained = {(get_failure_name(failure.resource), failure.node) for failure in failures}
+    for node in cluster.nodes:
+        for leaf in leaves if any(is_fail_count(name) for name in node.attributes) else ():
+            if (get_failure_name(leaf), node) not in explained and (count := get_fail_count(leaf, node).count):
+                value = format_score(count)
+                lines.append(translate("explanation.fail-count", lang, resource=leaf.name, node=node.name, value=value))
+    for history in cluster.histories:
+        if history.resource is not None and history.resource in leaves:
+            fields = {"resource": history.resource.name, "node": history.node.name}
+            lines += [
+                translate("explanation.pending", lang, operation=operation.operation, **fields)
+                for operation in history.operations
+                if operation.status == ExecutionStatus.PENDING
+                # A recurring operation whose first run failed keeps its pending entry.
+                and not (operation.interval_ms and (get_failure_name(history.resource), history.node) in explained)
+            ]
+    return list(dict.fromkeys(lines))
+
+
+def describe_fencing(row: FencingRow, lang: str) -> str:
+    """Describe a planned fencing or unfencing."""
+    key = "node.to_unfence" if row.operation == "on" else "node.to_fence"
+    return translate(key, lang, node=row.node, reason=describe_reason(row.reason, lang))
+
+
+def describe_other_actions(decision: Decision, lang: str) -> Iterator[str]:
+    """Yield a sentence if the transition has actions that change no role, such as probes and cancellations."""
+    actions = [
+        f"{action.operation_key} ({action.node})"
+        for action in decision.graph.actions.values()
+        if action.kind != "pseudo_event"
+    ]
+    if actions:
+        yield translate("explanation.actions", lang, actions=format_names(actions, lang))

@@ -1,0 +1,100 @@
+"""Verification of causes by removing them from a copy of the CIB and running the scheduler again."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles, TransitionPrediction
+from hasim.explain.scheduling.what_if import WhatIfScheduler, count_affordable_runs
+
+StatePredicate = Callable[[PredictedResourceRoles], bool]
+"""A predicate that tests whether the problem is solved in a state."""
+
+SufficiencyTest = Callable[[Sequence[Cause]], bool]
+"""A predicate that tests whether removing the given causes solves the problem."""
+
+_WORK_LIMIT = 30_000
+_MIN_RUNS, _MAX_RUNS = 2, 24
+
+
+class CounterfactualRunner:
+    """A runner that predicts a resource's state with given causes removed.
+
+    The number of runs is limited by the cluster size rather than by time, which keeps the results deterministic.
+    """
+
+    def __init__(self, scheduler: WhatIfScheduler, baseline: TransitionPrediction, resource: str) -> None:
+        self._scheduler, self._resource = scheduler, resource
+        self._cache: dict[frozenset[object], PredictedResourceRoles | None] = {
+            frozenset(): baseline.get_state(resource)
+        }
+        self.runs_left = count_affordable_runs(baseline.cluster, _WORK_LIMIT, _MIN_RUNS, _MAX_RUNS)
+
+    def predict_without(self, causes: Sequence[Cause]) -> PredictedResourceRoles | None:
+        """Return the state without these causes, or None if the CIB is invalid or no runs are left."""
+        key = frozenset((*cause.identity, cause.nodes) for cause in causes)
+        if key not in self._cache and self.runs_left > 0:
+            self.runs_left -= 1
+            decision = self._scheduler.try_schedule(*(cause.edit for cause in causes))
+            self._cache[key] = None if decision is None else TransitionPrediction(decision).get_state(self._resource)
+        return self._cache.get(key)
+
+
+def prove_causes(suspects: Sequence[Cause], runner: CounterfactualRunner, is_resolved: StatePredicate) -> list[Cause]:
+    """Return the causes whose removal solves the problem, most direct first, or [] if there are none.
+
+    Cluster-wide causes are tried first. If they do not suffice, they are tried together with each node's local
+    causes.
+    """
+    ranked = sorted(merge_causes(suspects), key=lambda cause: cause.depth)
+
+    def suffices(causes: Sequence[Cause]) -> bool:
+        state = runner.predict_without(causes)
+        return state is not None and is_resolved(state)
+
+    for max_depth in (CauseDepth.RULE, CauseDepth.RELATION):
+        usable = [cause for cause in ranked if cause.depth <= max_depth]
+        cluster_wide = [cause for cause in usable if not cause.nodes]
+        if cluster_wide and suffices(cluster_wide):
+            return _minimize(cluster_wide, suffices)
+        groups = _group_by_nodes(usable)
+        sufficient = [local for local in groups if suffices([*cluster_wide, *local])]
+        if sufficient:
+            return _select_necessary(cluster_wide, sufficient, suffices)
+        if usable and suffices(usable):
+            return _minimize(usable, suffices)
+    return []
+
+
+def _select_necessary(
+    cluster_wide: Sequence[Cause], groups: Sequence[Sequence[Cause]], suffices: SufficiencyTest
+) -> list[Cause]:
+    """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes."""
+    needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
+    local = [_minimize(group, lambda kept: suffices([*needed, *kept])) for group in groups]
+    return list({cause.identity: cause for group in (needed, *local) for cause in group}.values())
+
+
+def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
+    """Group the node-specific causes by node, and return the distinct groups."""
+    local = [cause for cause in causes if cause.nodes]
+    nodes = dict.fromkeys(node for cause in local for node in cause.nodes)
+    groups = {tuple(index for index, cause in enumerate(local) if node in cause.nodes): None for node in nodes}
+    return [[local[index] for index in group] for group in groups]
+
+
+def _minimize(causes: Sequence[Cause], suffices: SufficiencyTest) -> list[Cause]:
+    """Return a minimal sufficient subset, preferring earlier causes. This is QuickXplain (Junker, 2004)."""
+
+    def needed(background: list[Cause], candidates: list[Cause], *, grown: bool) -> list[Cause]:
+        if grown and suffices(background):
+            return []
+        if len(candidates) == 1:
+            return candidates
+        half = (len(candidates) + 1) // 2
+        first, second = candidates[:half], candidates[half:]
+        later = needed([*background, *first], second, grown=True)
+        return [*needed([*background, *later], first, grown=bool(later)), *later]
+
+    return [] if not causes or suffices([]) else needed([], list(causes), grown=False)

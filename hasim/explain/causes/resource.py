@@ -1,0 +1,579 @@
+"""Explanations and remedies for resources."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import UTC, tzinfo
+
+from hasim.cib import Cib
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision
+from hasim.core.scheduler.unclean_nodes import can_fence
+from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.causes.activity import Activity, describe_operations, rank_activity
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
+from hasim.explain.causes.ordering_cycle import find_ordering_cycle
+from hasim.explain.causes.placement import MAX_OTHER_NODES, explain_placement
+from hasim.explain.evidence import EvidenceFinder
+from hasim.explain.explanation import Explanation
+from hasim.explain.mistakes.checks import add_mistakes, find_config_errors
+from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
+from hasim.explain.remedies.changes import adapt_changes, assess_risk, combine_edits
+from hasim.explain.remedies.remedy import prefer_safe_remedies
+from hasim.explain.remedies.search import find_side_effects
+from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.scheduling.transition_prediction import (
+    PredictedResourceRoles,
+    TransitionPrediction,
+    count_expected_instances,
+    resolve_primitives,
+)
+from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
+from hasim.i18n import format_list, translate
+
+SITUATIONS = (
+    "blocked",
+    "stop-blocked",
+    "stopped",
+    "stopping",
+    "waiting",
+    "unpromoted",
+    "unmanaged",
+    "instance",
+    "running",
+    "removed",
+)
+"""All situations of a resource, most serious first."""
+HEALTHY_SITUATIONS = ("instance", "running", "removed")
+"""Situations that are not problems; "instance" is a spare clone instance without a node."""
+REPAIRABLE_CAUSES = (
+    "restarted",
+    "recovered",
+    "recovers",
+    "recovers-repeatedly",
+    "failures",
+    "start-failed",
+    "cli-ban",
+    "preferred",
+    "not-installed",
+    "no-agent",
+)
+"""The keys of the causes for which remedies are suggested even though the resource is running."""
+MAX_REMEDIES = 4
+MAX_SEARCH_ROUNDS = 3
+"""The maximum number of searches for causes that are masked by the causes already found."""
+
+
+def explain_resource(
+    cib: Cib,
+    now: int,
+    resource: str,
+    *,
+    lang: str = "en",
+    facts: RuntimeFacts = NO_FACTS,
+    zone: tzinfo = UTC,
+    policy: VersionPolicy = PACEMAKER_3_0,
+) -> Explanation:
+    """Explain why a resource runs where it does, does not run, or is not promoted.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Resource id. For a group, clone, or bundle, the member with the most serious problem is explained.
+    lang : str, default "en"
+        Language of the text.
+    facts : RuntimeFacts, optional
+        Quorum votes and fencing problems, which the CIB does not contain.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules and for times in the text.
+    policy : VersionPolicy, optional
+        How to read the CIB where Pacemaker releases differ. Defaults to the behavior of Pacemaker 3.0.
+
+    Returns
+    -------
+    Explanation
+
+    Raises
+    ------
+    KeyError
+        If the resource does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> explain_resource(session.cib(), int(session.timestamp()), "httpd").nodes
+    ('node1',)
+    """
+    return ResourceExplainer(WhatIfScheduler(cib, now, zone, policy), resource, lang, facts).explain()
+
+
+@dataclass(slots=True)
+class PrimitiveSituation:
+    """The state and situation of a primitive. `is_resolved` tests whether the problem is solved in another state."""
+
+    leaf: Primitive
+    state: PredictedResourceRoles
+    situation: str
+    is_resolved: StatePredicate
+
+
+def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> PrimitiveSituation:
+    """Return the most serious situation of a primitive."""
+    state = prediction.get_state(leaf.configured_id)
+    expected, promoted = count_expected_instances(prediction.cluster, [leaf])
+    if leaf.removed and (expected or leaf.in_clone is None):  # With clone-max=0, the only instance counts as removed.
+        return PrimitiveSituation(leaf, state, "removed", lambda other: False)
+    if state.blocked:
+        return PrimitiveSituation(leaf, state, "blocked", lambda other: not other.blocked)
+    if not state.managed and state.current:
+        return PrimitiveSituation(leaf, state, "unmanaged", lambda other: other.managed)
+    if not state.planned and any(node.unclean for node in leaf.active_on):
+        return PrimitiveSituation(leaf, state, "stop-blocked", lambda other: not other.current)
+    if not state.planned:
+        situation = "stopping" if state.current else "stopped"
+        return PrimitiveSituation(leaf, state, situation, lambda other: bool(other.planned))
+    if state.awaited_fencing:
+        return PrimitiveSituation(
+            leaf, state, "waiting", lambda other: bool(other.planned) and not other.awaited_fencing
+        )
+    if promoted and not state.promoted:
+        return PrimitiveSituation(leaf, state, "unpromoted", lambda other: other.promoted)
+    if leaf.assigned is None and len(state.planned) < expected and leaf.in_clone is not None:
+        return PrimitiveSituation(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
+    return PrimitiveSituation(leaf, state, "running", lambda other: other.planned != state.planned)
+
+
+def find_unsettled_resources(decision: Decision) -> list[str]:
+    """Return one member id per top-level resource that has a problem, has failed, or has actions planned."""
+    ids, cluster = _list_problems(TransitionPrediction(decision)), decision.cluster
+    covered = {leaf.top for name in ids for leaf in resolve_primitives(cluster, name)}
+    for leaf, rank in sorted(rank_activity(decision).items(), key=lambda item: item[1]):
+        if leaf.top not in covered and rank < Activity.FAILED_EARLIER:
+            covered.add(leaf.top)
+            ids.append(leaf.id)
+    return ids
+
+
+def _list_problems(prediction: TransitionPrediction) -> list[str]:
+    ids = []
+    for top in prediction.cluster.resources:
+        statuses = [
+            classify_resource(prediction, leaf) for leaf in {leaf.configured_id: leaf for leaf in top.leaves()}.values()
+        ]
+        worst = min(statuses, key=lambda status: SITUATIONS.index(status.situation), default=None)
+        if worst is not None and worst.situation not in HEALTHY_SITUATIONS:
+            ids.append(worst.leaf.id)
+    return ids
+
+
+class ResourceExplainer:
+    """An analyzer that finds the causes of one resource's state, and remedies for them."""
+
+    def __init__(
+        self,
+        scheduler: WhatIfScheduler,
+        resource: str,
+        lang: str,
+        facts: RuntimeFacts,
+        decision: Decision | None = None,
+    ) -> None:
+        self._scheduler, self._resource, self._lang, self._facts = scheduler, resource, lang, facts
+        self._decision = decision or scheduler.schedule(explain=True)
+        self._prediction = TransitionPrediction(self._decision)
+        leaves = resolve_primitives(self._decision.cluster, resource)
+        if not leaves:
+            raise KeyError(f"no such resource: {resource}")
+        self._ids = {leaf.configured_id for leaf in leaves}
+        self._status = self._select_worst(leaves)
+        self._runner = CounterfactualRunner(scheduler, self._prediction, self._status.leaf.configured_id)
+
+    def _select_worst(self, leaves: Sequence[Primitive]) -> PrimitiveSituation:
+        """Return the status of the first primitive with the most serious situation."""
+        statuses = [
+            classify_resource(self._prediction, leaf)
+            for leaf in {leaf.configured_id: leaf for leaf in reversed(leaves)}.values()
+        ]
+        statuses.reverse()
+        ranks: dict[str, Activity] = {}
+        for leaf, rank in rank_activity(self._decision).items():
+            ranks[leaf.configured_id] = min(rank, ranks.get(leaf.configured_id, rank))
+        return min(
+            statuses,
+            key=lambda status: (
+                SITUATIONS.index(status.situation),
+                ranks.get(status.leaf.configured_id, Activity.NONE) if status.situation == "running" else Activity.NONE,
+            ),
+        )
+
+    # -- explanation --
+
+    def explain(self) -> Explanation:
+        """Return the explanation."""
+        explanation, leaf, lang = self._build_explanation(), self._status.leaf, self._lang
+        cluster = self._decision.cluster
+        leaves = dict.fromkeys(other for other in cluster.leaves() if other.configured_id in self._ids)
+        notes = self._describe_other_causes(explanation)
+        notes += describe_operations(self._decision, leaves, lang, explanation.causes)
+        related = set(self._ids)
+        if self._status.situation in ("stop-blocked", "waiting"):
+            related.update(device for problem in self._facts.fencing.values() for device in problem.devices)
+        notes += [notice.describe(lang) for name, notice in self._facts.notices.items() if name in related]
+        if self._facts.is_status_assumed:
+            notes.append(translate("explanation.no-status", lang))
+            if explanation.situation == "running":
+                explanation = replace(explanation, situation="running.assumed")
+        nodes = tuple(self._status.state.current)
+        explanation = replace(explanation, primitive=leaf.configured_id, nodes=nodes, notes=tuple(notes))
+        if (actual := self._facts.running.get(leaf.configured_id)) is not None:
+            # An instance that the cluster does not know of may be promoted.
+            differing = {*actual} - {*nodes} if explanation.situation == "unpromoted" else {*nodes} - {*actual}
+            explanation = replace(explanation, is_outdated=bool(differing))
+            if explanation.situation == "starts" and {*actual} >= {*self._status.state.planned} > {*nodes}:
+                fields = {**explanation.fields, "nodes": format_list(list(actual), lang)}
+                explanation = replace(explanation, situation="starts.unconfirmed", fields=fields)
+        return add_mistakes(explanation, self._decision, leaf, self._changes_outcome)
+
+    def _changes_outcome(self, edit: CibEdit) -> bool:
+        """Return whether an edit solves the resource's problem or, if there is none, changes its placement."""
+        decision, status = self._scheduler.try_schedule(edit), self._status
+        return decision is not None and status.is_resolved(
+            TransitionPrediction(decision).get_state(status.leaf.configured_id)
+        )
+
+    def _describe_other_causes(self, explanation: Explanation) -> list[str]:
+        """Describe the causes that the first line omits, so that there is a reason for every node."""
+        causes = list(explanation.causes)
+        if explanation.situation in ("stopped", "stopping") and all(cause.nodes for cause in causes):
+            search, covered = BlockerSearch(self._decision, self._facts), {name for c in causes for name in c.nodes}
+            for node in [node for node in search.cluster.nodes if node.name not in covered][:MAX_OTHER_NODES]:
+                blockers = search.reset().find_blockers_on_node(self._status.leaf, node)
+                causes += sorted(blockers, key=lambda cause: cause.depth)[:1]
+        elif explanation.situation.startswith("restarts"):
+            return []
+        return explanation.describe_omitted(merge_causes(causes))
+
+    def _build_explanation(self) -> Explanation:
+        status, lang = self._status, self._lang
+        evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone, self._facts)
+        if status.situation == "running" and (cycle := self._find_cycle()):
+            cib, fields = self._scheduler.cib, {"nodes": format_list(list(status.state.current), lang)}
+            return Explanation(
+                status.leaf.name,
+                "stopping.impossible",
+                fields,
+                tuple(cycle),
+                lang=lang,
+                find_evidence=lambda: evidence.find_lines(cycle, lang),
+                find_remedies=lambda: list_single_remedies(cycle, cib, lang),
+            )
+        if status.situation == "running":
+            situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
+            reasons, cib = tuple(causes), self._scheduler.cib
+            return Explanation(
+                status.leaf.name,
+                situation,
+                fields,
+                reasons,
+                lang=lang,
+                find_evidence=lambda: evidence.find_lines(reasons, lang),
+                find_remedies=lambda: list_single_remedies(
+                    (cause for cause in reasons if cause.key in REPAIRABLE_CAUSES), cib, lang
+                ),
+            )
+        if status.situation == "removed":
+            return Explanation(status.leaf.name, "removed", lang=lang)
+        causes, is_proven = self.find_causes()
+        nodes = status.state.planned if status.situation in ("waiting", "unpromoted") else status.state.current
+        if status.situation == "waiting":  # Some instances of a clone may be running already.
+            nodes = {node: role for node, role in nodes.items() if node not in status.state.current} or nodes
+        fields = {"nodes": format_list(self._list_affected(nodes), lang)}
+        situation = status.situation if causes else f"{status.situation}.unknown"
+        if situation == "stopping" and "stop" not in status.state.tasks:
+            situation = "stopping.impossible"
+            causes = self._find_cycle() or causes
+        unpredictable = [cause for cause in causes if cause.key == "ordering-cycle"]
+        unpredictable += _select_before_promotion(causes)
+        if situation == "instance" and status.leaf.active_on:
+            hosts = [node.name for node in status.leaf.active_on]
+            situation = (
+                "stopping.impossible" if causes and self._facts.fencing.keys() >= set(hosts) else "instance.stops"
+            )
+            fields = {"nodes": format_list(hosts, lang)}
+            if all(node.unclean and not can_fence(self._decision.cluster, node) for node in status.leaf.active_on):
+                search = BlockerSearch(self._decision, self._facts)
+                situation, causes = "stopping.impossible", merge_causes(search.find_stop_blockers(status.leaf))
+        is_certain = any(not cause.nodes and not cause.is_uncertain for cause in causes)
+        if not is_certain and any(cause.is_uncertain for cause in causes):
+            situation = "undetermined.promotion" if status.situation == "unpromoted" else "undetermined"
+            causes.sort(key=lambda cause: not cause.is_uncertain)
+        return Explanation(
+            status.leaf.name,
+            situation,
+            fields,
+            tuple(causes),
+            is_proven,
+            lang=lang,
+            actual_state=self._describe_takeover() if situation == "stop-blocked" else "",
+            find_evidence=lambda: evidence.find_lines(causes, lang),
+            find_remedies=lambda: (
+                self.find_remedies(causes) or list_single_remedies(unpredictable, self._scheduler.cib, lang)
+            ),
+        )
+
+    def _list_affected(self, nodes: Iterable[str]) -> list[str]:
+        """Omit the nodes of the managed instances if only some instances of a clone are unmanaged."""
+        name = self._status.leaf.configured_id
+        leaves = (leaf for leaf in self._decision.cluster.leaves() if leaf.configured_id == name)
+        unmanaged = {node.name for leaf in leaves if not leaf.managed for node in leaf.active_on}
+        return [node for node in nodes if self._status.situation != "unmanaged" or node in unmanaged] or list(nodes)
+
+    def _find_cycle(self) -> list[Cause]:
+        """Return the ordering cycle that keeps a planned stop from running, if any."""
+        status = self._status
+        is_due = any(row.resource == status.leaf.id and row.verb == "Stop" for row in self._decision.summary.resources)
+        if not is_due or "stop" in status.state.tasks:
+            return []
+        return list(find_ordering_cycle(self._decision, status.leaf, self._scheduler.try_schedule))
+
+    def _describe_takeover(self) -> str:
+        """Name the nodes in standby if no other node could take over a resource that cannot stop."""
+        search, leaf, lang = BlockerSearch(self._decision, self._facts), self._status.leaf, self._lang
+        others = [node for node in search.cluster.nodes if node.online and not node.unclean]
+        others = [node for node in others if node not in leaf.active_on]
+        if leaf.in_clone or not others or not all(node.standby for node in others):
+            return ""
+        causes = merge_causes(cause for node in others for cause in search.find_node_problems(node))
+        text = translate("why.separator", lang).join(cause.describe(lang) for cause in causes)
+        nodes = format_list([node.name for node in others], lang)
+        return translate("actual_state.no-takeover", lang, subject=leaf.name, nodes=nodes, causes=text)
+
+    def find_causes(self) -> tuple[list[Cause], bool]:
+        """Return the causes and whether they are proven.
+
+        If removing the known causes does not solve the problem, the causes that they were masking are added.
+        """
+        suspects = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
+        first = suspects
+        if self._status.situation == "stop-blocked":  # The failed stop and the lost node form a single cause.
+            state = self._runner.predict_without(suspects)
+            return suspects, state is not None and self._status.is_resolved(state)
+        for _ in range(MAX_SEARCH_ROUNDS):
+            proven = prove_causes(suspects, self._runner, self._status.is_resolved)
+            if proven and all(cause.key == "colocation" for cause in proven):
+                proven = _select_before_promotion(suspects) or proven
+            if proven:
+                return self._add_quorum(proven, suspects), True
+            decision = self._scheduler.try_schedule(*(cause.edit for cause in suspects), explain=True)
+            hidden = (
+                merge_causes(self._find_suspects(BlockerSearch(decision, self._facts))) if decision is not None else []
+            )
+            known = {cause.identity for cause in suspects}
+            new = [cause for cause in hidden if cause.identity not in known]
+            if not new:
+                break
+            suspects = [*suspects, *new]
+        return _select_shallowest(first), False
+
+    def _add_quorum(self, proven: list[Cause], suspects: Sequence[Cause]) -> list[Cause]:
+        """Put a lack of quorum first if the proof omits it because the return of a node restores quorum as well."""
+        if self._status.situation != "stopped" or any("no-quorum" in cause.key for cause in proven):
+            return proven
+        return [*(cause for cause in suspects if cause.key.startswith("no-quorum")), *proven]
+
+    def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
+        status = self._status
+        if status.situation == "stop-blocked":
+            yield from search.find_stop_blockers(status.leaf)
+            return
+        if status.situation == "waiting":
+            for name in status.state.awaited_fencing:
+                node = search.cluster.node(name)
+                if node is not None:
+                    yield search.lost_nodes.blame_pending_fencing(node, status.leaf)
+            return
+        if status.situation in ("blocked", "unmanaged"):
+            for leaf in search.cluster.leaves():
+                if leaf.configured_id == status.leaf.configured_id:
+                    yield from search.find_unmanaged_causes(leaf)
+            return
+        promoted = status.situation == "unpromoted"
+        for leaf in search.cluster.leaves():
+            if leaf.configured_id == status.leaf.configured_id:
+                yield from search.find_blockers(leaf, promoted=promoted)
+                yield from find_ordering_cycle(search.decision, leaf, self._scheduler.try_schedule)
+
+    # -- remedies --
+
+    def find_remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
+        """Return verified remedies. Changes are combined only if no single change is sufficient."""
+        changes = list(dict.fromkeys(remedy for cause in causes for remedy in cause.remedies))
+        results = (
+            self._verify_remedy((change,)) for change in changes[: min(MAX_REMEDIES, max(1, self._runner.runs_left))]
+        )
+        remedies = [remedy for remedy in results if remedy is not None]
+        if self._status.situation == "unmanaged":  # A disabled resource would stop as soon as it is managed again.
+            settings = BlockerSearch(self._decision, self._facts).find_unmanaged_causes(self._status.leaf)
+            enabling = tuple(fix for cause in settings if cause.key == "target-role" for fix in cause.remedies[:1])
+            safer = (self._verify_remedy((*enabling, *remedy.changes)) for remedy in remedies if enabling)
+            remedies = list(filter(None, safer)) or remedies
+        first = tuple(dict.fromkeys(cause.remedies[0] for cause in causes if cause.remedies))
+        # A failure may have been repaired on any of its nodes, which only a trial can tell.
+        variants = [
+            tuple(other if change == cause.remedies[0] else change for change in first)
+            for cause in causes
+            for other in cause.remedies[1:MAX_REMEDIES]
+            if other.key in ("cleanup", "repair")
+        ]
+        for combinations in ([first, *variants], [tuple(changes)]):
+            usable = [item for item in dict.fromkeys(combinations) if 1 < len(item) <= MAX_REMEDIES]
+            remedies = remedies or list(filter(None, map(self._verify_remedy, usable)))
+        return prefer_safe_remedies(remedies)
+
+    def _verify_remedy(self, changes: tuple[RemedyChange, ...]) -> Remedy | None:
+        decision = self._scheduler.try_schedule(*(change.edit for change in changes))
+        prediction = TransitionPrediction(decision) if decision is not None else None
+        if prediction is None or not self._status.is_resolved(prediction.get_state(self._status.leaf.configured_id)):
+            return None
+        before, after = self._predict_placement(self._prediction), self._predict_placement(prediction)
+        effects = tuple(find_side_effects(before, after, {self._status.leaf.name}))
+        cib = self._scheduler.cib
+        return Remedy(adapt_changes(changes, cib), effects, assess_risk(cib, changes), self._lang)
+
+    def _predict_placement(self, prediction: TransitionPrediction) -> dict[str, tuple[str, ...]]:
+        """Return the planned placement, in which the resources that wait for a failing fencing stay where they are."""
+        placement = prediction.get_placement()
+        for leaf in prediction.cluster.leaves() if self._facts.fencing else ():
+            state = prediction.get_state(leaf.configured_id)
+            if leaf.in_clone is None and self._facts.fencing.keys() & set(state.awaited_fencing):
+                placement[leaf.name] = tuple(state.current)
+            stuck = (node.name for node in leaf.active_on if node.unclean and node.name in self._facts.fencing)
+            placement[leaf.name] = tuple(sorted({*placement[leaf.name], *stuck}))
+        return placement
+
+    def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
+        """Yield extended versions of a remedy that also place the resource on `node`."""
+        cib = combine_edits(remedy.changes)(self._scheduler.cib)
+        result = find_remedies(cib, self._scheduler.now, self._resource, node, zone=self._scheduler.zone)
+        if result.is_satisfied:
+            yield remedy
+        for extension in result.remedies[:1]:
+            changes = (*remedy.changes, *extension.changes)
+            yield Remedy(changes, extension.effects, remedy.risk or assess_risk(cib, extension.changes), self._lang)
+
+    def correct_mistakes(self, node: str) -> Iterator[Remedy]:
+        """Yield the corrections of configuration mistakes that place the resource on `node`."""
+        cib, leaf, before = self._scheduler.cib, self._status.leaf, self._prediction.get_placement()
+        for error in find_config_errors(self._decision) if node not in self._status.state.planned else ():
+            if (
+                error.fix
+                and leaf.top.id in error.related
+                and (decision := self._scheduler.try_schedule(error.fix.edit))
+            ):
+                prediction = TransitionPrediction(decision)
+                if node in prediction.get_state(leaf.configured_id).planned:
+                    effects = tuple(find_side_effects(before, prediction.get_placement(), {leaf.name}))
+                    yield Remedy(adapt_changes([error.fix], cib), effects, lang=self._lang)
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether the resource is only waiting for a node to be fenced."""
+        return self._status.situation == "waiting"
+
+    @property
+    def has_problem(self) -> bool:
+        """Whether the resource is not running as configured."""
+        return self._status.situation != "running"
+
+
+def list_single_remedies(causes: Iterable[Cause], cib: Cib, lang: str) -> list[Remedy]:
+    """Return each change that the causes suggest as a remedy of its own."""
+    changes = dict.fromkeys(change for cause in causes for change in cause.remedies)
+    return [Remedy(adapt_changes([change], cib), risk=assess_risk(cib, [change]), lang=lang) for change in changes]
+
+
+def _select_before_promotion(causes: Iterable[Cause]) -> list[Cause]:
+    """Return the causes that disable a clone whose promoted instance is needed.
+
+    The scheduler cannot prove them, because the agent sets a promotion score only once it runs.
+    """
+    disabled = (cause for cause in causes if cause.key == "target-role")
+    return [cause for cause in disabled if any(link.key == "with-promoted" for link in cause.links)]
+
+
+def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:
+    """Return the causes with the lowest depth."""
+    depth = min((cause.depth for cause in causes), default=CauseDepth.STATE)
+    return [cause for cause in causes if cause.depth == depth]
+
+
+def suggest_corrections(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> list[Remedy]:
+    """Return the corrections of configuration mistakes that would place a resource on a node."""
+    return list(ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, "en", NO_FACTS).correct_mistakes(node))
+
+
+def suggest_remedies(
+    cib: Cib,
+    now: int,
+    resource: str,
+    node: str | None = None,
+    *,
+    lang: str = "en",
+    facts: RuntimeFacts = NO_FACTS,
+    zone: tzinfo = UTC,
+) -> list[Remedy]:
+    """Suggest changes that would let a resource run.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Resource id.
+    node : str, optional
+        The node on which the resource should run. By default, any node.
+    lang : str, default "en"
+        Language of the text.
+    facts : RuntimeFacts, optional
+        Quorum votes and fencing problems, which the CIB does not contain.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    list of Remedy
+        Most advisable first. Remedies that disable a safeguard are included only if there are no others.
+
+    Raises
+    ------
+    KeyError
+        If the resource or node does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> suggest_remedies(session.cib(), int(session.timestamp()), "vip", "node2")[0].commands
+    ('crm resource ban web node1',)
+    """
+    explainer = ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, lang, facts)
+    causes = explainer.find_causes()[0] if explainer.has_problem else []
+    if node is None:
+        return explainer.find_remedies(causes)
+    general = explainer.find_remedies(
+        [cause for cause in causes if not cause.nodes or node in cause.nodes or explainer.is_waiting]
+    )
+    extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]
+    direct = find_remedies(cib, now, resource, node, zone=zone).remedies
+    others = [replace(remedy, lang=lang) for remedy in direct]
+    remedies = (*explainer.correct_mistakes(node), *extended, *others)
+    return prefer_safe_remedies({remedy.changes: remedy for remedy in remedies}.values())

@@ -1,0 +1,295 @@
+"""The scores and the planned actions of the resources in a CIB."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from datetime import UTC, tzinfo
+
+from hasim.cib import INFINITY, Cib
+from hasim.core.breakdown import ScoreBreakdown, ScoreIndex
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.scheduler import Decision, schedule
+from hasim.core.scheduler.actions.action import Action
+from hasim.core.scheduler.reason import Reason
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.resource import ResourceExplainer
+from hasim.explain.explanation import describe_links
+from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.scheduling.reason_text import describe_reason
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.i18n import format_list, translate
+
+
+def list_scores(cib: Cib, now: int, *, zone: tzinfo = UTC) -> list[tuple[str, str, str, int]]:
+    """List all scores that the scheduler computes, as ``crm_simulate -s`` does.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    list of (str, str, str, int)
+        The reporting Pacemaker function, resource, node, and score, in the order of computation.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> [row[3] for row in list_scores(session.cib(), int(session.timestamp())) if row[1:3] == ("vip", "node1")][-1]
+    1000000
+    """
+    return [
+        (record.function, record.resource, record.node, record.score) for record in schedule(cib, now, zone=zone).scores
+    ]
+
+
+def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> ScoreBreakdown:
+    """Break down the final score of a resource on a node.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource, node : str
+        Resource id and node name.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    ScoreBreakdown
+
+    Raises
+    ------
+    KeyError
+        If the resource or node does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> break_down_score(session.cib(), int(session.timestamp()), "httpd", "node2").score
+    -1000000
+    """
+    decision = schedule(cib, now, explain=True, zone=zone)
+    matches = [each for top in decision.cluster.resources for each in top.walk() if each.configured_id == resource]
+    if not matches and decision.cluster.resource(resource) is None:
+        raise KeyError(f"no such resource: {resource}")
+    if matches:  # In a clone, use the instance on the node.
+        here = (each for each in matches for leaf in each.leaves() if leaf.assigned and leaf.assigned.name == node)
+        resource = next(here, matches[0]).id
+    if decision.cluster.node(node) is None:
+        raise KeyError(f"no such node: {node}")
+    return ScoreIndex(decision.scores).get_breakdown(resource, node)
+
+
+def describe_unscored_causes(
+    cib: Cib, now: int, resource: str, node: str, lang: str, facts: RuntimeFacts = NO_FACTS, *, zone: tzinfo = UTC
+) -> tuple[str, ...]:
+    """Describe what keeps a resource off a node although its score there does not show it."""
+    scheduler = WhatIfScheduler(cib, now, zone)
+    search = BlockerSearch(scheduler.schedule(explain=True), facts)
+    leaves, host = resolve_primitives(search.cluster, resource), search.cluster.node(node)
+    if host is None or not leaves:
+        return ()
+    causes = [] if any(leaf.assigned is host for leaf in leaves) else _list_exclusions(search, resource, leaves, host)
+    explainer = ResourceExplainer(scheduler, resource, lang, facts, search.decision)
+    if explainer.has_problem and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
+        known = {cause.identity for cause in causes}
+        # A node that awaits fencing holds the resource up on the other nodes too.
+        fencing = () if host.unclean else ("unclean", "unfenced")
+        for cause in explainer.find_causes()[0]:
+            is_local = node in cause.nodes and not cause.key.startswith("unfenced")
+            if cause.identity not in known and (is_local or not cause.nodes or cause.key.startswith(fencing)):
+                causes.append(cause)
+    if any(cause.links for cause in causes):  # The links already name the dependencies.
+        causes = [cause for cause in causes if cause.depth is not CauseDepth.RELATION] or causes
+    texts = (text for cause in merge_causes(causes) for text in (cause.describe(lang), *describe_links([cause], lang)))
+    return tuple(translate("explanation.also", lang, cause=text) for text in dict.fromkeys(texts))
+
+
+def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Primitive], host: Node) -> list[Cause]:
+    """Return the reasons beyond the score why the scheduler has not assigned a resource to a node."""
+    settings = [*search.find_unmanaged_causes(leaves[0])]
+    name = leaves[0].configured_id
+    instances = clone.leaves() if (clone := leaves[0].in_clone) else ()
+    spare = [leaf for leaf in instances if leaf.configured_id == name and not (leaf.assigned or leaf.removed)]
+    settings += () if spare else search.blame_clone_limit(leaves[0])
+    keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
+    causes = [*search.find_node_problems(host), *(cause for cause in settings if cause.key in keys)]
+    if host.available and (search.scores.get_breakdown(resource, host.name).score or 0) >= 0:
+        # The score omits capacity, and that of a group or clone omits those of its members or instances.
+        causes += search.find_blockers_on_node(spare[0] if spare else leaves[0], host)
+    return [cause for cause in causes if cause.nodes in ((), (host.name,))]
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedAction:
+    """An action in the transition, with its reason and the actions that it waits for."""
+
+    name: str
+    node: str
+    reason: Reason | None
+    waits_for: tuple[str, ...]
+    is_runnable: bool
+
+    def describe(self, lang: str = "en") -> str:
+        """Return a one-line description."""
+        parts = [translate("why.action", lang, action=self.name, node=self.node)]
+        parts += (
+            [translate("why.action.reason", lang, reason=describe_reason(self.reason, lang))] if self.reason else []
+        )
+        parts += (
+            [translate("why.action.waits", lang, actions=format_list(list(self.waits_for), lang))]
+            if self.waits_for
+            else []
+        )
+        parts += [] if self.is_runnable else [translate("why.action.impossible", lang)]
+        return translate("why.separator", lang).join(parts)
+
+
+@dataclass(frozen=True, slots=True)
+class ResourceScores:
+    """The scores of one primitive on all nodes.
+
+    Attributes
+    ----------
+    resource : str
+        Id of the primitive or instance.
+    node : str or None
+        The node to which it is assigned, if any.
+    breakdowns : tuple of ScoreBreakdown
+        One per node.
+    actions : tuple of PlannedAction
+        The actions that the transition has for it.
+    unavailable_nodes : frozenset of str
+        The nodes that cannot run resources.
+    """
+
+    resource: str
+    node: str | None
+    breakdowns: tuple[ScoreBreakdown, ...]
+    actions: tuple[PlannedAction, ...] = ()
+    unavailable_nodes: frozenset[str] = frozenset()
+
+    def compute_margin(self, other: ScoreBreakdown) -> int | None:
+        """Compute the score difference between the assigned node and another node.
+
+        Parameters
+        ----------
+        other : ScoreBreakdown
+            The breakdown for the other node.
+
+        Returns
+        -------
+        int or None
+            INFINITY if the scores differ and one is infinite. None if either score is missing.
+        """
+        best = next((breakdown.score for breakdown in self.breakdowns if breakdown.node == self.node), None)
+        if best is None or other.score is None:
+            return None
+        infinite = abs(best) >= INFINITY or abs(other.score) >= INFINITY
+        return INFINITY if infinite and best != other.score else best - other.score
+
+
+def list_primitives(cib: Cib, now: int, *, zone: tzinfo = UTC) -> list[str]:
+    """List the names that `compare_scores` accepts.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    list of str
+        The ids of all primitives and clone instances.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> list_primitives(session.cib(), int(session.timestamp()))
+    ['vip', 'httpd', 'ping:0', 'ping:1']
+    """
+    return [leaf.id for leaf in schedule(cib, now, zone=zone).cluster.leaves()]
+
+
+def compare_scores(cib: Cib, now: int, resource: str, *, zone: tzinfo = UTC) -> ResourceScores:
+    """Break down the scores of a primitive on all nodes.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Id of a primitive, or of an instance such as ``ping:0``.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    ResourceScores
+
+    Raises
+    ------
+    KeyError
+        If there is no such primitive.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> scores = compare_scores(session.cib(), int(session.timestamp()), "vip")
+    >>> scores.node, scores.compute_margin(scores.breakdowns[1])
+    ('node1', 1000000)
+    """
+    decision = schedule(cib, now, explain=True, zone=zone)
+    leaf = decision.cluster.resource(resource)
+    if not isinstance(leaf, Primitive):
+        raise KeyError(f"no such resource: {resource}")
+    index, nodes = ScoreIndex(decision.scores), decision.cluster.nodes
+    return ResourceScores(
+        resource,
+        leaf.assigned.name if leaf.assigned is not None else None,
+        tuple(index.get_breakdown(resource, node.name) for node in nodes),
+        tuple(_list_planned_actions(decision, leaf)),
+        frozenset(node.name for node in nodes if not node.available),
+    )
+
+
+def _list_planned_actions(decision: Decision, leaf: Primitive) -> Iterator[PlannedAction]:
+    """Yield the required, non-pseudo actions of a primitive."""
+    for action in decision.actions:
+        if action.resource is leaf and action.required and not action.pseudo:
+            predecessors = [edge.action for edge in action.before if edge.action.required and not edge.action.pseudo]
+            node = action.node.name if action.node is not None else ""
+            yield PlannedAction(
+                _format_action(action),
+                node,
+                action.reason,
+                tuple(dict.fromkeys(map(_format_action, predecessors))),
+                action.runnable,
+            )
+
+
+def _format_action(action: Action) -> str:
+    return f"{action.task} {action.resource.id}" if action.resource is not None else action.key

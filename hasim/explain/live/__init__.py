@@ -1,0 +1,1 @@
+"""Explanations that need a running simulation: its machines, history, and commands."""

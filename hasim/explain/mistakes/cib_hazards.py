@@ -1,0 +1,179 @@
+"""Unsafe cluster properties, resource options, and fence devices."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import product
+from typing import Final
+
+from hasim.cib import INFINITY
+from hasim.cib.duration import parse_duration, read_duration
+from hasim.cib.score import parse_score
+from hasim.cib.value_parsing import parse_boolean
+from hasim.cluster.fencing.devices import read_devices
+from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
+from hasim.cluster.world import World
+from hasim.core.resource import Primitive
+from hasim.core.roles import MultipleActive, OnFail, Requires
+from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
+from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.data import load_toml
+from hasim.explain.mistakes.checks import Mistake
+
+TEST_FENCE_AGENTS: Final = ("fence_dummy", "null", "ssh", "external/ssh", "suicide", "meatware")
+"""The agents that cannot power off a node that has stopped responding."""
+USUAL_ON_FAIL: Final = {"demote": "fence"}
+"""What the guides for replicated databases set."""
+ON_FAIL_KINDS: Final = {
+    OnFail.IGNORE: "ignored_failure",
+    **dict.fromkeys((OnFail.BLOCK, OnFail.STOP), "no_recovery"),
+    **dict.fromkeys((OnFail.STANDBY, OnFail.FENCE), "escalation"),
+}
+STOP_ON_FAIL_KINDS: Final = {OnFail.IGNORE: "ignored_stop", OnFail.BLOCK: "no_recovery"}
+MAX_INTERVAL_SECONDS: Final = 300
+MAX_START_DELAY_SECONDS: Final = 60
+MIN_TIMEOUT_SECONDS: Final = 5
+MAX_TIMEOUT_SECONDS: Final = 1200
+MAX_MONITOR_TIMEOUT_SECONDS: Final = 300
+MAX_FENCE_DELAY_SECONDS: Final = 90
+LONG_FENCE_DELAY_SECONDS: Final = 50
+"""With the time to detect the failure, such a delay takes about a minute."""
+MIN_FAILURE_TIMEOUT_SECONDS: Final = 60
+
+
+def build_hazard(kind: str, name: str = "", node: str = "", other: str = "") -> Mistake:
+    """Return a hazard whose message is ``hazard.<kind>``. It may be intended, so it is not a certain error."""
+    key, fields = f"hazard:{kind} {name} {node} {other}", {"name": name, "nodes": node, "other": other}
+    return Mistake(key, name or kind, frozenset(), f"hazard.{kind}", fields, is_certain=False)
+
+
+def list_configured(cluster: WorkingSet) -> list[Primitive]:
+    """List the configured primitives by name, with one instance for each cloned primitive."""
+    leaves = {leaf.configured_id: leaf for leaf in cluster.leaves() if not leaf.removed}
+    return [leaves[name] for name in sorted(leaves)]
+
+
+def list_monitors(leaf: Primitive) -> list[int]:
+    """List the intervals in ms of a primitive's enabled monitors."""
+    intervals = (interval for task, interval in leaf.operation_by_key if task == "monitor" and interval)
+    return [ms for ms in intervals if parse_boolean(read_op_options(leaf, "monitor", ms).get("enabled")) is not False]
+
+
+def read_fence_delays(cluster: WorkingSet) -> dict[str, tuple[int, int]]:
+    """Return the shortest and the longest delay in ms before each member that has a device is fenced."""
+    devices = sorted(read_devices(cluster.cib, cluster.now), key=lambda each: -each.priority)
+    delays = {}
+    for device, node in product(devices, _list_members(cluster)):
+        if node not in delays and node in (device.hosts or device.aliases or [node]):
+            own, (low, high) = parse_duration(device.parameters.get("delay")), device.get_delay_range(node)
+            delays[node] = low + own, high + own
+    return delays
+
+
+def find_long_fence_delay(world: World, node: str) -> int:
+    """Return the longest delay in seconds before a node is fenced if it can outlast a trial, and 0 otherwise."""
+    if (cib := get_current_cib(world)) is None:
+        return 0
+    _, longest = read_fence_delays(unpack_cached(cib, int(world.now), world.timezone)).get(node, (0, 0))
+    return longest // 1000 if longest >= LONG_FENCE_DELAY_SECONDS * 1000 else 0
+
+
+def _list_members(cluster: WorkingSet) -> list[str]:
+    return [node.name for node in cluster.nodes if not node.is_remote]
+
+
+def find_cib_hazards(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield the hazards that the CIB alone reveals."""
+    leaves = [leaf for leaf in list_configured(cluster) if not leaf.implied]
+    yield from _check_properties(cluster, [leaf for leaf in leaves if not leaf.is_fence_device])
+    for node, (_, longest) in read_fence_delays(cluster).items():
+        if longest > MAX_FENCE_DELAY_SECONDS * 1000:
+            yield build_hazard("slow_fencing", node=node)
+    for leaf in leaves:
+        found = [*_check_on_fail(leaf), *_check_agent(leaf)]
+        if not leaf.is_fence_device:  # Fencing does not depend on the state of its resource.
+            found += [*_check_times(leaf), *_check_meta(leaf)]
+        yield from (build_hazard(kind, leaf.configured_id, other=setting) for kind, setting in found)
+
+
+def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterator[Mistake]:
+    options = cluster.options
+    # Two nodes without fencing both keep their quorum anyway.
+    needs_quorum = options.fencing_enabled or len(_list_members(cluster)) > 2
+    retries_forever = any(not leaf.migration_threshold % INFINITY for leaf in services)
+    settings = {
+        "no-quorum-policy": options.no_quorum_policy == "ignore" and needs_quorum,
+        "startup-fencing": options.fencing_enabled and not options.startup_fencing,
+        "enable-startup-probes": not options.enable_startup_probes,
+        "start-failure-is-fatal": not options.start_failure_is_fatal and retries_forever,
+        "shutdown-lock": options.shutdown_lock,
+        "stop-orphan-actions": parse_boolean(options.values.get("stop-orphan-actions")) is False,
+        "stop-orphan-resources": not options.stop_removed_resources,
+    }
+    yield from (build_hazard(name) for name, is_unsafe in settings.items() if is_unsafe)
+    for name, (lowest, highest) in load_toml("hazards")["limits"].items():
+        if not (text := options.values.get(name)):
+            continue
+        milliseconds = read_duration(text)
+        value = parse_score(text) if milliseconds is None else milliseconds / 1000
+        if not lowest <= value <= highest:
+            yield build_hazard("low" if value < lowest else "high", f"{name}={text}")
+
+
+def _list_operations(leaf: Primitive) -> list[tuple[str, int]]:
+    tasks = ("start", "stop", "promote", "demote") if leaf.top.promotable else ("start", "stop")
+    return [*product(tasks, [0]), *product(["monitor"], list_monitors(leaf))]
+
+
+def _check_on_fail(leaf: Primitive) -> Iterator[tuple[str, str]]:
+    """Yield the kind and the text of each ``on-fail`` that prevents or escalates recovery."""
+    after_stop = OnFail.FENCE if leaf.cluster.options.fencing_enabled else OnFail.BLOCK
+    for task, interval in _list_operations(leaf):
+        text = read_op_options(leaf, task, interval).get("on-fail")
+        if text is None or text == USUAL_ON_FAIL.get(task) or (task == "stop" and leaf.is_fence_device):
+            continue
+        reaction = get_on_fail(leaf, task, interval)
+        if reaction not in ((after_stop,) if task == "stop" else (OnFail.RESTART, OnFail.DEMOTE)):
+            kinds = STOP_ON_FAIL_KINDS if task == "stop" else ON_FAIL_KINDS
+            if leaf.in_clone and reaction is OnFail.IGNORE:  # It is meant to run on several nodes.
+                kinds = ON_FAIL_KINDS
+            is_replaced = text == "fence" and reaction is not OnFail.FENCE  # Until fencing is enabled
+            yield "option" if is_replaced else kinds.get(reaction, "option"), f"op {task} on-fail={text}"
+
+
+def _check_times(leaf: Primitive) -> Iterator[tuple[str, str]]:
+    if (shortest := min(list_monitors(leaf), default=0) // 1000) > MAX_INTERVAL_SECONDS:
+        yield "delay", f"op monitor interval={shortest}s"
+    for task, interval in _list_operations(leaf):
+        options = read_op_options(leaf, task, interval)
+        if parse_duration(options.get("start-delay")) > MAX_START_DELAY_SECONDS * 1000:
+            yield "delay", f"op {task} start-delay={options['start-delay']}"
+        longest = MAX_MONITOR_TIMEOUT_SECONDS if task == "monitor" else MAX_TIMEOUT_SECONDS
+        if (seconds := parse_duration(options.get("timeout")) / 1000) and not MIN_TIMEOUT_SECONDS <= seconds <= longest:
+            yield "delay" if seconds > longest else "short_timeout", f"op {task} timeout={options['timeout']}"
+
+
+def _check_meta(leaf: Primitive) -> Iterator[tuple[str, str]]:
+    is_connection = leaf.type == "remote"  # Its failures expire so that the cluster tries to reconnect.
+    unsafe = {
+        "requires": leaf.cluster.options.fencing_enabled and not leaf.needs_fencing,
+        "multiple-active": leaf.multiple_active in (MultipleActive.BLOCK, MultipleActive.STOP_ONLY),
+        "promoted-max": parse_score(leaf.meta.get("promoted-max", "1")) > 1,
+        "failure-timeout": 0 < leaf.failure_timeout < MIN_FAILURE_TIMEOUT_SECONDS and not is_connection,
+        "resource-stickiness": leaf.stickiness < 0,
+    }
+    yield from ((key, f"{key}={leaf.meta[key]}") for key, is_unsafe in unsafe.items() if is_unsafe and key in leaf.meta)
+    if leaf.requires is Requires.NOTHING and leaf.cluster.options.no_quorum_policy != "ignore":
+        yield "no_quorum", "requires=nothing"
+
+
+def _check_agent(leaf: Primitive) -> Iterator[tuple[str, str]]:
+    parameters = get_parameters(leaf)
+    if leaf.is_fence_device and leaf.type in TEST_FENCE_AGENTS:
+        yield "test_device", leaf.type
+    if leaf.type == "Filesystem" and "ro" in parameters.get("options", "").split(","):
+        yield "read_only", ""
+    if leaf.type == "exportfs" and re.search(r"(^|\s)(\*|\S+/0)(\s|$)", parameters.get("clientspec", "")):
+        yield "exported", ""

@@ -1,0 +1,232 @@
+"""Detection of mistakes in the definitions and location constraints of individual resources."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Iterator, Mapping
+from difflib import get_close_matches
+from ipaddress import ip_interface
+from itertools import product
+from typing import Final
+
+from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.cluster.agents.filesystem import CLUSTER_AWARE, SINGLE_NODE_TYPES
+from hasim.cluster.agents.node_attributes import (
+    PING_AGENTS,
+    find_external_attributes,
+    iter_published_attributes,
+    iter_tested_attributes,
+)
+from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
+from hasim.cluster.fencing.devices import read_devices
+from hasim.cluster.status.service_availability import MONITORING_AGENTS
+from hasim.core.resource import Clone, Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.constraint_targets import resolve
+from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.explain.mistakes.mistake import Mistake, Symptom
+from hasim.explain.remedies import changes
+from hasim.tools.equivalents.diff import is_cli_constraint
+
+CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
+"""The file system types that the Filesystem agent of resource-agents 4.12 allows in a clone."""
+ADDRESS_TYPES: Final = ("IPaddr", "IPaddr2")
+BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
+DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "target", "systems_uri")
+"""The parameters that together identify a management board. The first two specify its host."""
+
+
+def list_enabled(cluster: WorkingSet) -> list[Primitive]:
+    """Return the configured primitives that are not disabled, with one instance for each cloned primitive."""
+    leaves = (leaf for leaf in cluster.leaves() if not leaf.removed and leaf.target_role is not Role.STOPPED)
+    return list({leaf.configured_id: leaf for leaf in leaves}.values())
+
+
+def check_failed_stops(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield an error for each resource that is blocked because its stop failed while fencing is disabled."""
+    for failure in cluster.failures if not cluster.options.fencing_enabled else ():
+        name, related = failure.resource.configured_id, frozenset({failure.resource.top.id})
+        if failure.operation.operation == "stop" and failure.resource.blocked:
+            fields = {"node": failure.node.name, "element": failure.operation.id}
+            yield Mistake(f"resource:{name} blocked", name, related, "check.error.stop", fields)
+
+
+def list_recurring_monitors(leaf: Primitive) -> list[tuple[Role, bool]]:
+    """Return the role of each recurring monitor of an active primitive, and whether the monitor is enabled."""
+    monitors = (
+        (Role.parse(operation.get("role")), parse_boolean(operation.get("enabled")) is not False)
+        for (task, interval), operation in leaf.operation_by_key.items()
+        if task in ("monitor", "status") and interval
+    )
+    return [(role, is_enabled) for role, is_enabled in monitors if role is not Role.STOPPED]
+
+
+def check_monitors(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield an error for each service, ping resource or promoted role that no recurring monitor watches."""
+    for leaf in list_enabled(cluster):
+        is_passive = leaf.is_fence_device or (leaf.type in MONITORING_AGENTS and leaf.type not in PING_AGENTS)
+        if is_passive or leaf.implied or leaf.is_container or not leaf.managed:
+            continue
+        monitors = list_recurring_monitors(leaf)
+        roles = {role for role, is_enabled in monitors if is_enabled}
+        name, related = leaf.configured_id, frozenset({leaf.top.id})
+        if not roles or (leaf.top.promotable and Role.PROMOTED not in roles):
+            message = "check.error.monitor.promoted" if roles else "check.error.monitor"
+            if any(not roles or role is Role.PROMOTED for role, _ in monitors):
+                message = "check.error.monitor.disabled"
+            yield Mistake(f"resource:{name} monitor", name, related, message)
+
+
+def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield the location constraints that a move left behind, or that name an unknown node or node attribute."""
+    cib = cluster.cib
+    defined = {attribute.name for attribute in iter_published_attributes(cib)}
+    defined |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
+    unset = find_external_attributes(cib).difference(*(node.attributes for node in cluster.nodes))
+    for constraint in cib.constraints.all("rsc_location"):
+        name, node, resource = constraint.id, constraint.get("node"), constraint.get("rsc") or ""
+        related = frozenset(item.top.id for item in resolve(cluster, resource))
+        if is_cli_constraint(constraint) and not any(item.tag == "date_expression" for item in constraint.walk()):
+            fields = {"resource": resource, "element": name}
+            fix = changes.unmove(constraint, cib)
+            yield Mistake(f"constraint:{name} leftover", name, related, "check.error.leftover", fields, fix=fix)
+        if node and cluster.node(node) is None:
+            fields = {"node": node}
+            yield Mistake(f"constraint:{name} node", name, related, "check.error.node", fields, is_certain=False)
+        for attribute in sorted(unset.intersection(iter_tested_attributes(constraint))):
+            for similar in get_close_matches(attribute, defined, 1, cutoff=0.8):
+                key, fields = f"constraint:{name} attribute", {"name": attribute, "similar": similar}
+                yield Mistake(key, name, related, "check.error.attribute", fields, is_certain=False)
+
+
+def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield an error for each resource whose address another active resource has too."""
+    owners: dict[str, Primitive] = {}
+    for leaf in cluster.leaves():
+        values = get_parameters(leaf) if leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed else {}
+        if not values.get("ip") or isinstance(leaf.top, Clone) or is_true(values.get("lvs_support")):
+            continue
+        owner = owners.setdefault(values["ip"], leaf)
+        is_other_interface = len({values.get("nic"), get_parameters(owner).get("nic")} - {None}) > 1
+        if set(owner.active_on) != set(leaf.active_on) or (owner is not leaf and not is_other_interface):
+            name, fields = leaf.configured_id, {"other": owner.configured_id, "address": values["ip"]}
+            related = frozenset({leaf.top.id, owner.top.id})
+            key = f"resource:{name} duplicate"
+            yield Mistake(key, name, related, "check.error.duplicate", fields, Symptom.PLACEMENT)
+
+
+def check_node_addresses(cluster: WorkingSet, addresses: Mapping[str, str], hosts: Iterable[str]) -> Iterator[Mistake]:
+    """Yield an error for each floating address that is the permanent address of a node or of other `hosts`."""
+    owners = [*addresses.items(), *(("", address) for address in sorted(hosts))]
+    for leaf, (node, address) in product(list_enabled(cluster), owners):
+        if leaf.type in ADDRESS_TYPES and get_parameters(leaf).get("ip") == address:
+            name, fields = leaf.configured_id, {"node": node, "address": address}
+            message = "check.error.node-address" if node else "check.error.host-address"
+            yield Mistake(f"resource:{name} ip", name, frozenset({leaf.top.id}), message, fields)
+
+
+def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield an error for each anonymous clone that holds one address on several nodes.
+
+    A globally unique clone divides the clients among its instances, and a loopback address is not announced.
+    """
+    holders: dict[tuple[str, str], set[str]] = {}
+    for leaf in cluster.leaves():
+        is_cloned = leaf.type in ADDRESS_TYPES and leaf.in_clone and not (leaf.removed or leaf.unique)
+        for node in leaf.active_on if is_cloned else ():
+            values = get_parameters(leaf, node)
+            if not values.get("ip") or values.get("nic") == "lo" or is_true(values.get("lvs_support")):
+                continue
+            name, nodes = leaf.configured_id, holders.setdefault((leaf.configured_id, values["ip"]), set())
+            nodes.add(node.name)
+            if len(nodes) > 1:
+                related, fields = frozenset({leaf.top.id}), {"address": values["ip"]}
+                yield Mistake(
+                    f"resource:{name} cloned", name, related, "check.error.cloned_address", fields, Symptom.PLACEMENT
+                )
+
+
+def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield an error for each node whose power device would switch off another node."""
+    owners: dict[Hashable, str] = {}
+    nodes = {node.name for node in cluster.nodes if not node.is_remote}  # A remote node may share a member's machine.
+    for device in read_devices(cluster.cib, cluster.now):
+        agent_class = AGENT_CLASSES.get(device.type)
+        if agent_class is None or agent_class.effect is not FenceEffect.POWER:
+            continue
+        address = tuple(device.parameters.get(name) for name in DEVICE_ADDRESS_PARAMETERS)
+        is_board = agent_class.dependency is FenceDependency.BMC and any(address[:2])
+        for node in (name for name in device.hosts or device.aliases if name in nodes):
+            plug = device.aliases.get(node)
+            outlet = (device.id, plug) if plug else (device.type, address) if is_board else node
+            other = plug if plug in nodes else owners.setdefault(outlet, node)
+            if other != node:
+                key, fields = f"resource:{device.id} target={node}", {"node": node, "other": str(other)}
+                message = "check.error.target.mapped" if plug in nodes else "check.error.target"
+                yield Mistake(key, device.id, frozenset({device.id}), message, fields)
+
+
+def check_parameters(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield an error for each address or cloned mount that its agent rejects."""
+    for leaf in list_enabled(cluster):
+        for node in cluster.nodes if leaf.provider == "heartbeat" else ():
+            yield from _check_values(leaf, get_parameters(leaf, node))
+
+
+def _check_values(leaf: Primitive, values: Mapping[str, str]) -> Iterator[Mistake]:
+    name, related = leaf.configured_id, frozenset({leaf.top.id})
+    if leaf.type in ADDRESS_TYPES and values.get("ip"):
+        address = "/".join(filter(None, (values["ip"].strip(), values.get("cidr_netmask", "").strip())))
+        try:
+            ip_interface(address)
+        except ValueError:
+            fields = {"address": address}
+            yield Mistake(f"resource:{name} address", name, related, "check.error.address", fields, Symptom.FAILURE)
+    if leaf.type == "Filesystem" and isinstance(leaf.top, Clone) and is_exclusive_mount(values):
+        fields = {"setting": f"fstype={values.get('fstype') or 'auto'}"}
+        yield Mistake(f"resource:{name} fstype", name, related, "check.error.fstype", fields, Symptom.FAILURE)
+
+
+def is_exclusive_mount(values: Mapping[str, str]) -> bool:
+    """Return whether the Filesystem agent refuses to run this mount as a clone.
+
+    Read-only mounts are not exempt, because they can still replay a journal.
+    """
+    fstype = values.get("fstype", "")
+    if fstype in SINGLE_NODE_TYPES:
+        return not is_true(values.get("force_clones"))
+    is_read_only = "ro" in values.get("options", "").split(",")
+    is_block_device = values.get("device", "").startswith(BLOCK_DEVICE_PREFIXES)
+    return is_block_device and not is_read_only and fstype not in CLONEABLE_FILE_SYSTEMS
+
+
+def check_uncloned_pings(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield a possible error for each location rule whose attribute only one uncloned ping resource sets."""
+    pings = [leaf for leaf in list_enabled(cluster) if leaf.type in PING_AGENTS and len(cluster.nodes) > 1]
+    names = [get_parameters(leaf).get("name", "pingd") for leaf in pings]
+    for (leaf, name), constraint in product(
+        zip(pings, names, strict=True), cluster.cib.constraints.all("rsc_location")
+    ):
+        if not leaf.in_clone and names.count(name) == 1 and name in iter_tested_attributes(constraint):
+            related = frozenset(item.top.id for item in resolve(cluster, constraint.get("rsc") or ""))
+            key, fields = f"resource:{leaf.id} uncloned", {"name": name, "other": constraint.id}
+            yield Mistake(key, leaf.id, related, "check.error.uncloned", fields, is_certain=False)
+
+
+def check_ping_hosts(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield a possible error for each ping resource that has no hosts on any node."""
+    for leaf in (leaf for leaf in list_enabled(cluster) if leaf.type in ("ping", "pingd") and cluster.nodes):
+        if not any(get_parameters(leaf, node).get("host_list", "").split() for node in cluster.nodes):
+            name, fields = leaf.configured_id, {"name": get_parameters(leaf).get("name", "pingd")}
+            key, message = f"resource:{name} hosts", "check.error.hosts"
+            yield Mistake(key, name, frozenset({leaf.top.id}), message, fields, is_certain=False)
+
+
+def check_connectivity(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield a possible error for each node that is disconnected according to an attribute that no rule reads."""
+    tested = set(iter_tested_attributes(cluster.cib.configuration))
+    for item, node in product(iter_published_attributes(cluster.cib), cluster.nodes):
+        if item.name not in tested and node.attributes.get(item.name, "") == item.disconnected:
+            related, fields = frozenset(leaf.top.id for leaf in node.running), {"name": item.name}
+            key = f"node:{node.name} {item.name}=unread"
+            yield Mistake(key, node.name, related, "check.error.unread", fields, Symptom.PLACEMENT, is_certain=False)

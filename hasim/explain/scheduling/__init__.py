@@ -1,0 +1,1 @@
+"""Run the scheduler on an edited CIB, and describe its decision."""
