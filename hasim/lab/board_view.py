@@ -228,7 +228,7 @@ class BoardView:
         if not resource:
             self.cluster_widget.scores = None
         elif not controller.has_hidden_steps:
-            from hasim.views.score_overlay import build_score_overlay  # not needed for the first view
+            from hasim.views.diagram.score_overlay import build_score_overlay  # not needed for the first view
 
             self.cluster_widget.scores = build_score_overlay(controller.session.world, resource, controller.lang)
 

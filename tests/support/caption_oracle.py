@@ -11,8 +11,8 @@ from hasim.lab import kernel
 from hasim.replay.steps import Step
 from hasim.session import Session
 from hasim.views.animation import ClusterAnimation, build_animation
-from hasim.views.animation.headline import compose_headline
-from hasim.views.animation.narrative import build_narrative
+from hasim.views.captions.headline import compose_headline
+from hasim.views.captions.narrative import build_narrative
 from tests.support.claim_evidence import Evidence
 
 MAX_WIDTH = 140

@@ -21,8 +21,8 @@ from hasim.replay.steps import Step
 
 if TYPE_CHECKING:
     from hasim.views.animation import ClusterAnimation
-    from hasim.views.animation.claims import Claim
-    from hasim.views.animation.headline import Headline
+    from hasim.views.captions.claims import Claim
+    from hasim.views.captions.headline import Headline
     from hasim.views.cluster import ClusterView
 
 STARTS = ("started", "restarted", "failed_over", "moved", "migrated", "also_started", "ran_briefly")

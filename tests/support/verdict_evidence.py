@@ -1,6 +1,7 @@
 """Checks of the facts in a verdict, against the states before and after the question and the records between them.
 
-The checks read the English text, so they share no code with `hasim.course.questions.feedback` and also cover the clauses that it
+The checks read the English text, so they share no code with `hasim.course.questions.feedback` and also cover the
+clauses that it
 takes from `hasim.explain`.
 """
 

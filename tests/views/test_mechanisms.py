@@ -8,10 +8,10 @@ import pytest
 
 from hasim.cluster.status import records
 from hasim.session import Session
-from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram.score_overlay import build_score_overlay
+from hasim.views.diagram.serialize import serialize_view
 from hasim.views.mechanisms import Mechanisms
-from hasim.views.score_overlay import build_score_overlay
 from tests.support.fence_race import FENCE_RACE_SETUP
 
 THREE = ["node1", "node2", "node3"]

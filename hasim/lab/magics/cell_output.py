@@ -23,10 +23,10 @@ from hasim.lab.widgets.cluster_view import ClusterAnimator, ShownAnimation
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.plotting.rendering import render_overview
 from hasim.session import Session
-from hasim.views.animation.serialize import serialize_view
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram.serialize import serialize_view
 
-PRELOADED: Final = ("hasim.views.animation.input_captions", "hasim.tools.completion")
+PRELOADED: Final = ("hasim.views.captions.input_captions", "hasim.tools.completion")
 """The modules to preload, which the first steps need but the first view does not."""
 PRELOAD_DELAY_SECONDS: Final = 1.0
 STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"

@@ -17,10 +17,10 @@ from hasim.replay.steps import Step, find_last_group
 from hasim.session import Session
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_headline, build_still
 from hasim.views.animation.frames import build_first_frame
-from hasim.views.animation.serialize import describe_outage, serialize_view, translate_labels
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.diagram_data import AnimationData, FrameData, PresentData, ScoreOverlayData
+from hasim.views.diagram.data import AnimationData, FrameData, PresentData, ScoreOverlayData
+from hasim.views.diagram.serialize import describe_outage, serialize_view, translate_labels
 from hasim.views.timeline_series import Moment
 
 

@@ -6,7 +6,7 @@ The headline combines the most important claims of the last episode with the fin
 
 from hasim.views.animation.events import AnimationEvent
 from hasim.views.animation.frames import AnimationFrame, ClusterAnimation, build_animation, build_still
-from hasim.views.animation.headline import build_headline
+from hasim.views.captions.headline import build_headline
 
 __all__ = [
     "AnimationEvent",

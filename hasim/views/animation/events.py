@@ -11,11 +11,11 @@ from typing import Final
 from hasim.cluster import Simulation, World
 from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
-from hasim.views.animation.claims import HINT, START_KEYS, STEP, Claim
-from hasim.views.animation.narrative import Narrative
-from hasim.views.animation.serialize import serialize_view
+from hasim.views.captions.claims import HINT, START_KEYS, STEP, Claim
+from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster import ClusterView, InstanceView
-from hasim.views.diagram_data import EventData, MessageData, SceneEventData
+from hasim.views.diagram.data import EventData, MessageData, SceneEventData
+from hasim.views.diagram.serialize import serialize_view
 
 SAME_EVENT_MS: Final = 1000
 """The simulated time within which consecutive similar claims form one event."""

@@ -13,9 +13,6 @@ from hasim.cluster.status.records import MembershipRecord
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration, measure_width
 from hasim.replay.steps import Step, replay_snapshots
-from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.captions import drop_outdated_count
-from hasim.views.animation.claims import HINT, RESULT, START_KEYS, Claim
 from hasim.views.animation.events import (
     AnimationEvent,
     DrawnMessage,
@@ -26,15 +23,18 @@ from hasim.views.animation.events import (
     mention_fence_delay,
     merge_events,
 )
-from hasim.views.animation.headline import compose_headline
 from hasim.views.animation.keyframes import LONG_GAP_MS, MINOR_MERGE_MS, Keyframe, select_keyframes
 from hasim.views.animation.log_lines import LogIndex, format_clock
-from hasim.views.animation.narrative import Narrative, build_narrative, locate_resources
-from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, format_sentences, select_fitting
-from hasim.views.animation.serialize import serialize_view
+from hasim.views.captions.claims import HINT, RESULT, START_KEYS, Claim
+from hasim.views.captions.context import CaptionContext
+from hasim.views.captions.event_captions import drop_outdated_count
+from hasim.views.captions.headline import compose_headline
+from hasim.views.captions.narrative import Narrative, build_narrative, locate_resources
+from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, format_sentences, select_fitting
 from hasim.views.cluster import MEMBER_STATES, ClusterView, InstanceView
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.diagram_data import FrameData
+from hasim.views.diagram.data import FrameData
+from hasim.views.diagram.serialize import serialize_view
 
 STEP_END_MS: Final = 300
 """If a step's last keyframe is within this simulated time of the step's end, it shows the final state."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Final
 
-from hasim.views.animation.claims import HINT, MINOR, RESULT, START_KEYS, STEP, Claim
+from hasim.views.captions.claims import HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 
 MAX_KEYFRAMES: Final = 8
 MINOR_MERGE_MS: Final = 300

@@ -8,7 +8,7 @@ from typing import Final
 
 from hasim.cluster import World
 from hasim.linux.time_formats import to_local_time
-from hasim.views.animation.claims import START_KEYS, Claim
+from hasim.views.captions.claims import START_KEYS, Claim
 
 _RESULT: Final = r"Result of \w+ operation for {resource} on {node}: "
 _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {

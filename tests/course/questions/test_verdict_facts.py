@@ -13,7 +13,7 @@ from tests import support
 from tests.course.questions.test_feedback import play
 from tests.support.input_strategies import start_session
 from tests.support.verdict_evidence import VerdictEvidence
-from tests.views.animation.test_claims import WORLDS, choose_inputs
+from tests.views.captions.test_claims import WORLDS, choose_inputs
 
 pytestmark = pytest.mark.slow
 

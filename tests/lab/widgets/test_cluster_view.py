@@ -13,7 +13,7 @@ from hasim.i18n import translate
 from hasim.lab import Board
 from hasim.lab.widgets import cluster_view
 from hasim.session import Session
-from hasim.views.animation.serialize import describe_outage
+from hasim.views.diagram.serialize import describe_outage
 from tests.lab.board_inspection import get_items, request_plot
 from tests.support import ROOT
 

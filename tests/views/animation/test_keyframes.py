@@ -1,7 +1,7 @@
 """Tests for grouping claims into keyframes and limiting their number."""
 
-from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, Claim
 from hasim.views.animation.keyframes import MAX_KEYFRAMES, select_keyframes
+from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, Claim
 
 
 def create_start(name: str, node: str, time: int) -> Claim:

@@ -1,4 +1,4 @@
-// Creates the DOM elements for one frame from `hasim.views.animation.serialize`.
+// Creates the DOM elements for one frame from `hasim.views.diagram.serialize`.
 // Selectable elements have `data-hasim-selection`, and containers that forward clicks to one have
 // `data-hasim-default-selection`. input_listener.ts handles their mouse and keyboard events.
 

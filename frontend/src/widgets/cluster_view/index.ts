@@ -1,4 +1,4 @@
-// The entry point of the cluster view widget, which plays the frames from `hasim.views.animation.serialize`.
+// The entry point of the cluster view widget, which plays the frames from `hasim.views.diagram.serialize`.
 
 import { createElement } from "../../dom";
 import type { AnimationData, ClusterWidgetState, SceneData, SceneEventData } from "../../generated/messages";

@@ -7,10 +7,10 @@ from typing import Final
 
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
-from hasim.views.animation.caption_context import CaptionContext, format_nodes
-from hasim.views.animation.captions import caption_misplaced_server
-from hasim.views.animation.sentences import format_sentence
-from hasim.views.diagram_data import (
+from hasim.views.captions.context import CaptionContext, format_nodes
+from hasim.views.captions.event_captions import caption_misplaced_server
+from hasim.views.captions.sentences import format_sentence
+from hasim.views.diagram.data import (
     ClientData,
     DiagramLabels,
     InactiveData,
@@ -19,6 +19,7 @@ from hasim.views.diagram_data import (
     RestrictionData,
     SceneData,
 )
+from hasim.views.diagram.mechanism_labels import serialize_mechanisms
 from hasim.views.labels import (
     label_client,
     label_instance,
@@ -29,7 +30,6 @@ from hasim.views.labels import (
     list_node_labels,
     list_restrictions,
 )
-from hasim.views.mechanism_labels import serialize_mechanisms
 
 
 def describe_outage(view: cluster.ClusterView, lang: str) -> str:

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
 from hasim.i18n import get_template, join_sentences, translate
-from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.claims import STATE_KEYS, Claim
+from hasim.views.captions.claims import STATE_KEYS, Claim
+from hasim.views.captions.context import CaptionContext
 
 MAX_WIDTH: Final = 128
 """The length of two lines in a narrow panel, in half-width characters."""

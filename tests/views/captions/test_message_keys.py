@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-import hasim.views.animation
+import hasim.views
 from hasim.i18n import has_message
 
 LITERAL_KEY = re.compile(r'\b(?:Claim|make)\(\s*"([\w.-]+)"')
@@ -11,8 +11,8 @@ CONDITIONAL_KEY = re.compile(r'\b(?:Claim|make)\(\s*"([\w.-]+)" if [^"]* else "(
 
 
 def test_every_key_has_message() -> None:
-    folder = Path(hasim.views.animation.__file__).parent
-    source = "\n".join(path.read_text(encoding="utf-8") for path in folder.glob("*.py"))
+    folder = Path(hasim.views.__file__).parent
+    source = "\n".join(path.read_text(encoding="utf-8") for path in folder.rglob("*.py"))
     keys = {*LITERAL_KEY.findall(source), *(key for pair in CONDITIONAL_KEY.findall(source) for key in pair)}
     assert len(keys) > 20
     assert [] == [key for key in keys if not has_message(f"caption.{key}")]

@@ -15,7 +15,7 @@ from hasim.core.scheduler import Decision, schedule
 from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.i18n import translate
 from hasim.linux.time_formats import get_timezone
-from hasim.views.diagram_data import ScoreData, ScoreOverlayData
+from hasim.views.diagram.data import ScoreData, ScoreOverlayData
 from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
 
 MAX_TERMS: Final = 3

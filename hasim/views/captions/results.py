@@ -14,9 +14,9 @@ from typing import Final
 from hasim.cluster import Simulation, World
 from hasim.cluster.corosync.totem import count_links, is_link_up
 from hasim.cluster.status.cluster_status import read_statuses
-from hasim.views.animation.captions import caption_misplaced_server
-from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
-from hasim.views.animation.narrative import Narrative
+from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
+from hasim.views.captions.event_captions import caption_misplaced_server
+from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
 from hasim.views.service import format_seconds, measure_step_downtime
 

@@ -10,7 +10,7 @@ from typing import Final
 from hasim.i18n import format_list, translate
 from hasim.views.cluster import MEMBER_STATES, ClusterView, HostView, NodeView, Selection
 from hasim.views.connectivity import find_broken_links, group_nodes
-from hasim.views.diagram_data import (
+from hasim.views.diagram.data import (
     BrokenLinkData,
     CountdownData,
     DeviceData,

@@ -18,12 +18,12 @@ from hasim.cluster.settle import is_only_monitoring
 from hasim.i18n import join_sentences
 from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
-from hasim.views.animation.caption_context import MAX_NAMES, CaptionContext
-from hasim.views.animation.captions import drop_outdated_count
-from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
-from hasim.views.animation.episodes import find_last_episode, find_origin
-from hasim.views.animation.narrative import Narrative, build_narrative
-from hasim.views.animation.results import (
+from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
+from hasim.views.captions.context import MAX_NAMES, CaptionContext
+from hasim.views.captions.episodes import find_last_episode, find_origin
+from hasim.views.captions.event_captions import drop_outdated_count
+from hasim.views.captions.narrative import Narrative, build_narrative
+from hasim.views.captions.results import (
     DOWN_KEYS,
     find_client_impact,
     list_results,
@@ -31,7 +31,7 @@ from hasim.views.animation.results import (
     restate_start,
     unify_moves,
 )
-from hasim.views.animation.sentences import MAX_WIDTH, format_sentence, select_fitting
+from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
 SETTING_KEYS: Final = ("set", "unset", "resource.", "node.set", "node.unset", "constraint.", "changed", "cleanup")

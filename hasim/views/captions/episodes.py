@@ -8,8 +8,8 @@ from typing import Final
 
 from hasim.cluster.status.records import OperationStartRecord, TransitionEndRecord
 from hasim.replay.steps import replay_snapshots
-from hasim.views.animation.claims import CAUSE, START_KEYS, Claim
-from hasim.views.animation.narrative import Narrative
+from hasim.views.captions.claims import CAUSE, START_KEYS, Claim
+from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster_builder import build_cluster_view
 
 RECOVERY_KEYS: Final = (*START_KEYS, "stops", "promoted", "failed.", "fenced", "reset")

@@ -28,8 +28,8 @@ from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
-from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.claims import CAUSE, Claim
+from hasim.views.captions.claims import CAUSE, Claim
+from hasim.views.captions.context import CaptionContext
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.session import Session
-from hasim.views.animation.serialize import describe_outage
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram.serialize import describe_outage
 from tests.support.untranslated_text import find_english
 
 KILLS = [("node1", "pkill -9 httpd")] * 3 + [("node2", "pkill -9 httpd")] * 3

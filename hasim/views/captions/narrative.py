@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 from hasim.cluster import World
 from hasim.cluster.status.records import AttributeRecord, FailCountRecord
 from hasim.replay.steps import Step
-from hasim.views.animation.caption_context import CaptionContext, build_caption_context
-from hasim.views.animation.captions import EventCaptioner
-from hasim.views.animation.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
+from hasim.views.captions.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
+from hasim.views.captions.context import CaptionContext, build_caption_context
+from hasim.views.captions.event_captions import EventCaptioner
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 
@@ -30,7 +30,7 @@ class Narrative:
 def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     """Caption all inputs and events of one or more steps."""
     # This import is slow and is not needed for the first view.
-    from hasim.views.animation.input_captions import caption_input, caption_partitions
+    from hasim.views.captions.input_captions import caption_input, caption_partitions
 
     context, first = build_caption_context(before, steps[-1].world), build_cluster_view(before)
     last = build_cluster_view(steps[-1].world)

@@ -13,8 +13,8 @@ from hasim.cluster import World
 from hasim.course.lessons import checkpoints
 from hasim.replay.steps import Step
 from hasim.session import Session
-from hasim.views.animation.headline import compose_headline
-from hasim.views.animation.narrative import build_narrative
+from hasim.views.captions.headline import compose_headline
+from hasim.views.captions.narrative import build_narrative
 from tests import support
 from tests.support.caption_oracle import check_narration
 from tests.support.claim_evidence import Evidence

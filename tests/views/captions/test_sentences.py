@@ -3,9 +3,9 @@
 import pytest
 
 from hasim.i18n.display import measure_width
-from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.claims import RESULT, Claim
-from hasim.views.animation.sentences import format_sentence
+from hasim.views.captions.claims import RESULT, Claim
+from hasim.views.captions.context import CaptionContext
+from hasim.views.captions.sentences import format_sentence
 
 OFF, FENCED = (Claim(key, RESULT, nodes=("node1",)) for key in ("fault.power-off", "fenced"))
 GATEWAY = Claim("fault.host-down.gateway", RESULT, values={"host": "gw"})

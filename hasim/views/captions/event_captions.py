@@ -12,8 +12,8 @@ from hasim.cluster.status import records
 from hasim.cluster.status.http_client import OK
 from hasim.engine import EventRecord
 from hasim.linux.storage.drbd import SplitBrainRecord
-from hasim.views.animation.caption_context import CaptionContext
-from hasim.views.animation.claims import CAUSE, HINT, MINOR, RESULT, STEP, Claim
+from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, STEP, Claim
+from hasim.views.captions.context import CaptionContext
 from hasim.views.cluster import ClusterView
 
 Partitions = frozenset[frozenset[str]]

@@ -1,0 +1,1 @@
+"""The data that the front end needs to draw the cluster diagram."""
