@@ -24,10 +24,9 @@ from hasim.replay.serialization import dumps, mask_secrets
 from hasim.replay.steps import Step
 from hasim.replay.terminal.shell_input import format_prompt
 from hasim.util.execution_budget import WorkLimitExceeded, charge_work, limit_work
-from hasim.views.alt_text import describe_placement
+from hasim.views.alt_text import describe_failcounts, describe_history, describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.timeline_series import describe_failcounts, describe_history
 
 MAX_OUTPUT_LENGTH: Final = 20_000
 """The output of a step is truncated to this many characters."""

@@ -24,7 +24,8 @@ from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, fit_time
 from hasim.plotting.failcounts import LaneChart, LaneState, measure_names
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.views.timeline_series import build_resource_series, describe_failcounts
+from hasim.views.alt_text import describe_failcounts
+from hasim.views.timeline_series import build_resource_series
 
 MAX_ACTIONS: Final = 10
 _DEFAULT_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM, _MAX_OUTAGE_EM = 50, 0.4, 1.3, 7

@@ -43,6 +43,7 @@ from hasim.plotting._time_axis import (
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, compress_time
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import WEBSITE, Timeline
+from hasim.views.alt_text import describe_failcounts
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import abbreviate_list, format_fail_count
 from hasim.views.timeline_series import (
@@ -54,7 +55,6 @@ from hasim.views.timeline_series import (
     StepSeries,
     build_resource_series,
     choose_resource,
-    describe_failcounts,
     format_threshold,
     list_failed,
 )

@@ -36,13 +36,8 @@ from hasim.plotting._time_axis import (
 )
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
-from hasim.views.timeline_series import (
-    PlacementSegment,
-    StepSeries,
-    build_client_series,
-    build_placement_series,
-    describe_history,
-)
+from hasim.views.alt_text import describe_history
+from hasim.views.timeline_series import PlacementSegment, StepSeries, build_client_series, build_placement_series
 
 _MIN_ROW_EM, _MAX_NAME_EM, _MIN_PRESENT_EM = 1.3, 9, 6
 _ROW_FILL: Final = 0.86

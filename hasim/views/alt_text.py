@@ -1,11 +1,36 @@
-"""Alternative text for the placement plot."""
+"""Alternative text for the placement plot and the time plots."""
 
 from collections.abc import Iterator
+from functools import partial
+from itertools import groupby
+from math import inf
+from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
+from hasim.replay.action_markers import ActionMarker
+from hasim.replay.timeline import Timeline
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
+from hasim.views.labels import abbreviate_list, format_fail_count
+from hasim.views.timeline_series import (
+    CONFLICTS,
+    ClientSeries,
+    NodeSeries,
+    ResourceSeries,
+    build_client_series,
+    build_placement_series,
+    build_resource_series,
+    choose_resource,
+    format_action,
+    format_outage,
+    format_reason,
+    format_service,
+    format_threshold,
+    list_failed,
+)
+
+_MAX_DESCRIBED: Final = 8
 
 
 def describe_placement(view: ClusterView, lang: str) -> str:
@@ -99,3 +124,92 @@ def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
 def describe_client_result(result: str, lang: str) -> str:
     """Return the localized text for a request result, or for the comma-separated results of an outage."""
     return format_list([translate(f"client.{word}", lang) for word in result.split(", ")], lang)
+
+
+def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | None = None) -> str:
+    """Return the alternative text of the timeline, which shows `series` or else the default resource."""
+    series = series or build_resource_series(timeline, choose_resource(timeline))
+    resource, clauses = series.resource, []
+    if actions := [_describe_action(action, lang) for action in series.actions]:
+        clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
+    nodes = sorted(series.nodes, key=lambda node: not any(count for _, count in node.fail_count.changes))
+    if resource:
+        clauses.append(translate("plot.alt.placement", lang, resource=resource, steps=_describe_roles(series, lang)))
+        clauses += _truncate([_describe_counts(resource, node, lang) for node in nodes], lang)
+        clauses.append(format_threshold(series.threshold.current, lang))
+    states = {node.name: [state for _, state in node.state.changes] for node in series.nodes}
+    clauses += _truncate(
+        [
+            f"{name}: {_join_steps([translate(f'plot.state.{state}', lang) for state in steps])}"
+            for name, steps in states.items()
+            if steps != ["online"]
+        ],
+        lang,
+    )
+    clauses += _describe_outages(series.client, timeline.start, lang)
+    if names := [name for name in list_failed(timeline) if name != resource]:
+        clauses.append(translate("plot.other_failures", lang, names=abbreviate_list(names, _MAX_DESCRIBED, lang)))
+    return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
+
+
+def _describe_action(action: ActionMarker, lang: str) -> str:
+    text = " ".join([format_action(action, lang), *action.targets])
+    return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
+
+
+def _describe_counts(resource: str, node: NodeSeries, lang: str) -> str:
+    steps = _join_steps([format_fail_count(count) for _, count in node.fail_count.changes])
+    return translate("plot.alt.fail_count", lang, resource=resource, node=node.name, steps=steps)
+
+
+def _describe_roles(series: ResourceSeries, lang: str) -> str:
+    def describe(time: float) -> str:
+        roles = ((node.name, node.role.get(time)) for node in series.nodes)
+        promoted = partial(translate, "plot.history.promoted", lang)
+        names = [
+            promoted(nodes=name) if role in ("promoted", "overpromoted") else name
+            for name, role in roles
+            if role not in ("", "workers")
+        ]
+        return format_list(names, lang) or translate("plot.history.stopped", lang)
+
+    times = sorted({time for node in series.nodes for time, _ in node.role.changes[1:]})
+    return _join_steps([text for text, _ in groupby(map(describe, [-inf, *times]))])
+
+
+def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
+    *finished, current = client.status.list_periods()
+    if durations := [format_outage(period, start, lang) for period in finished if period.value == "down"]:
+        shown = ["…"] * (len(durations) > _MAX_DESCRIBED) + durations[-_MAX_DESCRIBED:]
+        yield translate("plot.alt.outages", lang, durations=translate("list.separator", lang).join(shown))
+    if current.value:
+        service, reason = format_service(client.service, lang), format_reason(client.reason.current, lang)
+        key = "conflict" if current.value == "down" and client.reason.current in CONFLICTS else current.value
+        yield translate(f"plot.alt.{key}", lang, service=service, reason=reason)
+
+
+def describe_history(timeline: Timeline, lang: str) -> str:
+    """Return the alternative text of the placement-history plot."""
+    stopped = translate("plot.history.stopped", lang)
+    clauses = [
+        f"{name}: {_join_steps([format_list(segment.nodes, lang) or stopped for _, segment in series.changes])}"
+        for name, series in build_placement_series(timeline).items()
+    ]
+    clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
+    clauses += _truncate([_describe_action(action, lang) for action in timeline.actions if action.is_skipped], lang)
+    clauses += _describe_outages(build_client_series(timeline), timeline.start, lang)
+    return _join_clauses(translate("plot.history.title", lang), clauses, lang)
+
+
+def _join_steps(values: list[str]) -> str:
+    return " → ".join(values if len(values) <= _MAX_DESCRIBED else ["…", *values[-_MAX_DESCRIBED:]])
+
+
+def _truncate(clauses: list[str], lang: str) -> list[str]:
+    rest = len(clauses) - _MAX_DESCRIBED
+    return [*clauses[:_MAX_DESCRIBED], translate("plot.more", lang, count=rest)] if rest > 0 else clauses
+
+
+def _join_clauses(title: str, clauses: list[str], lang: str) -> str:
+    details = translate("sentence.join", lang).join(filter(None, clauses)) or translate("plot.history.empty", lang)
+    return translate("plot.alt_text", lang, title=title, details=details)

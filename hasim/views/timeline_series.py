@@ -4,21 +4,19 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
-from itertools import groupby, pairwise
+from itertools import pairwise
 from math import inf
 from operator import itemgetter
 from typing import Final, Generic, NamedTuple, Self, TypeVar
 
 from hasim.cluster.status.service_availability import ServicePartKind
-from hasim.i18n import format_list, has_message, translate
+from hasim.i18n import has_message, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.action_markers import ActionMarker
 from hasim.replay.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.views.cluster import ClusterView
-from hasim.views.labels import abbreviate_list, format_fail_count
 
 RECENT_ACTIONS: Final = 12
 """The largest number of actions that the Board's timeline shows at once."""
@@ -27,7 +25,6 @@ CONFLICTS: Final = ("double address", "multiple active")
 _TRANSIENT_SECONDS: Final = 1.5
 """A node passes through shorter states whenever it joins the cluster or is reset."""
 _EPSILON_SECONDS: Final = 1e-6
-_MAX_DESCRIBED: Final = 8
 _V = TypeVar("_V")
 
 
@@ -393,92 +390,3 @@ def format_service(service: str, lang: str) -> str:
 def format_threshold(threshold: int, lang: str) -> str:
     """Return the migration threshold, which is INFINITY by default."""
     return translate("plot.threshold", lang, threshold=threshold or "∞")
-
-
-def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | None = None) -> str:
-    """Return the alternative text of the timeline, which shows `series` or else the default resource."""
-    series = series or build_resource_series(timeline, choose_resource(timeline))
-    resource, clauses = series.resource, []
-    if actions := [_describe_action(action, lang) for action in series.actions]:
-        clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
-    nodes = sorted(series.nodes, key=lambda node: not any(count for _, count in node.fail_count.changes))
-    if resource:
-        clauses.append(translate("plot.alt.placement", lang, resource=resource, steps=_describe_roles(series, lang)))
-        clauses += _truncate([_describe_counts(resource, node, lang) for node in nodes], lang)
-        clauses.append(format_threshold(series.threshold.current, lang))
-    states = {node.name: [state for _, state in node.state.changes] for node in series.nodes}
-    clauses += _truncate(
-        [
-            f"{name}: {_join_steps([translate(f'plot.state.{state}', lang) for state in steps])}"
-            for name, steps in states.items()
-            if steps != ["online"]
-        ],
-        lang,
-    )
-    clauses += _describe_client(series.client, timeline.start, lang)
-    if names := [name for name in list_failed(timeline) if name != resource]:
-        clauses.append(translate("plot.other_failures", lang, names=abbreviate_list(names, _MAX_DESCRIBED, lang)))
-    return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
-
-
-def _describe_action(action: ActionMarker, lang: str) -> str:
-    text = " ".join([format_action(action, lang), *action.targets])
-    return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
-
-
-def _describe_counts(resource: str, node: NodeSeries, lang: str) -> str:
-    steps = _join_steps([format_fail_count(count) for _, count in node.fail_count.changes])
-    return translate("plot.alt.fail_count", lang, resource=resource, node=node.name, steps=steps)
-
-
-def _describe_roles(series: ResourceSeries, lang: str) -> str:
-    def describe(time: float) -> str:
-        roles = ((node.name, node.role.get(time)) for node in series.nodes)
-        promoted = partial(translate, "plot.history.promoted", lang)
-        names = [
-            promoted(nodes=name) if role in ("promoted", "overpromoted") else name
-            for name, role in roles
-            if role not in ("", "workers")
-        ]
-        return format_list(names, lang) or translate("plot.history.stopped", lang)
-
-    times = sorted({time for node in series.nodes for time, _ in node.role.changes[1:]})
-    return _join_steps([text for text, _ in groupby(map(describe, [-inf, *times]))])
-
-
-def _describe_client(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
-    *finished, current = client.status.list_periods()
-    if durations := [format_outage(period, start, lang) for period in finished if period.value == "down"]:
-        shown = ["…"] * (len(durations) > _MAX_DESCRIBED) + durations[-_MAX_DESCRIBED:]
-        yield translate("plot.alt.outages", lang, durations=translate("list.separator", lang).join(shown))
-    if current.value:
-        service, reason = format_service(client.service, lang), format_reason(client.reason.current, lang)
-        key = "conflict" if current.value == "down" and client.reason.current in CONFLICTS else current.value
-        yield translate(f"plot.alt.{key}", lang, service=service, reason=reason)
-
-
-def describe_history(timeline: Timeline, lang: str) -> str:
-    """Return the alternative text of the placement-history plot."""
-    stopped = translate("plot.history.stopped", lang)
-    clauses = [
-        f"{name}: {_join_steps([format_list(segment.nodes, lang) or stopped for _, segment in series.changes])}"
-        for name, series in build_placement_series(timeline).items()
-    ]
-    clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
-    clauses += _truncate([_describe_action(action, lang) for action in timeline.actions if action.is_skipped], lang)
-    clauses += _describe_client(build_client_series(timeline), timeline.start, lang)
-    return _join_clauses(translate("plot.history.title", lang), clauses, lang)
-
-
-def _join_steps(values: list[str]) -> str:
-    return " → ".join(values if len(values) <= _MAX_DESCRIBED else ["…", *values[-_MAX_DESCRIBED:]])
-
-
-def _truncate(clauses: list[str], lang: str) -> list[str]:
-    rest = len(clauses) - _MAX_DESCRIBED
-    return [*clauses[:_MAX_DESCRIBED], translate("plot.more", lang, count=rest)] if rest > 0 else clauses
-
-
-def _join_clauses(title: str, clauses: list[str], lang: str) -> str:
-    details = translate("sentence.join", lang).join(filter(None, clauses)) or translate("plot.history.empty", lang)
-    return translate("plot.alt_text", lang, title=title, details=details)

@@ -1,0 +1,300 @@
+"""The boxes, edges, and labels of one moment of a placement plot.
+
+A label lies on its own edge if it touches no other. Otherwise, it becomes a note that names its resource, either under
+the node or in the last line of the plot.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import groupby, pairwise, product
+from math import copysign
+
+import networkx as nx
+
+from hasim.i18n import translate
+from hasim.plotting._axes import (
+    SMALL_FONT_SCALE,
+    measure_text,
+    shorten_text,
+)
+from hasim.plotting._marks import (
+    DASHED,
+    LINE_HEIGHT,
+    Box,
+    Edge,
+    Label,
+    Mark,
+    Rect,
+    Rule,
+    VertexLabel,
+)
+from hasim.plotting._placement_layout import (
+    FOOTER_HEIGHT,
+    NOTE_HEIGHT,
+    NOTE_WIDTH,
+    RANKS,
+    STATE_WIDTH,
+    STYLES,
+    TALL_BOX_HEIGHT,
+    GraphLayout,
+    Phrase,
+    PlacementGraph,
+    list_instances,
+    list_nodes,
+    list_resources,
+    wrap_text,
+)
+from hasim.plotting._sugiyama import Point
+from hasim.views.cluster import ABSENT_STATES
+from hasim.views.placement import RESOURCE_KINDS
+
+
+class Drawing:
+    """The marks of one graph."""
+
+    def __init__(self, layout: GraphLayout, graph: PlacementGraph) -> None:
+        self.marks: list[Mark] = []
+        self._layout, self._graph, self._palette = layout, graph, layout.palette
+        self._taken: list[Rect] = []
+        self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []
+        # The notes of the footer, each with the resources that it describes and the names of their targets.
+        self._remarks: dict[Phrase, list[tuple[str, str]]] = defaultdict(list)
+        self._nodes = {name: self._add_node(name) for name in list_nodes(graph) if name in layout.nodes}
+        self._resources = {name: self._add_resource(name) for name in list_resources(graph) if name in layout.resources}
+        self._add_groups()
+        self._add_boundaries()
+        edges = dict(self._add_edges())
+        to_nodes = {(edge.source, edge.target): edge for edge in edges if not edge.has_arrow}
+        for node in self._nodes:
+            self._label_node(node, to_nodes)
+        for edge in sorted((edge for edge in edges if edge.has_arrow and edges[edge]), key=edges.__getitem__):
+            self._label_arrow(edge, edges[edge])
+        if not self._resources:
+            self._add(Label(layout.center, 1, translate("placement.empty", layout.lang), self._palette.muted))
+        self._add_footer(has_key=layout.legend and any(edge.gid.startswith("running") for edge in edges))
+
+    def _add(self, mark: Label | Box) -> None:
+        self.marks.append(mark)
+        self._taken.append(mark.rect)
+
+    def _add_node(self, name: str) -> Rect:
+        layout, node, rect = self._layout, self._graph.nodes[name], self._layout.nodes[name]
+        gid = f"node:{name}={'fencing' if node['fencing'] else node['state']}"
+        # A machine whose cluster services are stopped is still running, so it keeps its outline.
+        is_down = node["state"] in ABSENT_STATES - {"stopped"}
+        side = node.get("side")
+        fill = layout.partition_fills[side] if side else layout.fills[name]
+        fill = layout.background if node["state"] in ABSENT_STATES else fill
+        self._add(Box(rect, fill, layout.get_node_color(node), style=DASHED if is_down else "-", gid=gid))
+        label = Label(rect.x, rect.y, layout.node_names[name], self._palette.muted if is_down else None, "center", 1)
+        if side and layout.badge_width:
+            badge = rect._replace(x=rect.x - (rect.width - layout.badge_width) / 2, width=layout.badge_width)
+            self.marks.append(Box(badge, layout.partition_colors[side], zorder=2.1))
+            self.marks.append(Label(badge.x, badge.y, side, layout.background, bold=True, gid=f"partition:{name}"))
+            label = label._replace(x=rect.x + layout.badge_width / 2)
+        self.marks.append(VertexLabel(self._graph, name, label._replace(bold=True)))
+        return rect
+
+    def _add_boundaries(self) -> None:
+        """Draw a line between the neighbors in a column of nodes that are in different partitions."""
+        sides = nx.get_node_attributes(self._graph, "side") if self._layout.badge_width else {}
+        for above, below in pairwise(name for name in self._layout.nodes if name in sides):
+            if sides[above] != sides[below]:
+                rect = self._nodes[below]
+                y = rect.y - rect.height / 2 - 0.3
+                start, end = (rect.x - rect.width / 2, y), (rect.x + rect.width / 2, y)
+                self.marks.append(Rule(start, end, self._palette.error, 0.16, is_dashed=True, gid="boundary"))
+
+    def _add_resource(self, name: str) -> Rect:
+        """Add a resource in the color of its instances. If there is room, its box includes its state."""
+        layout, resource, rect = self._layout, self._graph.nodes[name], self._layout.resources[name]
+        instances = list_instances(self._graph, name)
+        firsts = [min(RANKS[kind] for _, kind in each) for _, each in groupby(instances, lambda item: item[0])]
+        tone = list(STYLES.values())[(max if resource["cloned"] else min)(firsts)][0] if firsts else "muted"
+        color = getattr(self._palette, tone)
+        fill, ink = (color, layout.background) if instances else (layout.background, color)
+        is_blocked = any(kind == "blocked" for _, kind in instances)
+        holds = {"stopped": not instances, "orphan": resource["orphan"]}
+        holds["unmanaged"] = not (resource["managed"] or is_blocked or resource["orphan"])
+        states, y = [translate(f"placement.{key}", layout.lang) for key in holds if holds[key]], rect.y
+        width = max(rect.width, measure_text(states[0], SMALL_FONT_SCALE) + 0.4) if states else 0
+        if states and layout.pitch > TALL_BOX_HEIGHT + 0.2 and width < rect.width + 1.8:
+            rect, y = rect._replace(width=width, height=min(TALL_BOX_HEIGHT, max(2.2, layout.pitch - 1))), y - 0.53
+            self.marks.append(Label(rect.x, rect.y + 0.53, states.pop(0), ink))
+        for state in states:
+            self._remarks[Phrase(-1, state, self._palette.muted)].append((name, ""))
+        self._add(Box(rect, fill, color, 0.35, gid=f"resource:{name}"))
+        self.marks.append(VertexLabel(self._graph, name, Label(rect.x, y, layout.names[name], ink, scale=layout.scale)))
+        return rect
+
+    def _add_groups(self) -> None:
+        layout, ordered = self._layout, sorted(self._resources, key=lambda name: self._resources[name].y)
+        for group, members in groupby(ordered, lambda name: self._graph.nodes[name]["group"]):
+            if not group:
+                continue
+            rects, padding = [self._resources[name] for name in members], 0.3 if layout.caption else 0.1
+            top = rects[0].y - rects[0].height / 2 - (layout.caption + 0.1 if layout.caption else padding)
+            bottom, width = rects[-1].y + rects[-1].height / 2 + padding, max(rect.width for rect in rects)
+            rect = Rect(layout.center, (top + bottom) / 2, width + 0.6, bottom - top)
+            self.marks.append(Box(rect, layout.group_fill, rounding=0.5, zorder=0.5, gid=f"group:{group}"))
+            label = Label(rect.x, top + 0.62, shorten_text(group, width + 2, SMALL_FONT_SCALE), self._palette.muted)
+            if layout.caption and self._is_free(label.rect):
+                self._add(label)
+
+    def _add_edges(self) -> Iterator[tuple[Edge, list[Phrase]]]:
+        """Add the edges, and yield each with its phrases."""
+        # A remote node and its connection share a vertex but have two boxes, so the kinds decide which one is meant.
+        for (source, target, data), to_node in product(self._graph.edges(data=True), (True, False)):
+            kinds = [kind for kind in data["kinds"] if (kind in RESOURCE_KINDS) != to_node]
+            start, end = self._resources.get(source), (self._nodes if to_node else self._resources).get(target)
+            if not (kinds and start and end):
+                continue
+            kind = min(kinds, key=RANKS.__getitem__)
+            tone, width, style = STYLES[kind]
+            gid = f"{'running' if 'running' in kinds else kind}:{source}@{target}"
+            route = self._route_to_node(start, end) if to_node else self._route_between_resources(source, target)
+            color = getattr(self._palette, tone)
+            width = max(0.1, width * self._layout.thickness) if kind != "promoted" else width
+            edge = Edge(self._graph, source, target, *route, color, width, style, has_arrow=not to_node, gid=gid)
+            self.marks.append(edge)
+            points = map(edge.locate, (0, 0.15, 0.35, 0.65, 0.85, 1) if edge.bend else (0, 1))
+            self._paths.append((edge, list(pairwise(points))))
+            yield edge, self._layout.list_phrases(source, data, to_node=to_node)
+
+    def _route_to_node(self, start: Rect, end: Rect) -> tuple[Point, Point, float]:
+        side = copysign(0.5, end.x - start.x)
+        return (start.x + side * start.width, start.y), (end.x - side * end.width, end.y), 0
+
+    def _route_between_resources(self, source: str, target: str) -> tuple[Point, Point, float]:
+        """Join neighbors with a straight arrow, and others with an arc on the right."""
+        start, end = self._resources[source], self._resources[target]
+        down, length = copysign(1, end.y - start.y), abs(end.y - start.y)
+        is_adjacent = not any((rect.y - start.y) * (rect.y - end.y) < 0 for rect in self._resources.values())
+        is_mutual = down < 0 and self._graph.has_edge(target, source)
+        groups = [self._layout.groups[name] for name in (source, target)][:: int(down)]
+        has_caption = self._layout.caption and groups[1] and groups[0] != groups[1]
+        has_room = length - (start.height + end.height) / 2 > 0.6 or (groups[0] and groups[0] == groups[1])
+        if is_adjacent and has_room and not (is_mutual or has_caption):
+            return (start.x, start.y + down * start.height / 2), (end.x, end.y - down * end.height / 2), 0
+        right = start.x + max(start.width, end.width) / 2
+        room = 2.2 if self._layout.has_sides else self._layout.right - right
+        bulge = min(room * (0.4 + 0.3 * length / self._layout.height), 0.6 + 0.3 * length) * (1.4 if is_mutual else 1)
+        inset = 0.3 * down * min(start.height, end.height)  # The middle of a side belongs to the edges of nodes.
+        first, last = (start.x + start.width / 2, start.y + inset), (end.x + end.width / 2, end.y - inset)
+        return first, last, -2 * down * bulge / length
+
+    def _is_free(self, rect: Rect) -> bool:
+        x, y, width, height = rect
+        is_inside = abs(2 * x - self._layout.width) + width <= self._layout.width + 0.3
+        is_inside = is_inside and height / 2 <= y <= self._layout.height - FOOTER_HEIGHT - height / 2 + 0.01
+        return is_inside and not any(map(rect.overlaps, self._taken))
+
+    def _is_crossed(self, rect: Rect, own: Edge | None = None) -> bool:
+        paths = (path for edge, path in self._paths if edge is not own)
+        return any(rect.is_crossed_by(*segment) for path in paths for segment in path)
+
+    def _label_edge(self, edge: Edge, lines: Sequence[str]) -> bool:
+        """Put a label on an edge, if enough of the edge stays visible and no other edge comes near the label."""
+        layout, (dx, dy) = self._layout, (abs(end - start) for start, end in zip(edge.start, edge.end, strict=True))
+        width, height = max(measure_text(line, SMALL_FONT_SCALE) for line in lines) + 0.2, len(lines) * NOTE_HEIGHT
+        share = 0.5 if edge.has_arrow else 0.4
+        if width > share * dx and height > share * dy:
+            return False
+        for fraction in (0.5, 0.4, 0.6, 0.3, 0.7) if dx or edge.bend else (0.45,):
+            x, y, _, _ = rect = Rect(*edge.locate(fraction), width, height)
+            margin = Rect(x, y, width + 0.3, height + 0.3)
+            if not edge.has_arrow and any(map(rect.overlaps, layout.columns)):
+                continue
+            if self._is_free(rect) and not self._is_crossed(margin, edge):
+                group = layout.groups[edge.source]
+                is_in_group = edge.has_arrow and not edge.bend and group and group == layout.groups[edge.target]
+                self._add(Box(rect, layout.group_fill if is_in_group else layout.background))
+                for row, line in enumerate(lines):
+                    self.marks.append(Label(x, y - height / 2 + (row + 0.5) * NOTE_HEIGHT, line, edge.color))
+                return True
+        return False
+
+    def _label_arrow(self, edge: Edge, phrases: Sequence[Phrase]) -> None:
+        """Label an arrow between resources. A short one has its label beside it, between the two boxes."""
+        layout, lines = self._layout, [phrase.text for phrase in phrases]
+        text = translate("list.separator", layout.lang).join(lines)
+        if self._label_edge(edge, [text]) or (len(lines) > 1 and self._label_edge(edge, lines)):
+            return
+        x, y = edge.locate(0.5)
+        label, group = Label(x + 0.3, y, text, edge.color, "left"), layout.groups[edge.source]
+        if not edge.bend and self._is_free(label.rect) and not self._is_crossed(label.rect, edge):
+            self._add(label)
+        elif not group or group != layout.groups[edge.target]:  # The box of a group explains its arrows.
+            self._remarks[phrases[0]._replace(text=text)].append((edge.source, layout.names[edge.target]))
+
+    def _label_node(self, node: str, edges: Mapping[tuple[str, str], Edge]) -> None:
+        """Write the states of a node under it, followed by the labels that do not fit on its edges."""
+        layout, rect = self._layout, self._nodes[node]
+        states, notes = layout.list_states(self._graph.nodes[node]), layout.collect_notes(self._graph, node)
+        if not (states or notes):
+            return
+        top = rect.y + rect.height / 2 + 0.1
+        capacity = int((layout.floors[node] - top) / NOTE_HEIGHT + 0.01)
+        lines = [(line, color, f"note:{node}") for text, color in states for line in wrap_text(text, STATE_WIDTH)]
+        if len(lines) > capacity and states:
+            text = translate("list.separator", layout.lang).join(text for text, _ in states)
+            lines = [(text, *lines[0][1:])]
+        # No label on an edge may take the room that the notes might need.
+        height = min(capacity, sum(count for _, count in layout.measure_notes(self._graph, node))) * NOTE_HEIGHT
+        self._taken.append(reserved := Rect(rect.x, top + height / 2, 2 * NOTE_WIDTH - rect.width, height))
+        above: list[str] = []
+        for phrase, names in notes.items():
+            edge = edges[names[0], node]
+            # A label must match the line on which it lies, so it needs an edge that says nothing else.
+            kinds = set(self._graph.edges[names[0], node]["kinds"]) - {"running"}
+            if len(names) == len(kinds) == 1 and phrase.color == edge.color and self._label_edge(edge, [phrase.text]):
+                continue
+            subjects = [""] if names == above else layout.list_subjects(names)
+            forms = (layout.wrap_note(subject, phrase.text) for subject in subjects)
+            if form := next((form for form in forms if len(lines) + len(form) <= capacity), None):
+                lines, above = [*lines, *((line, phrase.color, "label") for line in form)], names
+            else:
+                self._remarks[phrase] += [(name, layout.node_names[node]) for name in names]
+        self._taken.remove(reserved)
+        side = copysign(0.5, rect.x - layout.center)
+        for row, (text, color, gid) in enumerate(lines[:capacity]):
+            y, align = top + (row + 0.5) * NOTE_HEIGHT, "left" if side < 0 else "right"
+            label = Label(rect.x + side * rect.width, y, text, color, align, gid=gid)
+            if self._is_crossed(label.rect):
+                self.marks.append(Box(label.rect, layout.background + "bb"))
+            self._add(label)
+
+    def _add_footer(self, *, has_key: bool) -> None:
+        """Write what was left out and the notes that have no other place, from the last line up into free space."""
+        layout, muted = self._layout, self._palette.muted
+        omitted = [translate(f"placement.more_{key}", layout.lang, count=n) for key, n in layout.omitted.items() if n]
+        entries = [([translate("list.separator", layout.lang).join(omitted)], muted, "omitted")] if omitted else []
+        for phrase, pairs in sorted(self._remarks.items()):
+            subjects = layout.list_subjects(list(dict.fromkeys(name for name, _ in pairs)))
+            if pairs[0][1]:  # The short forms leave it to the edges to show which nodes are meant.
+                arrows = (f"{layout.names[name]} → {target}" for name, target in pairs)
+                is_arrow = list(STYLES)[phrase.rank] in RESOURCE_KINDS
+                subjects = [translate("list.separator", layout.lang).join(arrows), *(() if is_arrow else subjects)]
+            entries.append(([f"{subject}: {phrase.text}" for subject in subjects], phrase.color, "label"))
+        if has_key and not entries:
+            entries.append(([f"— {translate('placement.edge.running', layout.lang)}"], self._palette.ok, "key"))
+        letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
+        if letters and layout.badge_width and layout.legend and all(gid == "key" for *_, gid in entries):
+            key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
+            entries = [([key], muted, "key")]
+        x, y = layout.left, layout.height - FOOTER_HEIGHT / 2
+        for index, (forms, color, gid) in enumerate(entries):
+            room = layout.right - x - (2.2 if index + 1 < len(entries) else 0)
+            labels = [Label(x, y, form, color, "left", gid=gid) for form in forms]
+            label = next((label for label in labels if label.rect.width <= room + 0.2), None)
+            above = labels[0]._replace(x=layout.left, y=y - LINE_HEIGHT - 0.1)
+            if label is not labels[0] and self._is_free(above.rect) and not self._is_crossed(above.rect):
+                self._add(above)
+            elif label or gid == "omitted":  # A shortened note could lose a word such as "not".
+                self._add(label := label or labels[0]._replace(text=shorten_text(forms[-1], room, SMALL_FONT_SCALE)))
+                x += label.rect.width + 0.5
+            else:
+                self._add(Label(x, y, f"(+{len(entries) - index})", muted, "left", gid="omitted"))
+                break
