@@ -30,7 +30,7 @@ from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
-MAX_PAGES = 36
+MAX_PAGES = 37
 PUBLIC_MODULES = (
     "session",
     "lab",

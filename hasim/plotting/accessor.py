@@ -176,6 +176,7 @@ class PlotAccessor:
         matplotlib.axes.Axes
             x is in simulated seconds, even if the ticks show minutes, hours, or days.
             The y axis has no scale; `Session.failcounts` returns the numbers.
+            The plot replaces its artists when the Axes is resized or zoomed, which discards changes made to them.
 
         Raises
         ------
@@ -205,6 +206,7 @@ class PlotAccessor:
         matplotlib.axes.Axes
             x is in simulated seconds, even if the ticks show minutes, hours, or days.
             The y axis has no scale.
+            The plot replaces its artists when the Axes is resized or zoomed, which discards changes made to them.
         """
         return self._draw("history", self._select_timeline(resource), ax, **kwargs)
 
