@@ -582,7 +582,7 @@ class ConditionChecker:
         faults = [record for record in records if isinstance(record, FaultRecord)]
         records += [replace(record, fault="power-off") for record in faults if record.fault in ("crash", "broken")]
         met = any(all(getattr(record, name) == value for name, value in details.items()) for record in records)
-        yield self._report(met, "event" if met else "no_event")
+        yield Finding(True) if met else self._report(False, "no_event")
 
     def check_fenced(self, on: Nodes, /) -> Iterator[Finding]:
         """Check that the cluster has fenced nodes."""

@@ -122,7 +122,7 @@ class ClusterProgress:
         if keep := self._try_keeping(index, session, may_ask=is_attended):
             return keep
         start = self._count_reached(session)
-        before = _rewind(session, start)
+        before = rewind(session, start)
         if is_attended and self._try_keeping(index, before, may_ask=False):
             if entry := self._follow(index, session, start):
                 return entry
@@ -179,7 +179,7 @@ class ClusterProgress:
         """Match the learner's steps from `start` with this cell and the next ones. None of them may be left over."""
         if index == self._stop or self._cells[index].kind not in ("shell", *CARD_KINDS):
             return None
-        before, history, present = _rewind(session, start), session.history, summarize_state(session.world)
+        before, history, present = rewind(session, start), session.history, summarize_state(session.world)
         trial = self._checkpoints.try_inputs(before, *self._locate(index))
         if trial is None or not has_same_files(before.world, trial.world):  # The status does not show an edited file.
             return None
@@ -189,7 +189,7 @@ class ClusterProgress:
         for end in range(start + 1, len(history) + 1):
             if summarize_state(history[end - 1].world) != target:
                 continue
-            after = _rewind(session, end)
+            after = rewind(session, end)
             if self._has_recorded_answer(index, before, after) and (
                 target == present or self._follow(index + 1, session, end)
             ):
@@ -238,7 +238,8 @@ def _read_accepted(session: Session) -> dict[str, str]:
     return accepted if isinstance(accepted, dict) else {}
 
 
-def _rewind(session: Session, position: int) -> Session:
+def rewind(session: Session, position: int) -> Session:
+    """Return a fork of a session with only its first `position` inputs."""
     earlier = session.fork()
     earlier.seek(position)
     return earlier.fork()

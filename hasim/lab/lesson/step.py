@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+from collections import Counter
 from contextlib import suppress
 from functools import cached_property
 from typing import Any, Final
@@ -13,7 +14,7 @@ from hasim.course import ExerciseError, Task
 from hasim.course.activities.task import list_observations
 from hasim.course.learner.record import STEP_PREFIX
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
-from hasim.course.lessons.continuation import Credit, Keep
+from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.refusals import is_changing_command
@@ -134,6 +135,21 @@ def _has_changed_since(session: Session, start: Session) -> bool:
     return bool(list_attempts(steps)) and summarize_state(session.world) != summarize_state(start.world)
 
 
+def _format_step(step: Step, lang: str) -> str:
+    return format_inputs([step.input.to_json()], lang)
+
+
+def _is_meant_to_change(step: Step) -> bool:
+    return isinstance(action := step.input.action, RunAction) and is_changing_command(action.line)
+
+
+def _describe_failure(attempts: list[Step], lang: str) -> str:
+    """Say that the last attempt was a command that failed, or return ""."""
+    if attempts and isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
+        return translate("step.failed", lang, node=action.node, status=status)
+    return ""
+
+
 class StepPanel:
     """The card of a step. It watches the cluster until the step is done or the lesson moves on."""
 
@@ -146,8 +162,8 @@ class StepPanel:
         self._new_start: Session | None = None
         """The cluster that an earlier cell has returned to the start of the paused step."""
         self._timer: asyncio.TimerHandle | None = None
-        self._last_trial: tuple[Step, bool] | None = None
-        """The attempt after which the solution was last tried, and whether it no longer worked."""
+        self._last_trial: tuple[Step, str] | None = None
+        """The attempt after which the solution was last tried, and the change that has blocked it, if any."""
         self._is_watching = False
         entry = lesson.entry
         self._start = (entry.before if isinstance(entry, Keep | Credit) else view.controller.session).fork()
@@ -156,8 +172,7 @@ class StepPanel:
         self._position = format_position(lesson.locate_card(), view.controller.lang)
         self._was_shown = False
         if (position := lesson.find_step_start(view.controller.session)) is not None:
-            self._start.seek(position)
-            self._start = self._start.fork()
+            self._start = rewind(self._start, position)
         self._solution = step.list_inputs(self._start, view.controller.tools)
         node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = step.table.get("terminal", bool(node))
@@ -297,7 +312,9 @@ class StepPanel:
         result = self._step.evaluate_since(self._result or session, since)
         attempts = list_attempts(session.history[since:])
         self._cancel_trial()
-        if result.done:
+        if self._has_undone_setup(since):
+            self._feedback, self._verdict = "", render_note(translate("step.undone", lang))
+        elif result.done:
             self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
             if self._was_shown:
                 self._verdict = render_note(translate("step.shown", lang))
@@ -312,12 +329,12 @@ class StepPanel:
             observations = list_observations(self._step, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
-            has_failed = False
+            has_failed = bool(attempts[-1].result.exit) and _is_meant_to_change(attempts[-1])
             text = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
-            if isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
-                text, has_failed = translate("step.failed", lang, node=action.node, status=status), True
+            text = _describe_failure(attempts, lang) or text
             if self._last_trial and self._last_trial[0] is attempts[-1]:
-                text, has_failed = (translate("step.stuck", lang), True) if self._last_trial[1] else (text, has_failed)
+                if blocker := self._last_trial[1]:
+                    text, has_failed = translate("step.stuck", lang, change=blocker), True
             elif not self._lesson.is_project:
                 with suppress(RuntimeError):  # There is no event loop.
                     loop = asyncio.get_running_loop()
@@ -327,14 +344,24 @@ class StepPanel:
             self._feedback, self._verdict = render_checklist(goals, observations, lang), render_note(text)
         else:
             goals = [(text, is_met or None) for text, is_met in result.goals]
-            self._feedback, self._verdict = render_checklist(goals, (), lang), ""
+            self._feedback = render_checklist(goals, (), lang)
+            self._verdict = render_note(_describe_failure(attempts, lang))
         self._render()
+
+    def _has_undone_setup(self, since: int) -> bool:
+        """Return whether a change that led to the step has been undone and not repeated."""
+        session, lang = self._controller.session, self._controller.lang
+        if self._lesson.is_project:  # The earlier changes are the learner's own work.
+            return False
+        if not has_same_start(session.header, self._start.header):  # The learner has opened a file.
+            return False
+        undone = Counter(_format_step(step, lang) for step in list_attempts(self._start.history[since:]))
+        undone -= Counter(_format_step(step, lang) for step in session.history[since:])
+        return bool(undone) and _has_changed_since(self._start, rewind(self._start, since))
 
     def _has_only_inspected(self, last: Step, since: int) -> bool:
         """Return whether the learner has only looked something up, in a step that asks for a change."""
-        if self._step.checks_commands or last.result.exit or since < len(self._start.history):
-            return False
-        if isinstance(action := last.input.action, RunAction) and is_changing_command(action.line):
+        if self._step.checks_commands or since < len(self._start.history) or _is_meant_to_change(last):
             return False
         return not _has_changed_since(self._controller.session, self._start)
 
@@ -350,9 +377,19 @@ class StepPanel:
             if self._timer is None or CELL.is_running or not _has_changed_since(session, self._start):
                 return
             is_stuck = not self._can_solve(session) and self._can_solve_from_start
-            self._last_trial = attempt, is_stuck
+            self._last_trial = attempt, self._find_blocker(session) if is_stuck else ""
             if is_stuck:
                 self._on_refresh(None)
+
+    def _find_blocker(self, session: Session) -> str:
+        """Return the first line of the last input before which the solution still worked, or ""."""
+        for position in reversed(range(len(self._start.history), len(session.history))):
+            step, before = session.history[position], rewind(session, position)
+            if self._last_trial and self._last_trial[0] is step and self._last_trial[1]:
+                return self._last_trial[1]
+            if list_attempts([step]) and self._can_solve(before):
+                return _format_step(step, self._controller.lang).partition("\n")[0]
+        return ""
 
     @cached_property
     def _can_solve_from_start(self) -> bool:

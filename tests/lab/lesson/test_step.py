@@ -164,39 +164,41 @@ def test_new_attempt_resumes_paused_step(lesson: LessonKernel) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("cell_id", "act", "is_stuck"),
+    ("cell_id", "act", "blocker"),
     [
-        ("kill-2", lambda board: (board.standby("node1"), board.kill("httpd")), True),
-        ("kill-2", lambda board: board.power("node1", False), True),
-        ("kill-2", lambda board: board.standby("node2"), False),
-        ("kill-node2-2", lambda board: board.kill("httpd"), False),
+        ("kill-2", lambda board: (board.standby("node1"), board.kill("httpd")), "standby"),
+        ("kill-2", lambda board: board.power("node1", False), "power off node1"),
+        ("kill-2", lambda board: board.standby("node2"), ""),
+        ("kill-node2-2", lambda board: board.kill("httpd"), ""),
     ],
     ids=["standby", "power-off", "harmless", "half-done"],
 )
 def test_step_suggests_start_over_if_solution_no_longer_works(
-    lesson: LessonKernel, cell_id: str, act: Callable[[Board], object], is_stuck: bool
+    lesson: LessonKernel, cell_id: str, act: Callable[[Board], object], blocker: str
 ) -> None:
     panel, _ = open_step(lesson, cell_id)
 
     async def attempt() -> None:
         act(lesson.board)
-        assert "Correct it, or start over" not in panel.card.html  # The trial must not delay the click.
+        assert "no longer works" not in panel.card.html  # The trial must not delay the click.
         await asyncio.sleep(0.01)
 
     with patch("hasim.lab.lesson.step.TRIAL_DELAY_SECONDS", 0):
         asyncio.run(attempt())
-    assert ("Correct it, or start over" in panel.card.html) == is_stuck
+    assert ("no longer works" in panel.card.html) == bool(blocker)
+    assert blocker in panel.card.html.partition("no longer works")[2].partition("If that")[0]
     panel.card.click("restart")
-    assert "Correct it, or start over" not in panel.card.html
+    assert "no longer works" not in panel.card.html
 
 
 @pytest.mark.slow
 def test_lookup_is_not_a_failed_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
-    type_commands(lesson.board, "node2", "crm ra info apache", "crm_mon -1")
+    type_commands(lesson.board, "node2", "crm ra info apache", "crm_mon -1", "ls /missing")
     assert "✘" not in panel.card.html
     type_commands(lesson.board, "node2", "pkill -9 httpd", "crm_mon -1")
     assert "Not yet" in panel.card.html
+    type_commands(lesson.board, "node2", "crm_mon -1 | grep missing")
     assert "✘" not in panel.card.html
 
 
@@ -253,6 +255,21 @@ def test_correct_solution_is_kept_in_new_kernel(tmp_path: Path) -> None:
     with open_kernel(cells, autosave=tmp_path) as lesson:
         assert NOTICE not in lesson.run("start", "kill-3")
         assert "batch-limit=5" in lesson.session.dumps()
+
+
+@pytest.mark.slow
+def test_undoing_the_setup_does_not_solve_step() -> None:
+    with open_kernel(read_code_cells("en", "04-resources-and-groups")) as lesson:
+        lesson.run("start", "enable")
+        panel, _ = open_step(lesson, "disable-unit")
+        while "node2" in lesson.session.running()["mailer"]:
+            lesson.board.undo()
+        type_commands(lesson.board, "node2", "uptime")
+        assert panel.status == "open"
+        assert "You have undone" in panel.card.html
+        panel.card.click("restart")
+        type_commands(lesson.board, "node2", "systemctl disable --now mailer")
+        assert panel.status == "done"
 
 
 @pytest.mark.slow
