@@ -8,6 +8,7 @@ from contextlib import suppress
 from datetime import datetime, tzinfo
 from functools import lru_cache
 from io import BytesIO
+from unicodedata import normalize
 from zoneinfo import ZoneInfo
 
 DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
@@ -87,3 +88,21 @@ def format_date(epoch: float, name: str) -> str:
     moment = to_local_time(epoch, name)
     day = f"{DAYS[moment.weekday()]} {MONTHS[moment.month - 1]} {moment.day:2d}"
     return f"{day} {moment:%H:%M:%S} {moment.tzname()} {moment.year}"
+
+
+def find_time_of_day(text: str) -> int | None:
+    """Return the first time of day in a text as seconds since midnight, or None if there is none with seconds.
+
+    >>> [find_time_of_day(text) for text in ("2026-03-22T01:00:05.2+09:00", "1:00:05 PM", "01.00.05", "01:00")]
+    [3605, 46805, 3605, None]
+    """
+    text = normalize("NFKC", text).strip().lower()
+    match = re.search(r"(?<![\d:])(\d\d?) ?[:h時] ?([0-5]?\d) ?[:m分] ?([0-5]?\d)(?!\d)", text)
+    # Within a longer text, these forms could be a version, a date, or a process ID.
+    match = match or re.fullmatch(r"(\d\d?)[-. ]?([0-5]\d)[-. ]?([0-5]\d)", text)
+    if match is None:
+        return None
+    hours, minutes, seconds = map(int, match.groups())
+    if half := re.match(r"[.\d ]*([ap])\.?m\b", text[match.end() :]) or re.search("午([前後])", text):
+        hours = hours % 12 + (12 if half[1] in "p後" else 0)
+    return 3600 * hours + 60 * minutes + seconds

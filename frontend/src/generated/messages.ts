@@ -51,6 +51,19 @@ export interface CardContent {
   verdict: string;
   has_terminal: boolean;
   buttons: CardButton[];
+  form: CardForm | null;
+}
+
+export interface CardField {
+  label: string;
+  placeholder: string;
+  value: string;
+}
+
+export interface CardForm {
+  fields: CardField[];
+  submit: string;
+  note: string;
 }
 
 export interface CardState {

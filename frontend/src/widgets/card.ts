@@ -2,6 +2,7 @@
 
 import { createBox, createButton } from "../dom";
 import type { CardButton, CardState, TerminalPaneState } from "../generated/messages";
+import { createCardForm } from "./card_form";
 import { render as renderTerminal } from "./terminal";
 import type { ViewContext } from "./view";
 
@@ -11,6 +12,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
   const sections = SECTIONS.map((name) => createBox(`hasim-card-${name}`));
   const [instruction, feedback, details, verdict] = sections;
   const [choices, actions, restart] = ["choices", "actions", "actions"].map((name) => createBox(`hasim-card-${name}`));
+  const form = createCardForm((fields) => model.send({ fields }));
   const text = createBox("hasim-card-text", instruction, choices, feedback);
   const footer = createBox("hasim-card-footer", actions, verdict, restart);
   const shown = new Map<HTMLElement, string>();
@@ -28,6 +30,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     row.replaceChildren();
     for (const { key, label, tip, enabled, selected } of buttons) {
       const button = createButton(`hasim-${kind}-${key.split(":")[0]}`, label, () => {
+        if (key === "check") form.submitChanges();
         model.send({ action: key });
         if (kind === "predict") focusNextCell();
       });
@@ -70,6 +73,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     el.lang = content.lang;
     el.dataset.hasimCard = content.status;
     showTerminal(content.has_terminal);
+    form.draw(content.form);
     SECTIONS.forEach((name, index) => {
       if (!hasChanged(sections[index], content[name])) return;
       sections[index].innerHTML = content[name];
@@ -99,7 +103,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
   el.tabIndex = -1;
   el.dataset.lmSuppressShortcuts = "true"; // keys typed just after the terminal has closed must not edit the notebook
   for (const section of [feedback, details, verdict]) section.setAttribute("aria-live", "polite");
-  el.append(text, details, footer);
+  el.append(text, form.element, details, footer);
 
   const viewport = el.closest(".jp-WindowedPanel-outer");
   const observer = new ResizeObserver(([{ target }]) => {

@@ -9,7 +9,7 @@ from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
 from hasim.course.exercise import ExerciseSetup, Inputs
-from hasim.course.goals.log_answers import LogAnswer, find_answer, format_template
+from hasim.course.goals.log_answers import LogAnswer, find_answer
 from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
 from hasim.course.variants import Table, Text, select_variant
 from hasim.i18n import translate
@@ -90,14 +90,14 @@ class Incident:
         return self.format_text(self._hints[stage], lang)
 
     def format_ticket(self, lang: str) -> str:
-        """Return the ticket, the request, any question, and the site notes as Markdown."""
+        """Return the ticket, the request, the site notes, and any question as Markdown."""
         ticket = self.format_text(self._variant["text"], lang).strip().replace("\n", "\n> ")
         request = translate(f"incident.request.{self._variant['kind']}", lang)
+        parts = [f"> {ticket}", request, self.format_text(self._variant["base"]["notes"], lang)]
         if self.answer:
             question = self.format_text(self._variant["question"], lang)
-            command = format_template(len(self.answer.words))
-            request += "\n\n" + translate("incident.question", lang, question=question, command=command)
-        return f"> {ticket}\n\n{request}\n\n{self.format_text(self._variant['base']['notes'], lang)}"
+            parts.append(translate("incident.question", lang, question=question))
+        return "\n\n".join(parts)
 
     def collect_evidence(self, tools: str = "crm") -> list[Evidence]:
         """Run the revealing commands on a copy of the broken cluster, and return their relevant lines."""

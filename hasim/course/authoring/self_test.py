@@ -17,7 +17,7 @@ from hasim.course.activities.task import Task
 from hasim.course.authoring.schema import validate_names
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.goals.conditions import ConditionChecker
-from hasim.course.goals.log_answers import matches_answer
+from hasim.course.goals.log_answers import is_same_time
 from hasim.course.lessons.setup_errors import apply_inputs, create_session, find_broken_line, list_causes
 from hasim.course.questions.question import is_correct
 from hasim.course.questions.quiz import Question
@@ -120,7 +120,7 @@ def _verify_answer(incident: Incident) -> None:
     if (answer := incident.answer) is None:
         return
     status = Sandbox(incident.start.world).run(answer.node, "crm_mon -1rfA --fence-history=3").stdout
-    if any(matches_answer([time], answer.words[:1]) for time in re.findall(r"\d\d:\d\d:\d\d", status)):
+    if any(is_same_time(time, answer.words[0]) for time in re.findall(r"\d\d:\d\d:\d\d", status)):
         raise TableError(("answer",), f"crm_mon also shows the time of this line: {answer.line}")
 
 

@@ -567,11 +567,11 @@ class ConditionChecker:
 
     def check_answer(self, match: str | list[str], last: bool = False) -> Iterator[Finding]:
         """Check that the answer has the time and the groups of a match in the journals of the initial cluster."""
-        expected = log_answers.find_answer(self._session.initial_world, match, last).words
+        expected = log_answers.find_answer(self._session.initial_world, match, last)
         given = log_answers.read_answer(self._session.history)
-        met = log_answers.matches_answer(given, expected)
-        key = "answer" if met else "wrong_answer" if len(given) == len(expected) else "answer_format"
-        yield self._report(met, key, command=log_answers.format_template(len(expected)))
+        met = bool(given) and expected.matches(given)
+        key = "answer" if met else "wrong_answer" if given else "no_answer"
+        yield self._report(met, key)
 
     def check_event(self, kind: str, **details: Any) -> Iterator[Finding]:
         """Check that an event of a kind, such as "monitor-failed", has occurred with these attributes.

@@ -1,28 +1,70 @@
-"""Questions whose answer is in the logs. The learner answers with an ``echo`` command on any node."""
+"""Questions whose answer is in the logs. A session records the answer as ``echo TIME NAME... # answer``."""
 
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple
+from unicodedata import normalize
 
 from hasim.cluster.world import World
 from hasim.course.errors import ExerciseError
 from hasim.linux.programs.system.timespec import parse_log_time
+from hasim.linux.time_formats import find_time_of_day
 from hasim.replay.inputs import RunAction
 from hasim.replay.steps import Step
 
 _TOLERANCE_SECONDS: Final = 1
 """Several daemons log the same event, and the clock can tick between their messages."""
 _SECONDS_PER_DAY: Final = 86_400
+_MARKER: Final = " # answer"
+_OPERATIONS: Final = "start|stop|monitor|promote|demote|migrate_to|migrate_from|reload|notify"
+_SYNONYMS: Final = {"start": "starting|起動|開始", "stop": "stopping|停止", "monitor": "monitoring|監視|モニター?"}
 
 
 class LogAnswer(NamedTuple):
-    """The words of an answer, and the journal line that has its time."""
+    """The time and the names of an answer, and the journal line that has the time."""
 
     words: tuple[str, ...]
     node: str
     line: str
+    times: tuple[str, ...]
+    """Every time that the logs give for the event."""
+    patterns: tuple[str, ...]
+    kinds: dict[str, str]
+    """For each kind of name, such as "node", a pattern that matches all names of that kind."""
+
+    def get_kind(self, name: str) -> str:
+        """Return the key of `kinds` that describes one of the names, or else "name"."""
+        return next((kind for kind, pattern in self.kinds.items() if re.fullmatch(pattern, name)), "name")
+
+    def matches(self, given: Sequence[str]) -> bool:
+        """Return whether the fields of an answer are correct. The first has the time, and any can be a pasted line."""
+        time, *names = (normalize("NFKC", field) for field in given)
+        # A line that recalls an earlier event ends with the time of that event.
+        recalled = re.search(r" at (\w{3} .*)", time)
+        if not any(is_same_time(recalled[1] if recalled else time, each) for each in self.times):
+            return False
+        return all(
+            (self._find_names(" ".join(names), name) or self._find_names(time, name)) == {name.lower()}
+            for name in self.words[1:]
+        )
+
+    def _find_names(self, text: str, name: str) -> set[str]:
+        """Return what a text offers in place of a name, so that listing all candidates is not an answer."""
+        # A pasted line can mention two nodes, and the question's pattern selects the one that is meant.
+        groups = [group for each in self.patterns for found in re.finditer(each, text) for group in found.groups()]
+        text, kind = " ".join(groups) if name in groups else text, self.get_kind(name)
+        text = re.sub("fail-count-|last-failure-", "", text.lower())
+        text = re.sub("(?<=[a-z0-9])[\u2010-\u2015\u2212ー]", "-", text)  # Input methods replace the hyphen.
+        if kind == "operation":
+            for operation, synonyms in _SYNONYMS.items():
+                text = re.sub(synonyms, f" {operation} ", text)
+        pattern = self.kinds.get(kind, rf"{re.escape(name)}|[^\s,]+")
+        found = re.findall(rf"(?<![a-z0-9-])(?:{pattern})(?![a-z0-9-])", text, re.IGNORECASE)
+        return set(found) - {other.lower() for other in self.words if other != name}
 
 
 def find_answer(world: World, match: str | Sequence[str], last: bool = False) -> LogAnswer:
@@ -45,11 +87,21 @@ def find_answer(world: World, match: str | Sequence[str], last: bool = False) ->
 
     index, found = search(first, 0, last)
     node, line = lines[index]
-    words = [line[7:15], *found.groups()]
+    words, event_times = [line[7:15], *found.groups()], [line[7:15]]
+    if failure := re.search(r"Result of (\S+) operation for (\S+) on (\S+): (?!ok)", line):
+        # The controller logs when a failed operation ended. The scheduler and the status show when it began.
+        report = re.escape("recorded for {} of {} on {} at ".format(*failure.groups()))
+        same_second = [text[:15] for _, text in lines].index(line[:15])
+        with suppress(ExerciseError):
+            event_times.append(search(f"{report}(.*)", same_second)[1][1])
     for pattern in others:
         index, found = search(pattern, index)
         words += found.groups()
-    return LogAnswer(tuple(words), node, line)
+    resources = {name for _, text in lines for name in re.findall(r"operation for (\S+) on ", text)}
+    kinds = {"operation": _OPERATIONS, "file": r"pe-[a-z]+-\d+"}
+    for kind, names in (("node", set(world.machines)), ("resource", resources)):
+        kinds[kind] = "|".join(map(re.escape, sorted(names, reverse=True)))  # A name precedes its prefixes.
+    return LogAnswer(tuple(words), node, line, tuple(event_times), (first, *others), kinds)
 
 
 def _list_stamps(lines: Sequence[tuple[str, str]]) -> set[str]:
@@ -57,44 +109,39 @@ def _list_stamps(lines: Sequence[tuple[str, str]]) -> set[str]:
     return {line[:15] for _, line in lines if re.match(r"[A-Z][a-z]{2} \d\d \d\d:\d\d:\d\d ", line)}
 
 
-def format_command(words: Sequence[str]) -> str:
-    """Return the command that gives an answer."""
-    return f"echo {' '.join(words)}"
+def format_command(fields: Sequence[str]) -> str:
+    """Return the command that records an answer."""
+    return f"echo {shlex.join(fields)}{_MARKER}"
 
 
-def format_template(count: int) -> str:
-    """Return the command for an answer of `count` words, with placeholders."""
-    return format_command(["HH:MM:SS", *["NAME"] * (count - 1)])
-
-
-def read_answer(history: Sequence[Step]) -> list[str]:
-    """Return the words of the last ``echo`` command that contains a time of day."""
-    for step in reversed(history):
-        action = step.input.action
-        if isinstance(action, RunAction) and (echo := re.match(r"\s*echo\s([^>]*)", action.line)):
-            # A redirected command prints nothing, but its arguments are still an answer.
-            words = (step.result.stdout or echo[1]).replace(",", " ").split()
-            if any(_parse_clock(word) is not None for word in words):
-                return words
+def parse_command(line: str) -> list[str]:
+    """Return the fields of a result of `format_command`, or an empty list for any other command."""
+    if line.startswith("echo ") and line.endswith(_MARKER):
+        with suppress(ValueError):  # A quote is not closed.
+            return shlex.split(line.removesuffix(_MARKER))[1:]
     return []
 
 
-def matches_answer(given: Sequence[str], expected: Sequence[str]) -> bool:
-    """Return whether the words are the expected ones, in any order. A file needs neither its folder nor its suffix.
+def read_answer(history: Sequence[Step]) -> list[str]:
+    """Return the fields of the last answer. In work that predates the form, it is any ``echo`` with a time of day."""
+    echoed: list[str] = []
+    for step in reversed(history):
+        action = step.input.action
+        if isinstance(action, RunAction) and (echo := re.match(r"\s*echo\s([^>]*)", action.line)):
+            if fields := parse_command(action.line):
+                return fields
+            # A redirected command prints nothing, but its arguments are still an answer.
+            words = (step.result.stdout or echo[1]).replace(",", " ").split()
+            times = [word for word in words if re.search(r"\d:\d\d:\d\d", word)]
+            if times and not echoed:
+                echoed = [times[0], *(word for word in words if word not in times)]
+    return echoed
 
-    >>> matches_answer(["/tmp/pe-warn-0.bz2", "3:10:00"], ["03:09:59", "pe-warn-0"])
-    True
-    >>> matches_answer(["03:09:57"], ["03:09:59"]), matches_answer(["03:09:57", "03:09:59"], ["03:09:59"])
-    (False, False)
-    """
-    times = [seconds for word in given if (seconds := _parse_clock(word)) is not None]
-    names = [word.rpartition("/")[2].removesuffix(".bz2").lower() for word in given if _parse_clock(word) is None]
-    if len(times) != 1 or sorted(names) != sorted(word.lower() for word in expected[1:]):
+
+def is_same_time(first: str, second: str) -> bool:
+    """Return whether two texts have the same time of day, within the tolerance."""
+    one, other = find_time_of_day(first), find_time_of_day(second)
+    if one is None or other is None:
         return False
-    error = (times[0] - (_parse_clock(expected[0]) or 0)) % _SECONDS_PER_DAY
+    error = (one - other) % _SECONDS_PER_DAY
     return min(error, _SECONDS_PER_DAY - error) <= _TOLERANCE_SECONDS
-
-
-def _parse_clock(word: str) -> int | None:
-    match = re.fullmatch(r"([0-9]{1,2}):([0-9]{2}):([0-9]{2})(\.[0-9]+)?", word)
-    return 3600 * int(match[1]) + 60 * int(match[2]) + int(match[3]) if match else None

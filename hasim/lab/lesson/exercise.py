@@ -488,6 +488,7 @@ class ExercisePanel:
             verdict=self._render_verdict(),
             actions=self._list_actions(),
             has_terminal=not result,
+            form=None if result else self.card.form.build(exercise, needs_check=result is None or self._is_outdated),
             saved="" if result else _render_attempt(attempt, lang),
         )
 

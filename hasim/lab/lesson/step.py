@@ -21,6 +21,7 @@ from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
+from hasim.lab.lesson.answer_form import is_answer
 from hasim.lab.lesson.follower import LessonFollower, keep_experiment
 from hasim.lab.lesson.task_card import TaskCard, format_inputs, list_attempts
 from hasim.lab.magics.shell import on
@@ -308,7 +309,7 @@ class StepPanel:
             self._lesson.leave_steps(self._index)
         elif session.nodes != self._start.nodes or any(step.input.is_instant for step in session.history[since:]):
             self._feedback, self._verdict = "", render_note(translate("step.adopted", lang))
-        elif attempts and not self._has_only_inspected(attempts[-1], since):
+        elif attempts and (is_answer(attempts[-1]) or not self._has_only_inspected(attempts[-1], since)):
             observations = list_observations(self._step, hide_history(session, since), result, lang)
             # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
@@ -410,4 +411,5 @@ class StepPanel:
                 CardAction("restart", translate("exercise.restart", lang), self.restart if has_changed else None),
             ],
             has_terminal=self._has_terminal,
+            form=self.card.form.build(self._step, self._count_earlier_inputs()),
         )

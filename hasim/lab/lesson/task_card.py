@@ -6,10 +6,12 @@ from itertools import takewhile
 from textwrap import indent
 from typing import Any
 
+from hasim.course.goals.log_answers import parse_command
 from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
+from hasim.lab.lesson.answer_form import AnswerForm, format_answer, is_answer
 from hasim.lab.panels.terminal import TerminalPane
 from hasim.lab.panels.terminal_messages import TerminalMessage
 from hasim.lab.widgets.card import Card
@@ -35,6 +37,7 @@ class TaskCard(TerminalPane, Card):
         if node and not controller.session.world.machines[node].on:  # It would have no prompt.
             node = ""
         super().__init__(controller, node, lang, controller.task_terminals, kind=kind, card_lang=lang)
+        self.form = AnswerForm(self, board_view, lang)
         self.observe(lambda _: self.refresh(), "content")
         controller.observe(lambda _: self.refresh(), ["revision", "ticks"])
 
@@ -71,6 +74,8 @@ class TaskCard(TerminalPane, Card):
             if is_last and not output:
                 output = live
             output = to_plain_text(f"{rest}\n{output}"[-MAX_OUTPUT_LENGTH:]).strip("\n")
+            if is_answer(step):
+                output = ""
             body = f"<summary>{escape(command)}</summary><pre>{escape(output)}</pre>"
             rows.append(f"<details{' open' * is_last}>{body}</details>" if output else f"<pre>{escape(command)}</pre>")
         return f'<div class="hasim-card-transcript">{"".join(rows)}</div>' if rows else ""
@@ -86,6 +91,8 @@ def format_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:
     lines = []
     for data in inputs:
         match data:
+            case {"run": str(line)} if fields := parse_command(line):
+                lines.append(format_answer(fields, lang))
             case {"at": node, "run": line}:
                 replies = [reply for reply in data.get("typed") or () if isinstance(reply, str) and reply.isprintable()]
                 lines += [f"{node}# {line}", *(f"> {reply}" for reply in replies)]

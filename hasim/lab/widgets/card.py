@@ -41,6 +41,22 @@ class CardButton(TypedDict):
     selected: bool
 
 
+class CardField(TypedDict):
+    """A text field of a card, with the value that was last submitted."""
+
+    label: str
+    placeholder: str
+    value: str
+
+
+class CardForm(TypedDict):
+    """Text fields, the label of the button that submits them, and a note on the submitted values."""
+
+    fields: list[CardField]
+    submit: str
+    note: str
+
+
 class CardContent(TypedDict):
     """What a card shows. `instruction`, `feedback`, `details`, and `verdict` are HTML."""
 
@@ -53,6 +69,7 @@ class CardContent(TypedDict):
     verdict: str
     has_terminal: bool
     buttons: list[CardButton]
+    form: CardForm | None
 
 
 class Card(FrontendWidget):
@@ -87,6 +104,7 @@ class Card(FrontendWidget):
         verdict: str = "",
         actions: Iterable[CardAction] = (),
         has_terminal: bool = False,
+        form: CardForm | None = None,
         saved: str = "",
     ) -> None:
         """Replace the content. The HTML in `saved` appears only in the copy, which has no buttons and no terminal."""
@@ -101,6 +119,7 @@ class Card(FrontendWidget):
             "details": details,
             "verdict": verdict,
             "has_terminal": has_terminal,
+            "form": form,
             "buttons": [
                 {"key": key, "label": label, "tip": tip, "enabled": callback is not None, "selected": is_selected}
                 for key, label, callback, is_selected, tip in self.actions.values()

@@ -1,0 +1,86 @@
+"""The form in which the learner answers a question about the logs."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+from hasim.course import ExerciseError, Task
+from hasim.course.goals.log_answers import find_answer, format_command, parse_command, read_answer
+from hasim.i18n import translate
+from hasim.lab.board_view import BoardView
+from hasim.lab.dock import DOCK
+from hasim.lab.model.user_actions import UserAction
+from hasim.lab.widgets.card import Card, CardField, CardForm
+from hasim.linux.time_formats import find_time_of_day
+from hasim.replay.inputs import RunAction
+from hasim.replay.sandbox import hide_history
+from hasim.replay.steps import Step
+
+
+class AnswerForm:
+    """The form of a card. Its values are an input of the session, so they are saved, undone, and graded with it."""
+
+    def __init__(self, card: Card, view: BoardView, lang: str) -> None:
+        self._card, self._view, self._lang = card, view, lang
+        self._task: Task | None = None
+        self._kinds: list[str] = []
+        card.on_msg(lambda _, message, __: self.submit(message.get("fields", ())))
+
+    def build(self, task: Task, since: int = 0, *, needs_check: bool = False) -> CardForm | None:
+        """Return the form of a task that began after `since` inputs, or None if the task has no question."""
+        session, lang = self._view.controller.session, self._lang
+        if task is not self._task:
+            self._task, self._kinds = task, self._list_kinds(task, since)
+        if not self._kinds:
+            return None
+        given = read_answer(session.history[since:])
+        fields: list[CardField] = [
+            {
+                "label": translate(f"answer_form.{kind}", lang),
+                "placeholder": translate("answer_form.time.example", lang) if kind == "time" else "",
+                "value": given[index] if index < len(given) else "",
+            }
+            for index, kind in enumerate(self._kinds)
+        ]
+        note = ""
+        if given and find_time_of_day(given[0]) is None:
+            note = translate("answer_form.no_time", lang)
+        elif given and needs_check:
+            note = translate("answer_form.recorded", lang)
+        return {"fields": fields, "submit": translate("answer_form.submit", lang), "note": note}
+
+    def _list_kinds(self, task: Task, since: int) -> list[str]:
+        for arguments in _iter_questions([goal.condition for goal in task.goals]):
+            with suppress(ExerciseError):  # Checking the goal reports the error.
+                answer = find_answer(hide_history(self._view.controller.session, since).initial_world, **arguments)
+                return ["time", *map(answer.get_kind, answer.words[1:])]
+        return []
+
+    def submit(self, values: Sequence[str]) -> None:
+        """Record an answer, unless it is empty or the card no longer shows the form."""
+        fields = [" ".join(value.split()) for value in values]
+        if not (any(fields) and self._card.content and self._card.content["form"]):
+            return
+        controller = self._view.controller
+        node = max(controller.session.nodes, key=lambda node: controller.session.world.machines[node].on)
+        action = UserAction({"at": node, "run": format_command(fields)}, format_answer(fields, self._lang))
+        DOCK.activate(self._view)
+        controller.run_actions(lambda: action)
+
+
+def format_answer(fields: Sequence[str], lang: str) -> str:
+    """Return the line that stands for an answer in a transcript."""
+    return translate("answer_form.transcript", lang, answer=", ".join(filter(None, fields)))
+
+
+def is_answer(step: Step) -> bool:
+    """Return whether a step records the values of the form."""
+    return isinstance(step.input.action, RunAction) and bool(parse_command(step.input.action.line))
+
+
+def _iter_questions(conditions: Sequence[Mapping[str, Any]]) -> Iterator[Mapping[str, Any]]:
+    """Yield the arguments of each ``answer`` condition."""
+    for condition in conditions:
+        if value := condition.get("answer"):
+            yield value if isinstance(value, Mapping) else {"match": value}
+        yield from _iter_questions([*condition.get("all", ()), *condition.get("any", ())])
