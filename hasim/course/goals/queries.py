@@ -45,10 +45,10 @@ def get_location(session: Session, resource: str) -> str:
 
 def find_tied_nodes(session: Session, resource: str, since: float) -> frozenset[str]:
     """Return the nodes whose score tied with the chosen node when the resource last started after `since` (seconds)."""
-    from hasim.explain.live import subject as live_cluster  # Not needed for the first cluster view.
+    from hasim.explain.live.history import find_tied_nodes  # Not needed for the first cluster view.
 
     records = [record for record in session.records() if record.time >= since * 1000]
-    return live_cluster.find_tied_nodes(records, resource, session.world.start, get_timezone(session.world.timezone))
+    return find_tied_nodes(records, resource, session.world.start, get_timezone(session.world.timezone))
 
 
 def get_roles(session: Session, resource: str) -> dict[str, str]:

@@ -25,10 +25,11 @@ from hasim.explain.causes.resource import find_unsettled_resources
 from hasim.explain.causes.storage import find_storage_faults
 from hasim.explain.causes.unnoticed_failure import describe_hidden_cause, find_unnoticed_failure
 from hasim.explain.explanation import Explanation
+from hasim.explain.live.history import find_last_placement
 from hasim.explain.live.outage import explain_outage, find_outage
 from hasim.explain.live.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
 from hasim.explain.live.remedy_trials import Verifier
-from hasim.explain.live.subject import explain_problems, explain_stopped_cluster, explain_subject, find_last_placement
+from hasim.explain.live.subject import explain_problems, explain_stopped_cluster, explain_subject
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.mistakes.hazards import find_hazards, merge_hazards
 from hasim.explain.mistakes.options import find_unknown_parameters

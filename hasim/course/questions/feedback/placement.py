@@ -14,7 +14,7 @@ from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import ClusterQuestion
 from hasim.explain import describe_score_cause
 from hasim.explain.causes.blockers import BlockerSearch
-from hasim.explain.live import subject as live_cluster
+from hasim.explain.live.history import find_colocation_root, find_last_placement
 
 POLICY_CAUSES = ("no-quorum", "maintenance", "unmanaged")
 """The prefixes of the keys of the causes that keep a resource from starting without lowering any score."""
@@ -112,12 +112,12 @@ class PlacementExplainer(Explainer):
     def _compare(self, search: BlockerSearch, node: str) -> Iterator[str]:
         """Compare an eligible node with the chosen one, at the time when the scheduler chose."""
         host = self.actual[0]
-        past = live_cluster.find_last_placement(self.events, self.resource, [host])
+        past = find_last_placement(self.events, self.resource, [host])
         search = self._search(past=past) if past else search
         if past and (ban := self._describe_ban(search, node, "banned.then")):
             yield ban
             return
-        leaf = live_cluster.find_colocation_root(self._find_leaf(search))
+        leaf = find_colocation_root(self._find_leaf(search))
         if leaf.in_clone or not leaf.assigned or leaf.assigned.name != host:
             is_missing = leaf.configured_id != self.resource and node not in self.after.running()[leaf.configured_id]
             yield self._say("follows", other=leaf.configured_id) if is_missing else ""
