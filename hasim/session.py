@@ -1489,7 +1489,7 @@ class Session(Replay):
         were refused and whose effect is still missing, failures that repeat, other resources and nodes that are not
         in their expected state, mistakes in the configuration, requested states such as standby, and failures that
         have not been cleaned up. Unsafe settings come last, with the situation "hazard". A refused command precedes
-        the outage if it is older or would end the outage. The first explanation is not always the true cause.
+        the outage only if it concerns its cause. The first explanation is not always the true cause.
 
         Parameters
         ----------

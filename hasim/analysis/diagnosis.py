@@ -24,7 +24,7 @@ from hasim.cluster.status.records import FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServiceMonitor, find_services
 from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
-from hasim.explain.causes.unnoticed_failure import describe_enabled_unit
+from hasim.explain.causes.unnoticed_failure import find_enabled_unit
 from hasim.explain.explanation import Explanation
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.mistakes.dependencies import check_storage
@@ -390,7 +390,8 @@ def _explain_start_at_boot(outcome: ServiceOutcome, before: World, world: World,
     if not has_rebooted or (cib := get_current_cib(world)) is None:
         return ""
     leaves = (leaf for leaf in unpack_cluster(cib, int(world.now)).leaves() if leaf.top.id == outcome.service)
-    return next(filter(None, (describe_enabled_unit(world, leaf, lang) for leaf in leaves)), "")
+    units = (find_enabled_unit(world, leaf, lang) for leaf in leaves)
+    return next((unit.describe(lang) for unit in units if unit), "")
 
 
 def _explain_multiple_active(outcome: ServiceOutcome, world: World, lang: str) -> str:

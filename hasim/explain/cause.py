@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
+from hasim.explain import categories
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits
 from hasim.i18n import format_list, translate
@@ -65,7 +66,7 @@ class Cause:
     @property
     def is_uncertain(self) -> bool:
         """Whether the cause depends on a value that hasim does not know."""
-        return self.key.startswith("unknown-")
+        return self.key in categories.UNCERTAIN
 
     def describe(self, lang: str) -> str:
         """Describe the cause as a clause."""

@@ -7,9 +7,23 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from hasim.explain.cause import Cause, CauseDepth
+from hasim.explain import categories
+from hasim.explain.cause import Cause
 from hasim.explain.remedies import Remedy
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.explain.statement import (
+    ACTUAL_STATE,
+    AGENT_ERROR,
+    FENCING,
+    HIDDEN_CAUSE,
+    MISTAKE,
+    NOTE,
+    SITUATION,
+    SYMPTOM,
+    WARNING,
+    Statement,
+    StatementRole,
+)
+from hasim.i18n import get_template, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
 
 MAX_HEADLINE_LENGTH = 240
@@ -27,10 +41,6 @@ _OUTDATED_MESSAGES = {
     "stop-blocked": "stop-blocked.reported",
     "stopping.impossible": "stop-blocked.reported",
 }
-REQUESTED_CAUSES = frozenset(
-    ("target-role", "standby", "maintenance-mode", "unmanaged", "offline-power", "offline-booting", "offline-software")
-)
-"""The keys of the causes that a user normally brings about on purpose."""
 
 
 @dataclass(frozen=True)
@@ -49,30 +59,19 @@ class Explanation:
         The facts behind the state, most direct first.
     is_proven : bool
         False if removing the causes did not change the scheduler's decision, so they are unconfirmed.
-    notes : tuple of str
-        Additional sentences, such as a note about planned fencing.
+    statements : tuple of Statement
+        What is said besides the situation, as (role, key, fields). Properties such as `symptom` give the text of one
+        role, which is empty if no statement has that role.
     lang : str
         Language of the text.
     primitive : str
         Configured id of the explained primitive; empty for a node.
     nodes : tuple of str
         The nodes on which the cluster reports the primitive as running.
-    actual_state : str
-        A sentence about facts that the cluster has not detected, or "".
+    cited : tuple of Cause
+        The causes that ``fields["reason"]`` describes.
     lasting_cause : Cause or None
         If `actual_state` only says that a failure needs a cleanup, the first cause that a cleanup would not remove.
-    mistake : str
-        A sentence about the configuration mistake that decides the state, or "". It starts the `cause`.
-    hidden_cause : str
-        A sentence about a fault that the cluster cannot detect, or "". It starts the `cause`.
-    agent_error : str
-        A sentence about the error behind a failed operation, or "". It follows `hidden_cause`.
-    symptom : str
-        A sentence about what the website's client sees, or "". Only `Session.diagnose` sets it.
-    fencing : str
-        A sentence about the fencing of the missing node in the first cause, or "". Only the summary shows it.
-    warnings : tuple of str
-        All configuration mistakes that concern the resource.
     is_outdated : bool
         Whether the situation rests on a status that differs from what runs, so it is worded as the cluster's view.
 
@@ -91,18 +90,12 @@ class Explanation:
     fields: Mapping[str, str] = field(default_factory=dict)
     causes: tuple[Cause, ...] = ()
     is_proven: bool = True
-    notes: tuple[str, ...] = ()
+    statements: tuple[Statement, ...] = ()
     lang: str = "en"
     primitive: str = ""
     nodes: tuple[str, ...] = ()
-    actual_state: str = ""
+    cited: tuple[Cause, ...] = ()
     lasting_cause: Cause | None = None
-    mistake: str = ""
-    hidden_cause: str = ""
-    agent_error: str = ""
-    symptom: str = ""
-    fencing: str = ""
-    warnings: tuple[str, ...] = ()
     is_outdated: bool = False
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
@@ -117,100 +110,48 @@ class Explanation:
         """The remedies, most advisable first, computed on first use."""
         return tuple(dict.fromkeys(self.find_remedies()))
 
-    def with_fencing(self, when: str, reason: str) -> Explanation:
-        """Return a copy that mentions the node's last fencing.
+    @property
+    def symptom(self) -> str:
+        """What the website's client sees. Only `Session.diagnose` reports it."""
+        return join_sentences(self._describe(SYMPTOM), self.lang)
 
-        Parameters
-        ----------
-        when : str
-            Formatted time of day.
-        reason : str
-            Why the node was fenced; may be empty.
+    @property
+    def hidden_cause(self) -> str:
+        """The faults that the cluster cannot detect."""
+        return join_sentences(self._describe(HIDDEN_CAUSE), self.lang)
 
-        Returns
-        -------
-        Explanation
-        """
-        key = "actual_state.fenced" if reason else "actual_state.fenced.no_reason"
-        sentence = translate(key, self.lang, subject=self.subject, when=when, reason=reason)
-        return replace(self, actual_state=join_sentences([self.actual_state, sentence], self.lang))
+    @property
+    def agent_error(self) -> str:
+        """The error behind a failed operation."""
+        return join_sentences(self._describe(AGENT_ERROR), self.lang)
 
-    def with_history(self, when: str, then: Explanation, *, has_followed: bool = False) -> Explanation:
-        """Return a copy that mentions the earlier causes that placed the resource, if they differ.
+    @property
+    def mistake(self) -> str:
+        """The configuration mistake that decides the state."""
+        return join_sentences(self._describe(MISTAKE), self.lang)
 
-        Parameters
-        ----------
-        when : str
-            Formatted time of day of the placement.
-        then : Explanation
-            The explanation at that time.
-        has_followed : bool, default False
-            Whether the resource moved to join another one that stayed in place.
+    @property
+    def actual_state(self) -> str:
+        """The facts that the cluster's status does not show."""
+        return join_sentences(self._describe(ACTUAL_STATE), self.lang)
 
-        Returns
-        -------
-        Explanation
-        """
-        if then.mistake in self.warnings and not self.mistake:
-            return replace(self, mistake=then.mistake).with_history(when, then, has_followed=has_followed)
-        current = {cause.key.partition("-")[0] for cause in self.causes}
-        recovery = [cause for cause in then.causes if cause.key.startswith("recovers")]
-        earlier = [
-            cause.describe(self.lang)
-            for cause in then.causes
-            if cause.key.partition("-")[0] not in current and cause not in recovery and cause.depth < CauseDepth.DETAIL
-        ]
-        if then.situation.startswith("restarts"):
-            if recovery and "restarted" in current:  # It was on this node before, and the restart is already told.
-                return self
-            earlier = [then.fields["reason"]]
-            if current <= {"equal", "sticky"}:  # The restart says more than the reason for staying.
-                return self._with_event("restarted", when=when, reason=earlier[0])
-        elif len(self.nodes) > 1:  # The instances of a clone were placed at different times.
-            return self
-        elif then.situation == "moves" and then.causes and then.causes[0].key.startswith(("preferred", "equal")):
-            first, before = then.causes[0], then.fields["before"]
-            is_forced = has_followed or any(name.startswith("cli-") for name in first.elements)
-            is_forced |= any(link.key == "with-promoted" for link in first.links)
-            if not is_forced and first.key.partition("-")[0] in current and then.fields["nodes"] in self.nodes:
-                return self._with_event("moved", when=when, before=before, reason=then.fields["reason"])
-        if not earlier:
-            return self
-        causes = translate("why.separator", self.lang).join(earlier[:2])
-        reason = translate("placement_reason.since", self.lang, reason=self.fields["reason"], when=when, causes=causes)
-        return replace(self, fields={**self.fields, "reason": reason})
+    @property
+    def fencing(self) -> str:
+        """The fencing of the missing node in the first cause. Only the summary shows it."""
+        return join_sentences(self._describe(FENCING), self.lang)
 
-    def _with_event(self, kind: str, **fields: str) -> Explanation:
-        """Return a copy whose reason is the restart or move that last started the resource."""
-        reason = translate(f"placement_reason.{kind}", self.lang, **fields)
-        result = replace(self, fields={**self.fields, "reason": reason})
-        notes = result.describe_omitted(self.causes) if kind == "restarted" else []
-        return replace(result, notes=(*notes, *self.notes))
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """All configuration mistakes that concern the resource."""
+        return self._describe(WARNING)
 
-    def with_actual_nodes(self, nodes: Sequence[str], *, is_unfenced: bool = False) -> Explanation:
-        """Return a copy that mentions where the resource actually runs, if the cluster reports otherwise.
+    @property
+    def notes(self) -> tuple[str, ...]:
+        """Additional sentences, such as a note about planned fencing."""
+        return self._describe(NOTE)
 
-        Parameters
-        ----------
-        nodes : sequence of str
-            The nodes on which it actually runs.
-        is_unfenced : bool, default False
-            Whether one of them is in another partition while fencing is disabled.
-
-        Returns
-        -------
-        Explanation
-        """
-        if set(nodes) == set(self.nodes) or self.situation not in ("running", "unmanaged", "stopped"):
-            return self
-        if self.situation == "unmanaged" and set(nodes).isdisjoint(self.nodes):
-            elsewhere = translate("actual_state.elsewhere", self.lang, nodes=format_list(list(nodes), self.lang))
-            return replace(self, situation="unmanaged.down", actual_state=elsewhere if nodes else self.actual_state)
-        key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
-        key = "actual_state.unfenced" if is_unfenced else key
-        sentence = translate(key, self.lang, subject=self.subject, nodes=format_list(list(nodes), self.lang))
-        situation = "stopped.reported" if self.situation == "stopped" else self.situation
-        return replace(self, situation=situation, actual_state=sentence)
+    def _describe(self, role: StatementRole) -> tuple[str, ...]:
+        return tuple(item.describe(self.lang) for item in select_statements(self, role))
 
     def with_tools(self, tools: str) -> Explanation:
         """Return a copy whose remedies show only the commands of one tool.
@@ -239,58 +180,42 @@ class Explanation:
     @property
     def is_requested(self) -> bool:
         """Whether this only describes a state that a command or a power switch has asked for."""
-        is_plain = not (self.mistake or self.hidden_cause or self.agent_error or self.actual_state)
+        is_plain = not select_statements(self, MISTAKE, HIDDEN_CAUSE, AGENT_ERROR, ACTUAL_STATE)
         is_plain &= self.situation != "unmanaged.down"
-        return is_plain and bool(self.causes) and self.cause_keys <= REQUESTED_CAUSES
+        return is_plain and bool(self.causes) and self.cause_keys <= categories.REQUESTED
+
+    @property
+    def headline(self) -> list[Statement]:
+        """The statements of the first line."""
+        statements = select_statements(self, SYMPTOM, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
+        # In these situations, the mistake is all that there is to say.
+        if not (self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")):
+            statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
+        if self.situation.startswith("running") and not self.mistake:
+            statements += select_statements(self, WARNING)[:1]
+        return statements
 
     @property
     def cause(self) -> str:
         """The first line: the state and its cause, and the deciding mistake or a warning about a running resource."""
-        warnings = self.warnings[:1] if self.situation.startswith("running") and not self.mistake else ()
-        is_told = bool(self.mistake) and self.situation == "unpromoted.unknown"
-        situation = "" if is_told or self.situation in ("config-error", "hazard") else self._describe_situation()
-        return join_sentences(
-            [self.symptom, self.hidden_cause, self.agent_error, self.mistake, situation, *warnings], self.lang
-        )
+        return join_sentences((item.describe(self.lang) for item in self.headline), self.lang)
 
     @property
     def details(self) -> list[str]:
         """The warnings and the notes that `cause` omits."""
-        cause = self.cause
-        return list(dict.fromkeys(text for text in (*self.warnings, *self.notes) if text not in cause))
+        headline = self.headline
+        return [item.describe(self.lang) for item in select_statements(self, WARNING, NOTE) if item not in headline]
 
-    def _describe_situation(self) -> str:
+    def _state_situation(self) -> Statement:
         lang = self.lang
-        parts: list[str] = []
-        for cause in self.causes:
-            text = cause.describe(lang)
-            if parts and len(text) + sum(map(len, parts)) > MAX_HEADLINE_LENGTH:
-                break
-            parts.append(text)
+        parts = _describe_leading(self.causes, lang)
         more = len(self.causes) - len(parts)
         if sum(map(len, parts)) < MAX_HEADLINE_LENGTH:
             parts += describe_links(self.causes[: len(parts)], lang)
         parts += [translate("explanation.more-causes", lang, count=more)] if more else []
         causes = translate("why.separator", lang).join(parts)
         key = _OUTDATED_MESSAGES.get(self.situation, self.situation) if self.is_outdated else self.situation
-        sentence = translate(f"situation.{key}", lang, subject=self.subject, causes=causes, **self.fields)
-        return join_sentences([sentence, self.actual_state], lang)
-
-    def describe_omitted(self, causes: Iterable[Cause]) -> list[str]:
-        """Describe the causes that the first line does not mention.
-
-        Parameters
-        ----------
-        causes : iterable of Cause
-            The causes to consider.
-
-        Returns
-        -------
-        list of str
-            One sentence per cause.
-        """
-        headline, texts = self._describe_situation(), (cause.describe(self.lang) for cause in causes)
-        return [translate("explanation.also", self.lang, cause=text) for text in texts if text not in headline]
+        return Statement(SITUATION, f"situation.{key}", {"subject": self.subject, "causes": causes, **self.fields})
 
     def format_lines(self) -> list[str]:
         """Format the cause, the notes, the evidence, and the remedies.
@@ -320,6 +245,43 @@ class Explanation:
 
     def __repr__(self) -> str:
         return f"<Explanation: {truncate(self.cause, MAX_HEADLINE_LENGTH)}>"
+
+
+def select_statements(explanation: Explanation, *roles: StatementRole) -> list[Statement]:
+    """Return the distinct statements that have one of the roles, in the order of the roles."""
+    return list(dict.fromkeys(item for role in roles for item in explanation.statements if item.role is role))
+
+
+def add_statements(
+    explanation: Explanation, *new: Statement | None, first: bool = False, replacing: StatementRole | None = None
+) -> Explanation:
+    """Return a copy with more statements, which come last in their roles unless `first` is True. None is skipped."""
+    old = [item for item in explanation.statements if item.role is not replacing]
+    statements = (*new, *old) if first else (*old, *new)
+    return replace(explanation, statements=tuple(filter(None, statements)))
+
+
+def note_omitted(explanation: Explanation, causes: Iterable[Cause]) -> list[Statement]:
+    """Return a note for each of the causes that an explanation does not describe yet."""
+    told = [value for item in explanation.statements for value in item.fields.values() if isinstance(value, Cause)]
+    if "reason" in explanation.fields:
+        told += explanation.cited
+    elif "{causes}" in get_template(f"situation.{explanation.situation}", "en"):
+        told += explanation.causes[: len(_describe_leading(explanation.causes, explanation.lang))]
+    known = {(cause.identity, cause.nodes) for cause in told}
+    omitted = (cause for cause in causes if (cause.identity, cause.nodes) not in known)
+    return [Statement(NOTE, "explanation.also", {"cause": cause}) for cause in omitted]
+
+
+def _describe_leading(causes: Iterable[Cause], lang: str) -> list[str]:
+    """Describe as many causes as fit into the first line."""
+    parts: list[str] = []
+    for cause in causes:
+        text = cause.describe(lang)
+        if parts and len(text) + sum(map(len, parts)) > MAX_HEADLINE_LENGTH:
+            break
+        parts.append(text)
+    return parts
 
 
 def _abbreviate(statement: str) -> str:

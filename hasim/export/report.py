@@ -11,6 +11,8 @@ from typing import Final, NamedTuple
 from hasim._version import __version__
 from hasim.cluster import World
 from hasim.cluster.status.event_text import describe_record
+from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.explain.context import Context
 from hasim.explain.live.subject import explain_problems
 from hasim.export.templating import render_table, render_template
 from hasim.i18n import translate
@@ -164,7 +166,8 @@ def _describe_changes(session: Replay, lang: str) -> Iterator[dict[str, object]]
         view = build_cluster_view(step.world)
         has_changed, previous = view != previous, view
         charge_work(_FIGURE_STEPS + 15_000 * len(view.nodes) if has_changed else 1_000)
-        problems = explain_problems(step.world, records, lang) if has_changed else ()
+        viewpoint = find_viewpoint(step.world) if has_changed else None
+        problems = explain_problems(Context(step.world, records, viewpoint, lang)) if viewpoint else ()
         causes = list(dict.fromkeys(problem.cause for problem in problems))
         yield {"placement": _render_placement(view, lang) if has_changed else None, "causes": causes}
 

@@ -9,7 +9,8 @@ from datetime import UTC, tzinfo
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.agents.node_attributes import find_external_attributes
-from hasim.explain.causes.activity import describe_fencing, describe_operations, describe_other_actions
+from hasim.explain import categories
+from hasim.explain.causes.activity import describe_other_actions, note_fencing, note_operations
 from hasim.explain.causes.node import explain_scheduled_node
 from hasim.explain.causes.resource import ResourceExplainer, find_unsettled_resources
 from hasim.explain.explanation import Explanation
@@ -74,11 +75,11 @@ class CibExplainer:
         for node in cluster.nodes:
             if not node.available:
                 yield explain_scheduled_node(decision, node.name, lang, self._facts, self._zone).cause
-        yield from (describe_fencing(row, lang) for row in decision.summary.fencing)
+        yield from (note_fencing(row, lang).describe(lang) for row in decision.summary.fencing)
         causes = [cause for explanation in explanations for cause in explanation.causes]
-        yield from describe_operations(decision, dict.fromkeys(cluster.leaves()), lang, causes)
-        if not cluster.quorate and not any("no-quorum" in cause.key for cause in causes):
+        yield from (note.describe(lang) for note in note_operations(decision, dict.fromkeys(cluster.leaves()), causes))
+        if not cluster.quorate and not any(cause.key in categories.LACKS_QUORUM for cause in causes):
             yield translate("explanation.no-quorum", lang, policy=cluster.options.no_quorum_policy)
         errors = (error for error in find_config_errors(decision) if error.symptom or error.correction)
-        mistakes = (error.describe(lang) for error in errors if error.is_certain)
-        yield from (text for text in mistakes if not any(text in item.cause for item in explanations))
+        told = {statement for item in explanations for statement in item.headline}
+        yield from (error.describe(lang) for error in errors if error.is_certain and error.to_statement() not in told)

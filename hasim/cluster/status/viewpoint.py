@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib
 from hasim.cluster.world import Simulation, World
-from hasim.i18n import format_list, translate
+from hasim.i18n import translate
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,11 +24,6 @@ class Viewpoint:
     def label(self) -> str:
         """The node that the output must name, or "" if the cluster is not partitioned."""
         return self.node if self.is_partitioned else ""
-
-    def describe(self, lang: str) -> str:
-        """Return a note that names the node and its partition."""
-        key = "viewpoint.quorate" if self.is_quorate else "viewpoint.inquorate"
-        return translate(key, lang, node=self.node, members=format_list(list(self.members), lang))
 
 
 def find_viewpoint(world: World | Simulation, seen_from: str | None = None) -> Viewpoint | None:

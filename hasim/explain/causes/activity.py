@@ -13,6 +13,7 @@ from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.summary import FencingRow
 from hasim.explain.cause import Cause, format_names
 from hasim.explain.scheduling.reason_text import describe_reason, describe_result
+from hasim.explain.statement import NOTE, Statement
 from hasim.i18n import translate
 
 
@@ -36,48 +37,41 @@ def rank_activity(decision: Decision) -> dict[Primitive, Activity]:
     return ranks
 
 
-def describe_operations(
-    decision: Decision, leaves: Collection[Primitive], lang: str, causes: Iterable[Cause]
-) -> list[str]:
-    """Describe the failed and unfinished operations of primitives, omitting any already named in `causes`."""
+def note_operations(decision: Decision, leaves: Collection[Primitive], causes: Iterable[Cause]) -> list[Statement]:
+    """Return notes on the failed and unfinished operations of primitives, omitting any already named in `causes`."""
     mentioned = {(id_, node) for cause in causes for id_ in cause.elements for node in cause.nodes}
     cluster = decision.cluster
     failures = [failure for failure in cluster.failures if failure.resource in leaves]
-    lines = [
-        translate(
-            "explanation.failed",
-            lang,
-            operation=failure.operation.operation,
-            resource=failure.resource.name,
-            node=failure.node.name,
-            result=describe_result(failure.operation.rc, failure.operation.status, failure.operation.exit_reason),
-        )
-        for failure in failures
-        if (failure.operation.id, failure.node.name) not in mentioned
-    ]
+    notes = []
+    for failure in failures:
+        failed = failure.operation
+        if (failed.id, failure.node.name) not in mentioned:
+            fields = {"operation": failed.operation, "resource": failure.resource.name, "node": failure.node.name}
+            fields["result"] = describe_result(failed.rc, failed.status, failed.exit_reason)
+            notes.append(Statement(NOTE, "explanation.failed", fields))
     explained = {(get_failure_name(failure.resource), failure.node) for failure in failures}
     for node in cluster.nodes:
         for leaf in leaves if any(is_fail_count(name) for name in node.attributes) else ():
             if (get_failure_name(leaf), node) not in explained and (count := get_fail_count(leaf, node).count):
-                value = format_score(count)
-                lines.append(translate("explanation.fail-count", lang, resource=leaf.name, node=node.name, value=value))
+                fields = {"resource": leaf.name, "node": node.name, "value": format_score(count)}
+                notes.append(Statement(NOTE, "explanation.fail-count", fields))
     for history in cluster.histories:
         if history.resource is not None and history.resource in leaves:
             fields = {"resource": history.resource.name, "node": history.node.name}
-            lines += [
-                translate("explanation.pending", lang, operation=operation.operation, **fields)
+            notes += [
+                Statement(NOTE, "explanation.pending", {"operation": operation.operation, **fields})
                 for operation in history.operations
                 if operation.status == ExecutionStatus.PENDING
                 # A recurring operation whose first run failed keeps its pending entry.
                 and not (operation.interval_ms and (get_failure_name(history.resource), history.node) in explained)
             ]
-    return list(dict.fromkeys(lines))
+    return list(dict.fromkeys(notes))
 
 
-def describe_fencing(row: FencingRow, lang: str) -> str:
-    """Describe a planned fencing or unfencing."""
+def note_fencing(row: FencingRow, lang: str) -> Statement:
+    """Return a note on a planned fencing or unfencing."""
     key = "node.to_unfence" if row.operation == "on" else "node.to_fence"
-    return translate(key, lang, node=row.node, reason=describe_reason(row.reason, lang))
+    return Statement(NOTE, key, {"node": row.node, "reason": describe_reason(row.reason, lang)})
 
 
 def describe_other_actions(decision: Decision, lang: str) -> Iterator[str]:

@@ -9,19 +9,21 @@ from hasim.cluster.observation import summarize_errors
 from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.working_set import FailedOperation
+from hasim.explain.context import Context
 from hasim.explain.evidence import find_agent_error
-from hasim.explain.runtime_facts import RuntimeFacts
-from hasim.i18n import translate
+from hasim.explain.statement import AGENT_ERROR, Statement
 
 
-def describe_agent_error(world: World, failure: FailedOperation, facts: RuntimeFacts, lang: str) -> str:
-    """Describe what the agent observed or logged when an operation failed, or return ""."""
+def state_agent_error(context: Context, failure: FailedOperation) -> Statement | None:
+    """Describe what the agent observed or logged when an operation failed, or return None."""
     name, node = failure.resource.configured_id, failure.node.name
     logged = read_logged_error(
-        world, failure.resource, node, failure.operation.operation, failure.operation.exit_reason
+        context.world, failure.resource, node, failure.operation.operation, failure.operation.exit_reason
     )
-    kind, text = facts.find_observation(failure) or ("error", logged)
-    return text and translate(f"hidden_cause.{kind}", lang, resource=name, node=node, text=text)
+    kind, text = context.facts.find_observation(failure) or ("error", logged)
+    if not text:
+        return None
+    return Statement(AGENT_ERROR, f"hidden_cause.{kind}", {"resource": name, "node": node, "text": text})
 
 
 def read_logged_error(world: World, leaf: Primitive, node: str, operation: str, exit_reason: str) -> str:

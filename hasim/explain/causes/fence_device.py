@@ -12,42 +12,40 @@ from hasim.cluster.status.records import FenceRequestRecord
 from hasim.cluster.support.agent_notices import find_missing_hardware
 from hasim.cluster.world import Simulation, World
 from hasim.engine import EventRecord
-from hasim.explain.explanation import Explanation
+from hasim.explain.categories import DEVICE_FAILURE, LOST_CONTACT, OFFLINE
+from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.linux.network.reachability import resolve
-
-_FAILURE_SUFFIXES = ("-failed", "-unanswered", "-unusable")
 
 
 def add_device_fault(
     explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib, members: Sequence[str]
 ) -> Explanation:
     """Start an explanation with the fault of a fence device that it concerns, as `members` would find it now."""
-    sentence = (
-        _describe_wrong_address(explanation, world, cib)
-        or _describe_wrong_login(explanation, world, cib)
-        or _describe_silent_device(explanation, world, cib, members)
-        or _describe_delay(explanation, world)
+    fault = (
+        _find_wrong_address(explanation, world, cib)
+        or _find_wrong_login(explanation, world, cib)
+        or _find_silent_device(explanation, world, cib, members)
+        or _find_delay(explanation, world)
     )
-    sentences = [_describe_wrong_victim(explanation, world, records, cib), sentence, explanation.hidden_cause]
-    return replace(explanation, hidden_cause=join_sentences(sentences, explanation.lang))
+    return add_statements(explanation, _find_wrong_victim(explanation, world, records, cib), fault, first=True)
 
 
-def _describe_wrong_address(explanation: Explanation, world: World, cib: Cib) -> str:
+def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
-    named = {name for cause in explanation.causes if cause.key.endswith(_FAILURE_SUFFIXES) for name in cause.elements}
+    named = {name for cause in explanation.causes if cause.key in DEVICE_FAILURE for name in cause.elements}
     named |= {explanation.primitive} if "start-failed" in explanation.cause_keys else set()
     node = next((name for name in world.nodes if world.machines[name].on), "")
     for device in read_devices(cib, int(world.now)) if named and node else ():
         if device.id in named:
             notice = find_missing_hardware(device.id, device.type, build_call(Simulation(world), node, device))
             if notice is not None:
-                return notice.describe(explanation.lang)
-    return ""
+                return Statement(HIDDEN_CAUSE, f"agent-notice.{notice.key}", notice.fields)
+    return None
 
 
-def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> str:
+def _find_wrong_login(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
     """Name a device that works once its login is no longer checked. Its agent reports a wrong address alike."""
     named = {explanation.primitive, *(name for cause in explanation.causes for name in cause.elements)}
     node = next((name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged), "")
@@ -60,13 +58,13 @@ def _describe_wrong_login(explanation: Explanation, world: World, cib: Cib) -> s
             is_refused = device.agent.find_problem(call) and not device.agent.find_parameter_error(call)
             sim.network = replace(world.network, power_switch_login=None)
             if is_refused and not device.agent.find_problem(build_call(sim, node, device)):
-                return translate("hidden_cause.login", explanation.lang, device=device.id)
-    return ""
+                return Statement(HIDDEN_CAUSE, "hidden_cause.login", {"device": device.id})
+    return None
 
 
-def _describe_silent_device(explanation: Explanation, world: World, cib: Cib, members: Sequence[str]) -> str:
+def _find_silent_device(explanation: Explanation, world: World, cib: Cib, members: Sequence[str]) -> Statement | None:
     """Name a device that has failed, and whose hardware exists but answers no member."""
-    failed = (cause for cause in explanation.causes if cause.key.endswith(_FAILURE_SUFFIXES))
+    failed = (cause for cause in explanation.causes if cause.key in DEVICE_FAILURE)
     named = {name for cause in failed for name in (*cause.elements, cause.fields.get("resource"))}
     sim, nodes = Simulation(world), [node for node in members if world.machines[node].on]
     for device in read_devices(cib, int(world.now)) if named and nodes and explanation.is_problem else ():
@@ -76,25 +74,25 @@ def _describe_silent_device(explanation: Explanation, world: World, cib: Cib, me
             continue
         server, fields = find_server_by_bmc(world.network, address), {"device": device.id, "address": given}
         if server and world.machines[server].broken:
-            return translate("hidden_cause.dead-bmc", explanation.lang, node=server, **fields)
+            return Statement(HIDDEN_CAUSE, "hidden_cause.dead-bmc", {"node": server, **fields})
         if not any(world.network.is_host_reachable(node, address) for node in nodes):
-            return translate(
-                "hidden_cause.no-route", explanation.lang, nodes=format_list(nodes, explanation.lang), **fields
-            )
-    return ""
+            return Statement(HIDDEN_CAUSE, "hidden_cause.no-route", {"nodes": nodes, **fields})
+    return None
 
 
-def _describe_delay(explanation: Explanation, world: World) -> str:
+def _find_delay(explanation: Explanation, world: World) -> Statement | None:
     """Name the long delay of a fencing that is due and has no other known obstacle."""
     for node in (node for cause in explanation.causes if cause.key in ("unfenced", "unclean") for node in cause.nodes):
         if seconds := find_long_fence_delay(world, node):
-            return translate("hidden_cause.fence-delay", explanation.lang, node=node, seconds=seconds)
-    return ""
+            return Statement(HIDDEN_CAUSE, "hidden_cause.fence-delay", {"node": node, "seconds": seconds})
+    return None
 
 
-def _describe_wrong_victim(explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib) -> str:
+def _find_wrong_victim(
+    explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib
+) -> Statement | None:
     """Name a device that switches no machine or the wrong one for the last fencing of a node, if a node is missing."""
-    is_affected = any(key.startswith(("offline", "unclean", "unfenced", "no-quorum")) for key in explanation.cause_keys)
+    is_affected = explanation.cause_keys & (OFFLINE | LOST_CONTACT)
     requests = [record for record in records if isinstance(record, FenceRequestRecord)] if is_affected else []
     for request in {request.target: request for request in requests}.values():
         for device in read_devices(cib, int(world.now)):
@@ -108,8 +106,8 @@ def _describe_wrong_victim(explanation: Explanation, world: World, records: Sequ
             )
             if has_failed and not victim and device.agent.lists and not device.agent.find_problem(call):
                 fields = {"device": device.id, "node": request.target, "plug": call.plug}
-                return translate("hidden_cause.no-plug", explanation.lang, **fields)
+                return Statement(HIDDEN_CAUSE, "hidden_cause.no-plug", fields)
             if victim and victim != request.target:
                 fields = {"device": device.id, "node": request.target, "victim": victim}
-                return translate("hidden_cause.wrong-victim", explanation.lang, **fields)
-    return ""
+                return Statement(HIDDEN_CAUSE, "hidden_cause.wrong-victim", fields)
+    return None

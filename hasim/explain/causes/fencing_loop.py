@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from hasim.cluster.status.cluster_status import unpack_cached
 from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord
-from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import World
 from hasim.engine import EventRecord
-from hasim.explain.explanation import Explanation
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.remedies import Remedy, changes
-from hasim.i18n import join_sentences, translate
+from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.linux.services.unitfile import get_enablement, read_unit
 
 CONTROLLERS = ("pacemaker-controld", "crmd")
@@ -32,12 +31,13 @@ class FencingLoop:
     resource: str = ""
 
 
-def find_fencing_loop(world: World, records: Sequence[EventRecord], view: Viewpoint) -> FencingLoop | None:
+def find_fencing_loop(context: Context) -> FencingLoop | None:
     """Return the fencing loop that the cluster is in, if any."""
+    world, records, view = context.world, context.records, context.viewpoint
     fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"]
     recent = [r.target for r in fencings[-3:] if r.client.startswith(CONTROLLERS) and world.time - r.time < LOOP_MS]
     if len(recent) == 3 and recent[0] == recent[2] != recent[1] and not {*recent} <= {*view.members}:
-        is_ignored = unpack_cached(view.cib, int(world.now), world.timezone).options.no_quorum_policy == "ignore"
+        is_ignored = context.cluster.options.no_quorum_policy == "ignore"
         return FencingLoop("loop.ignore" if is_ignored else "loop", (min(recent), max(recent)))
     for node in dict.fromkeys(record.target for record in reversed(fencings)):
         if (resource := _find_recurring_failure(records, node)) and view.cib.by_id(resource) is not None:
@@ -69,16 +69,16 @@ def _list_unstoppable(operations: Sequence[OperationRecord]) -> set[str]:
     return {name for name, operation in failed if operation in ("monitor", "start") and (name, "stop") in failed}
 
 
-def add_fencing_loop(explanation: Explanation, world: World, loop: FencingLoop | None) -> Explanation:
+def add_fencing_loop(explanation: Explanation, context: Context) -> Explanation:
     """Start an explanation with a loop that concerns it, and replace the advice that would continue the loop."""
-    if loop is None:
+    if (loop := find_fencing_loop(context)) is None:
         return explanation
     is_involved = explanation.subject in loop.nodes or explanation.primitive == loop.resource
     is_involved |= any({*cause.nodes} & {*loop.nodes} for cause in explanation.causes)
     if loop.resource and not is_involved:
         return explanation
     lang, fields = explanation.lang, {"node": loop.nodes[0], "peer": loop.nodes[-1], "resource": loop.resource}
-    fixes = [changes.disable_at_boot(node) for node in loop.nodes if _starts_at_boot(world, node)]
+    fixes = [changes.disable_at_boot(node) for node in loop.nodes if _starts_at_boot(context.world, node)]
     fixes.append(changes.advise("end-loop.failure" if loop.resource else "end-loop", fields, lambda cib: cib))
 
     def list_remedies() -> list[Remedy]:
@@ -89,8 +89,8 @@ def add_fencing_loop(explanation: Explanation, world: World, loop: FencingLoop |
         ]
         return [Remedy(tuple(fixes), lang=lang), *others]
 
-    sentences = [explanation.hidden_cause, translate(f"hidden_cause.{loop.key}", lang, **fields)]
-    return replace(explanation, hidden_cause=join_sentences(sentences, lang), find_remedies=list_remedies)
+    statement = Statement(HIDDEN_CAUSE, f"hidden_cause.{loop.key}", fields)
+    return add_statements(replace(explanation, find_remedies=list_remedies), statement)
 
 
 def _starts_at_boot(world: World, node: str) -> bool:

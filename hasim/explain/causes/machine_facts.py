@@ -3,22 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from hasim.cluster.status.records import FatalErrorRecord, OperationRecord, WatchdogRecord
 from hasim.cluster.world import World
 from hasim.engine import EventRecord
 from hasim.explain.cause import format_names
 from hasim.explain.causes.membership import has_idle_sbd
-from hasim.explain.explanation import Explanation
-from hasim.i18n import join_sentences, translate
+from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.statement import HIDDEN_CAUSE, Statement
 
 
 def add_machine_facts(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
     """Start an explanation with Pacemaker's fatal error, a watchdog reset, or an sbd that still waits for a restart."""
     if not explanation.is_problem:
         return explanation
-    lang, sentences = explanation.lang, []
+    lang, facts = explanation.lang, []
     exits: dict[str, list[str]] = {}
     for node in (node for cause in explanation.causes if cause.key == "join.pacemaker" for node in cause.nodes):
         own = (item for item in reversed(records) if item.node == node and item.time >= world.machines[node].booted)
@@ -27,16 +26,18 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
         if isinstance(last, FatalErrorRecord):
             exits.setdefault(last.reason, []).append(node)
     for reason, nodes in exits.items():
-        sentences.append(translate("hidden_cause.exited", lang, nodes=format_names(nodes, lang), reason=reason))
-    if any(key.endswith("no-quorum-two-node") for key in explanation.cause_keys):  # Only a new Corosync has to wait.
+        facts.append(
+            Statement(HIDDEN_CAUSE, "hidden_cause.exited", {"nodes": format_names(nodes, lang), "reason": reason})
+        )
+    if explanation.cause_keys & {"no-quorum-two-node", "unclean-no-quorum-two-node"}:  # Only a new Corosync waits.
         resets = {item.node: item for item in records if isinstance(item, WatchdogRecord) and item.why == "alone"}
         for node, reset in resets.items():
             starts = (item for item in records if isinstance(item, OperationRecord) and item.operation == "start")
             if not any(item.time > reset.time for item in starts):
-                event = translate("event.watchdog.alone", lang, node=node)
-                sentences.append(translate("hidden_cause.earlier", lang, event=event))
+                event = Statement(HIDDEN_CAUSE, "event.watchdog.alone", {"node": node})
+                facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.earlier", {"event": event}))
     if explanation.cause_keys & {"no-fence-device", "unclean-no-device"}:
         running = (node for node in world.nodes if world.stacks[node].launcher and not world.stacks[node].sbd)
         if idle := [node for node in running if has_idle_sbd(world, node)]:
-            sentences.append(translate("hidden_cause.sbd-idle", lang, nodes=format_names(idle, lang)))
-    return replace(explanation, hidden_cause=join_sentences([*sentences, explanation.hidden_cause], lang))
+            facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.sbd-idle", {"nodes": format_names(idle, lang)}))
+    return add_statements(explanation, *facts, first=True)

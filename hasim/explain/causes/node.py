@@ -7,7 +7,7 @@ from datetime import UTC, tzinfo
 from hasim.cib import Cib
 from hasim.core.roles import OnFail
 from hasim.core.scheduler import Decision, schedule
-from hasim.explain.causes.activity import describe_fencing
+from hasim.explain.causes.activity import note_fencing
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
@@ -15,7 +15,8 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.remedies.changes import adapt_changes
 from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_reason
-from hasim.i18n import format_list, translate
+from hasim.explain.statement import ACTUAL_STATE, Statement
+from hasim.i18n import format_list
 
 
 def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: RuntimeFacts, zone: tzinfo) -> Explanation:
@@ -27,23 +28,26 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
     causes = list(search.find_node_problems(node))
     changes = adapt_changes((change for cause in causes for change in cause.remedies), decision.cluster.cib)
     remedies = tuple(Remedy((change,), lang=lang) for change in changes)
-    notes = tuple(describe_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)
+    notes = tuple(note_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)
     if not causes and facts.is_status_assumed:
         return Explanation(node.name, "node-unknown", lang=lang)
     if not causes and notes:
-        return Explanation(node.name, "node-fencing", {"reason": notes[0]}, notes=notes[1:], lang=lang)
+        return Explanation(
+            node.name, "node-fencing", {"reason": notes[0].describe(lang)}, statements=notes[1:], lang=lang
+        )
     if not causes:
         running = [leaf.id for leaf in node.running]
         key = "node-busy" if running else "node-idle"
         votes, fields = facts.votes, {"resources": format_list(running[:8], lang)}
         is_alone = votes is not None and votes.two_node and (votes.present, votes.expected) == (1, 2)
-        quorum = translate("actual_state.two-node", lang) if is_alone and decision.cluster.quorate else ""
-        return Explanation(node.name, key, fields, notes=notes, lang=lang, actual_state=quorum)
+        if is_alone and decision.cluster.quorate:
+            notes += (Statement(ACTUAL_STATE, "actual_state.two-node"),)
+        return Explanation(node.name, key, fields, statements=notes, lang=lang)
     return Explanation(
         node.name,
         "node",
         causes=tuple(causes),
-        notes=notes,
+        statements=notes,
         lang=lang,
         find_evidence=lambda: EvidenceFinder(decision.cluster, zone).find_lines(causes, lang),
         find_remedies=lambda: remedies,

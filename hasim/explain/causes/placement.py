@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from hasim.cib.score import INFINITY, format_score
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
@@ -11,10 +13,11 @@ from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
+from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.preference import explain_absence
-from hasim.explain.explanation import describe_links
+from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles
@@ -77,10 +80,6 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     return translate("restart.move", lang, **fields) if row.verb in ("Move", "Migrate") else ""
 
 
-_FAILURE_BANS = (
-    "failures", "start-failed", "not-installed", "no-agent", "failed", "failed-policy", "missing-constraint",
-    "standby-on-fail",
-)  # fmt: skip
 MAX_OTHER_NODES = 32
 """The maximum number of other nodes to examine, which only clusters with many remote nodes exceed."""
 MAX_HEADLINE_CAUSES = 2
@@ -88,8 +87,8 @@ MAX_HEADLINE_CAUSES = 2
 
 def explain_placement(
     decision: Decision, leaf: Primitive, state: PredictedResourceRoles, lang: str, facts: RuntimeFacts
-) -> tuple[str, dict[str, str], list[Cause]]:
-    """Return the situation, the message fields, and the causes that keep the resource off other nodes."""
+) -> Explanation:
+    """Explain where a resource runs or is going. The causes are what keeps it off the other nodes."""
     search = BlockerSearch(decision, facts)
     multiple_active = _explain_multiple_active(search, leaf, lang)
     if multiple_active is not None:
@@ -110,8 +109,8 @@ def explain_placement(
     failed = _find_failures(search, leaf, state)
     recovers = bool(failed) and "stop" in state.tasks
     is_banned = bool(recovers and old_nodes and causes)  # a ban on the old node is more informative than the failure
-    if not is_banned or (leaf.failed and not any(cause.key in _FAILURE_BANS for cause in causes)):
-        parts = [*(failure.describe(lang) for failure in failed), *parts]
+    if not is_banned or (leaf.failed and not any(cause.key in categories.FAILURE_BAN for cause in causes)):
+        parts = [*failed, *parts]
         causes = [*failed, *causes]
     restart = next(filter(None, (explain_restart(search, instance, lang) for instance in instances)), "")
     if restart or recovers:
@@ -140,17 +139,19 @@ def explain_placement(
     parts = [part for part in parts if part] or [
         translate("placement_reason.clone" if len(state.planned) > 1 else "placement_reason.single_node", lang)
     ]
+    clauses = (part.describe(lang) if isinstance(part, Cause) else part for part in parts)
     fields = {
         "nodes": format_list(nodes, lang),
         "before": format_list(old_nodes, lang),
-        "reason": translate("why.separator", lang).join(parts),
+        "reason": translate("why.separator", lang).join(clauses),
     }
-    return situation, fields, causes
+    cited = tuple(part for part in parts if isinstance(part, Cause))
+    return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, cited=cited)
 
 
 def _explain_other_nodes(
     search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
-) -> tuple[list[Cause], list[str]]:
+) -> tuple[list[Cause], Sequence[Cause | str]]:
     """Return a reason for every node on which the resource does not run or is not promoted, and the main clauses."""
     nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
     others = [node for node in nodes if node.name not in state.planned][:MAX_OTHER_NODES]
@@ -175,7 +176,7 @@ def _explain_other_nodes(
             names = format_list([node.name for node in promoted], lang)
             parts.append(translate("placement_reason.promoted", lang, nodes=names))
     main = causes[:MAX_HEADLINE_CAUSES]
-    return causes, [*parts, *(cause.describe(lang) for cause in main), *describe_links(main, lang)]
+    return causes, [*parts, *main, *describe_links(main, lang)]
 
 
 _SITUATION_BY_VERB = {
@@ -191,7 +192,7 @@ _SITUATION_BY_VERB = {
 
 def _explain_other_change(
     search: BlockerSearch, instances: list[Primitive], failed: list[Cause], lang: str
-) -> tuple[str, list[str], list[str]] | None:
+) -> tuple[str, list[str], Sequence[Cause | str]] | None:
     """Explain a demotion, a change to a single instance, or an unhandled failure as (situation, nodes, reasons)."""
     rows = {row.resource: row for row in search.decision.summary.resources}
     for instance in instances:
@@ -199,10 +200,10 @@ def _explain_other_change(
         if row is None:
             continue
         if failed:
-            reasons = [cause.describe(lang) for cause in failed]
+            reasons = failed
         elif row.verb == "Demote":
             causes = merge_causes(search.reset().find_blockers(instance, promoted=True))
-            reasons = [cause.describe(lang) for cause in causes[:2]]
+            reasons = causes[:2]
         else:
             reasons = []
         situation, key = _SITUATION_BY_VERB.get(row.verb, ("restarts", "placement_reason.unexplained"))
@@ -210,17 +211,11 @@ def _explain_other_change(
         return situation, [row.origin or row.destination], reasons or [fallback]
     nodes = [node.name for instance in instances if instance.failed for node in instance.active_on]
     if nodes:
-        return (
-            "failed",
-            nodes,
-            [cause.describe(lang) for cause in failed] or [translate("placement_reason.failed", lang)],
-        )
+        return "failed", nodes, failed or [translate("placement_reason.failed", lang)]
     return None
 
 
-def _explain_multiple_active(
-    search: BlockerSearch, leaf: Primitive, lang: str
-) -> tuple[str, dict[str, str], list[Cause]] | None:
+def _explain_multiple_active(search: BlockerSearch, leaf: Primitive, lang: str) -> Explanation | None:
     """Explain the recovery of a multiple-active resource. Return None in other cases, such as a partial migration."""
     migrating = leaf.partial_source is not None or leaf.partial_target is not None
     if leaf.assigned is None or migrating or not is_multiply_active(leaf):
@@ -230,14 +225,15 @@ def _explain_multiple_active(
         for action in search.decision.actions
         if action.resource is leaf and action.task == "stop" and action.required
     ]
-    causes = list(search.find_multiple_active(leaf))
+    causes = tuple(search.find_multiple_active(leaf))
     fields = {
         "nodes": leaf.assigned.name,
         "before": format_list([stop.node.name for stop in stops if stop.node is not None], lang),
         "reason": translate("why.separator", lang).join(cause.describe(lang) for cause in causes),
     }
     restarts = any(stop.node is leaf.assigned for stop in stops) or leaf.assigned not in leaf.active_on
-    return "restarts.multiple-active" if restarts else "restarts.stop-unexpected", fields, causes
+    situation = "restarts.multiple-active" if restarts else "restarts.stop-unexpected"
+    return Explanation(leaf.name, situation, fields, causes, lang=lang, cited=causes)
 
 
 def _was_restarted(cluster: WorkingSet, failure: FailedOperation) -> bool:

@@ -12,9 +12,11 @@ from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scores import CauseKind, ScoreCause
+from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.remedies import changes
+from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import translate
 
 
@@ -23,7 +25,7 @@ def explain_absence(
 ) -> list[Cause]:
     """Return why a primitive does not run, or is not promoted, on a node: a ban or else a comparison of scores."""
     blockers = merge_causes(search.reset().find_blockers_on_node(leaf, node, promoted=promoted))
-    if bans := [cause for cause in blockers if not cause.key.startswith("colocation")]:
+    if bans := [cause for cause in blockers if cause.key not in categories.COLOCATION]:
         return [min(bans, key=lambda cause: (cause.depth, len(cause.links)))]
     links, visited = [], {leaf}
     while not promoted and (step := search.find_primary(leaf, node)) and step[0] not in visited:
@@ -35,16 +37,17 @@ def explain_absence(
     return [reduce(Cause.with_link, reversed(links), cause) for cause in causes]
 
 
-def describe_missing_instance(search: BlockerSearch, leaf: Primitive, names: Iterable[str], lang: str) -> str:
-    """Say what keeps a cloned primitive off the first of the named nodes that is available, or return ""."""
+def find_missing_instance(search: BlockerSearch, leaf: Primitive, names: Iterable[str], lang: str) -> Statement | None:
+    """Say what keeps a cloned primitive off the first of the named nodes that is available, or return None."""
     clone = leaf.in_clone
     for node in filter(None, map(search.cluster.node, names)):
         if isinstance(clone, Clone) and node.available and search.find_instance(leaf, node) is None:
             causes = list(search.reset().find_blockers_on_node(leaf, node))
             causes += search.blame_clone_limit(leaf) if _count_instances(clone, leaf) >= clone.clone_max else ()
             if text := translate("why.separator", lang).join(cause.describe(lang) for cause in merge_causes(causes)):
-                return translate("hidden_cause.absent", lang, resource=leaf.configured_id, node=node.name, causes=text)
-    return ""
+                fields = {"resource": leaf.configured_id, "node": node.name, "causes": text}
+                return Statement(HIDDEN_CAUSE, "hidden_cause.absent", fields)
+    return None
 
 
 def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: str, promoted: bool) -> Iterator[Cause]:

@@ -11,14 +11,15 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
-from hasim.explain.causes.activity import Activity, describe_operations, rank_activity
+from hasim.explain.causes.activity import Activity, note_operations, rank_activity
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
 from hasim.explain.causes.placement import MAX_OTHER_NODES, explain_placement
 from hasim.explain.evidence import EvidenceFinder
-from hasim.explain.explanation import Explanation
+from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.mistakes.checks import add_mistakes, find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
 from hasim.explain.remedies.changes import adapt_changes, assess_risk, combine_edits
@@ -32,6 +33,7 @@ from hasim.explain.scheduling.transition_prediction import (
     resolve_primitives,
 )
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
+from hasim.explain.statement import ACTUAL_STATE, NOTE, Statement
 from hasim.i18n import format_list, translate
 
 SITUATIONS = (
@@ -49,19 +51,6 @@ SITUATIONS = (
 """All situations of a resource, most serious first."""
 HEALTHY_SITUATIONS = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
-REPAIRABLE_CAUSES = (
-    "restarted",
-    "recovered",
-    "recovers",
-    "recovers-repeatedly",
-    "failures",
-    "start-failed",
-    "cli-ban",
-    "preferred",
-    "not-installed",
-    "no-agent",
-)
-"""The keys of the causes for which remedies are suggested even though the resource is running."""
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
 """The maximum number of searches for causes that are masked by the causes already found."""
@@ -220,18 +209,19 @@ class ResourceExplainer:
         explanation, leaf, lang = self._build_explanation(), self._status.leaf, self._lang
         cluster = self._decision.cluster
         leaves = dict.fromkeys(other for other in cluster.leaves() if other.configured_id in self._ids)
-        notes = self._describe_other_causes(explanation)
-        notes += describe_operations(self._decision, leaves, lang, explanation.causes)
+        notes = self._note_other_causes(explanation)
+        notes += note_operations(self._decision, leaves, explanation.causes)
         related = set(self._ids)
         if self._status.situation in ("stop-blocked", "waiting"):
             related.update(device for problem in self._facts.fencing.values() for device in problem.devices)
-        notes += [notice.describe(lang) for name, notice in self._facts.notices.items() if name in related]
+        notices = (notice for name, notice in self._facts.notices.items() if name in related)
+        notes += [Statement(NOTE, f"agent-notice.{notice.key}", notice.fields) for notice in notices]
         if self._facts.is_status_assumed:
-            notes.append(translate("explanation.no-status", lang))
+            notes.append(Statement(NOTE, "explanation.no-status"))
             if explanation.situation == "running":
                 explanation = replace(explanation, situation="running.assumed")
         nodes = tuple(self._status.state.current)
-        explanation = replace(explanation, primitive=leaf.configured_id, nodes=nodes, notes=tuple(notes))
+        explanation = replace(add_statements(explanation, *notes), primitive=leaf.configured_id, nodes=nodes)
         if (actual := self._facts.running.get(leaf.configured_id)) is not None:
             # An instance that the cluster does not know of may be promoted.
             differing = {*actual} - {*nodes} if explanation.situation == "unpromoted" else {*nodes} - {*actual}
@@ -248,7 +238,7 @@ class ResourceExplainer:
             TransitionPrediction(decision).get_state(status.leaf.configured_id)
         )
 
-    def _describe_other_causes(self, explanation: Explanation) -> list[str]:
+    def _note_other_causes(self, explanation: Explanation) -> list[Statement]:
         """Describe the causes that the first line omits, so that there is a reason for every node."""
         causes = list(explanation.causes)
         if explanation.situation in ("stopped", "stopping") and all(cause.nodes for cause in causes):
@@ -258,7 +248,7 @@ class ResourceExplainer:
                 causes += sorted(blockers, key=lambda cause: cause.depth)[:1]
         elif explanation.situation.startswith("restarts"):
             return []
-        return explanation.describe_omitted(merge_causes(causes))
+        return note_omitted(explanation, merge_causes(causes))
 
     def _build_explanation(self) -> Explanation:
         status, lang = self._status, self._lang
@@ -275,18 +265,13 @@ class ResourceExplainer:
                 find_remedies=lambda: list_single_remedies(cycle, cib, lang),
             )
         if status.situation == "running":
-            situation, fields, causes = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
-            reasons, cib = tuple(causes), self._scheduler.cib
-            return Explanation(
-                status.leaf.name,
-                situation,
-                fields,
-                reasons,
-                lang=lang,
-                find_evidence=lambda: evidence.find_lines(reasons, lang),
-                find_remedies=lambda: list_single_remedies(
-                    (cause for cause in reasons if cause.key in REPAIRABLE_CAUSES), cib, lang
-                ),
+            placement = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
+            repairable = [cause for cause in placement.causes if cause.key in categories.REPAIRABLE]
+            return replace(
+                placement,
+                subject=status.leaf.name,
+                find_evidence=lambda: evidence.find_lines(placement.causes, lang),
+                find_remedies=lambda: list_single_remedies(repairable, self._scheduler.cib, lang),
             )
         if status.situation == "removed":
             return Explanation(status.leaf.name, "removed", lang=lang)
@@ -321,7 +306,7 @@ class ResourceExplainer:
             tuple(causes),
             is_proven,
             lang=lang,
-            actual_state=self._describe_takeover() if situation == "stop-blocked" else "",
+            statements=tuple(self._state_takeover()) if situation == "stop-blocked" else (),
             find_evidence=lambda: evidence.find_lines(causes, lang),
             find_remedies=lambda: (
                 self.find_remedies(causes) or list_single_remedies(unpredictable, self._scheduler.cib, lang)
@@ -343,17 +328,19 @@ class ResourceExplainer:
             return []
         return list(find_ordering_cycle(self._decision, status.leaf, self._scheduler.try_schedule))
 
-    def _describe_takeover(self) -> str:
+    def _state_takeover(self) -> Iterator[Statement]:
         """Name the nodes in standby if no other node could take over a resource that cannot stop."""
         search, leaf, lang = BlockerSearch(self._decision, self._facts), self._status.leaf, self._lang
         others = [node for node in search.cluster.nodes if node.online and not node.unclean]
         others = [node for node in others if node not in leaf.active_on]
         if leaf.in_clone or not others or not all(node.standby for node in others):
-            return ""
+            return
         causes = merge_causes(cause for node in others for cause in search.find_node_problems(node))
         text = translate("why.separator", lang).join(cause.describe(lang) for cause in causes)
-        nodes = format_list([node.name for node in others], lang)
-        return translate("actual_state.no-takeover", lang, subject=leaf.name, nodes=nodes, causes=text)
+        nodes = [node.name for node in others]
+        yield Statement(
+            ACTUAL_STATE, "actual_state.no-takeover", {"subject": leaf.name, "nodes": nodes, "causes": text}
+        )
 
     def find_causes(self) -> tuple[list[Cause], bool]:
         """Return the causes and whether they are proven.
@@ -384,9 +371,9 @@ class ResourceExplainer:
 
     def _add_quorum(self, proven: list[Cause], suspects: Sequence[Cause]) -> list[Cause]:
         """Put a lack of quorum first if the proof omits it because the return of a node restores quorum as well."""
-        if self._status.situation != "stopped" or any("no-quorum" in cause.key for cause in proven):
+        if self._status.situation != "stopped" or any(cause.key in categories.LACKS_QUORUM for cause in proven):
             return proven
-        return [*(cause for cause in suspects if cause.key.startswith("no-quorum")), *proven]
+        return [*(cause for cause in suspects if cause.key in categories.NO_QUORUM), *proven]
 
     def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
         status = self._status

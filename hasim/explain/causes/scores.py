@@ -13,10 +13,10 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
-from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain import categories
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.resource import ResourceExplainer
-from hasim.explain.explanation import describe_links
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
@@ -109,15 +109,17 @@ def describe_unscored_causes(
     if explainer.has_problem and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
         known = {cause.identity for cause in causes}
         # A node that awaits fencing holds the resource up on the other nodes too.
-        fencing = () if host.unclean else ("unclean", "unfenced")
+        fencing = () if host.unclean else categories.AWAITS_FENCING
         for cause in explainer.find_causes()[0]:
-            is_local = node in cause.nodes and not cause.key.startswith("unfenced")
-            if cause.identity not in known and (is_local or not cause.nodes or cause.key.startswith(fencing)):
+            is_local = node in cause.nodes and cause.key not in categories.UNFENCED
+            if cause.identity not in known and (is_local or not cause.nodes or cause.key in fencing):
                 causes.append(cause)
     if any(cause.links for cause in causes):  # The links already name the dependencies.
         causes = [cause for cause in causes if cause.depth is not CauseDepth.RELATION] or causes
-    texts = (text for cause in merge_causes(causes) for text in (cause.describe(lang), *describe_links([cause], lang)))
-    return tuple(translate("explanation.also", lang, cause=text) for text in dict.fromkeys(texts))
+    clauses: list[Cause | ResourceDependency] = []
+    for cause in merge_causes(causes):
+        clauses += [cause, *(link for link in cause.links[:3] if link not in clauses)]
+    return tuple(translate("explanation.also", lang, cause=clause.describe(lang)) for clause in clauses)
 
 
 def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Primitive], host: Node) -> list[Cause]:

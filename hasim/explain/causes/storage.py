@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
-from hasim.cib import Cib
 from hasim.cluster.agents.filesystem import CLUSTER_AWARE
-from hasim.cluster.status.cluster_status import unpack_cached
-from hasim.cluster.world import Simulation, World
+from hasim.cluster.world import Simulation
 from hasim.core.scheduler.resource_attributes import get_parameters
-from hasim.explain.explanation import Explanation
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.linux.storage import drbd
 from hasim.linux.storage.device_paths import (
     can_reach,
@@ -24,31 +22,31 @@ from hasim.linux.storage.mount_table import is_block_device, is_local, list_moun
 from hasim.linux.storage.mounting import is_mountable_as
 
 
-def add_storage_fault(explanation: Explanation, world: World, cib: Cib) -> Explanation:
+def add_storage_fault(explanation: Explanation, context: Context) -> Explanation:
     """Start the explanation of a failed start or a missing promotion with the fault of that resource's storage."""
     keys = ("start-failed", "not-installed", "no-promotion-score", "promotion-score")
     named = {cause.fields["resource"] for cause in explanation.causes if cause.key in keys}
     if not named or not explanation.is_problem:
         return explanation
-    sentences = [text for name, text in find_storage_faults(world, cib, explanation.lang) if name in named]
-    hidden = join_sentences([*sentences[:1], explanation.hidden_cause], explanation.lang)
-    return replace(explanation, hidden_cause=hidden)
+    faults = (fault for name, fault in find_storage_faults(context) if name in named)
+    return add_statements(explanation, next(faults, None), first=True)
 
 
-def find_storage_faults(world: World, cib: Cib, lang: str) -> Iterator[tuple[str, str]]:
-    """Yield the id of each DRBD or file system resource whose storage has a fault now, with a sentence about it."""
+def find_storage_faults(context: Context) -> Iterator[tuple[str, Statement]]:
+    """Yield the id of each DRBD or file system resource whose storage has a fault now, with that fault."""
+    world = context.world
     sim, nodes = Simulation(world), [node for node in world.nodes if world.machines[node].on]
-    leaves = list(unpack_cached(cib, int(world.now), world.timezone).leaves())
+    leaves = list(context.cluster.leaves())
     activates_volumes = any(leaf.type in ("LVM", "LVM-activate") for leaf in leaves)
     for name, leaf in {leaf.configured_id: leaf for leaf in leaves if not leaf.removed}.items():
         parameters = get_parameters(leaf)
         if leaf.type == "drbd":
-            yield from ((name, text) for text in _check_drbd(sim, nodes, parameters.get("drbd_resource", ""), lang))
+            yield from ((name, fault) for fault in _check_drbd(sim, nodes, parameters.get("drbd_resource", "")))
         elif leaf.type == "Filesystem":
             device, fstype = parameters.get("device", ""), parameters.get("fstype", "")
-            yield from ((name, text) for text in _check_device(sim, nodes, device, fstype, lang))
+            yield from ((name, fault) for fault in _check_device(sim, nodes, device, fstype))
             if not activates_volumes and _is_inactive_volume(sim, nodes, device):
-                yield name, translate("storage.inactive", lang, device=device)
+                yield name, Statement(HIDDEN_CAUSE, "storage.inactive", {"device": device})
 
 
 def _is_inactive_volume(sim: Simulation, nodes: list[str], device: str) -> bool:
@@ -59,31 +57,31 @@ def _is_inactive_volume(sim: Simulation, nodes: list[str], device: str) -> bool:
     return exists and not any(is_block_device(sim.machines[node], device) for node in nodes)
 
 
-def _check_drbd(sim: Simulation, nodes: list[str], name: str, lang: str) -> Iterator[str]:
+def _check_drbd(sim: Simulation, nodes: list[str], name: str) -> Iterator[Statement]:
     replicas = {node: drbd.load(sim.machines[node], name) for node in nodes}
     up = [node for node in nodes if replicas[node].role != drbd.DOWN]
     if up and not any(replicas[node].up_to_date for node in up):
         is_new = len(up) > 1 and all(drbd.load(each, name).generations == (0,) for each in sim.machines.values())
-        yield translate("storage.new" if is_new else "storage.outdated", lang, name=name, nodes=format_list(up, lang))
+        yield Statement(HIDDEN_CAUSE, "storage.new" if is_new else "storage.outdated", {"name": name, "nodes": up})
     if alone := [node for node in up if replicas[node].alone]:
-        yield translate("storage.standalone", lang, name=name, nodes=format_list(alone, lang))
+        yield Statement(HIDDEN_CAUSE, "storage.standalone", {"name": name, "nodes": alone})
     elif len(up) > 1 and not any(drbd.list_peers(sim, node, name) for node in up):
         key = "storage.firewall" if sim.network.is_connected(up[0], up[1]) else "storage.disconnected"
-        yield translate(key, lang, name=name, nodes=format_list(up[:2], lang))
+        yield Statement(HIDDEN_CAUSE, key, {"name": name, "nodes": up[:2]})
 
 
-def _check_device(sim: Simulation, nodes: list[str], device: str, fstype: str, lang: str) -> Iterator[str]:
+def _check_device(sim: Simulation, nodes: list[str], device: str, fstype: str) -> Iterator[Statement]:
     if not is_local(device, fstype) or fstype in CLUSTER_AWARE:
         return
     keys = {node: get_volume_key(sim, node, device) for node in nodes if is_block_device(sim.machines[node], device)}
     if lost := [node for node, key in keys.items() if not can_reach(sim, node, key)]:
-        yield translate("storage.lost", lang, device=device, nodes=format_list(lost, lang))
+        yield Statement(HIDDEN_CAUSE, "storage.lost", {"device": device, "nodes": lost})
     mounted = [node for node in keys if any(entry.device == device for entry in list_mounts(sim.machines[node]))]
     if len({keys[node] for node in mounted}) < len(mounted):
-        yield translate("storage.double-mount", lang, device=device, nodes=format_list(mounted, lang))
+        yield Statement(HIDDEN_CAUSE, "storage.double-mount", {"device": device, "nodes": mounted})
     found = {node: read_volume(sim, node, device) for node in keys if node not in lost}
     if blank := [node for node, volume in found.items() if not volume.fstype and not mounted]:
-        yield translate("storage.blank", lang, device=device, nodes=format_list(blank, lang))
+        yield Statement(HIDDEN_CAUSE, "storage.blank", {"device": device, "nodes": blank})
     elif len(types := {volume.fstype for volume in found.values()}) == 1 and not mounted:
         if not is_mountable_as(actual := types.pop(), fstype):
-            yield translate("storage.fstype", lang, device=device, actual=actual, fstype=fstype)
+            yield Statement(HIDDEN_CAUSE, "storage.fstype", {"device": device, "actual": actual, "fstype": fstype})

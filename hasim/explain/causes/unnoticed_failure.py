@@ -5,18 +5,21 @@ from __future__ import annotations
 from hasim.cib import Cib
 from hasim.cluster.agents.node_attributes import PING_AGENTS
 from hasim.cluster.agents.systemd import resolve_unit
-from hasim.cluster.status.cluster_status import find_running, unpack_cached
+from hasim.cluster.status.cluster_status import find_running
 from hasim.cluster.status.service_availability import WEB_AGENT_PREFIXES, find_blocked_port
 from hasim.cluster.world import World
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.cause import Cause
+from hasim.explain.context import Context
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
+from hasim.explain.mistakes.cib_hazards import build_hazard
 from hasim.explain.mistakes.resources import list_recurring_monitors
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
-from hasim.i18n import format_list, translate
+from hasim.explain.statement import HIDDEN_CAUSE, Statement
+from hasim.i18n import format_list
 from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.linux.time_formats import get_timezone
 
@@ -48,48 +51,51 @@ def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Expl
     )
 
 
-def describe_hidden_cause(world: World, cib: Cib, name: str, lang: str) -> str:
-    """Describe a fault that affects a running resource although no monitor can detect it, or return ""."""
-    cluster, running = unpack_cached(cib, int(world.now), world.timezone), find_running(world)
+def find_hidden_cause(context: Context, name: str) -> Statement | None:
+    """Describe a fault that affects a running resource although no monitor can detect it, or return None."""
+    cluster, running = context.cluster, find_running(context.world)
+    world = context.world
     is_watched = any(leaf.type in (*PING_AGENTS, "ethmonitor") for leaf in cluster.leaves())
     for leaf in resolve_primitives(cluster, name):
         for node in (n for n in running.get(leaf.configured_id, ()) if n in world.stacks and not leaf.is_fence_device):
             if "corosync" in world.stacks[node].frozen:
-                return translate("hidden_cause.frozen", lang, node=node)
+                return Statement(HIDDEN_CAUSE, "hidden_cause.frozen", {"node": node})
             has_link = (ring := world.stacks[node].corosync) and ring.conf.links > 1 and len(ring.members) > 1
             if node in world.network.unplugged and has_link and not is_watched:
-                return translate("hidden_cause.network", lang, node=node)
+                return Statement(HIDDEN_CAUSE, "hidden_cause.network", {"node": node})
             is_sole = leaf.in_clone or len(running[leaf.configured_id]) == 1  # Clients may reach another copy.
             if (
                 is_sole
                 and leaf.type.startswith(WEB_AGENT_PREFIXES)
                 and (port := find_blocked_port(world.machines[node]))
             ):
-                return translate("hidden_cause.firewall", lang, node=node, port=port, resource=leaf.name)
-    return ""
+                fields = {"node": node, "port": port, "resource": leaf.name}
+                return Statement(HIDDEN_CAUSE, "hidden_cause.firewall", fields)
+    return None
 
 
-def describe_extra_copy(world: World, cib: Cib, name: str, node: str, lang: str) -> str:
+def state_extra_copy(context: Context, name: str, node: str) -> Statement:
     """Describe a primitive that is active on a node where the cluster has not started it."""
-    cluster, running = unpack_cached(cib, int(world.now), world.timezone), find_running(world)
+    cluster, running = context.cluster, find_running(context.world)
     leaf = resolve_primitives(cluster, name)[0]
+    fields = {"resource": leaf.name, "node": node}
     for other in cluster.leaves():
         is_alike = other.type == leaf.type and running.get(other.configured_id) == running.get(name)
         # A clone instance on the other node would be there anyway.
         if is_alike and not other.in_clone and len(other.active_on) == 1 and other.active_on[0].name == node:
-            return translate("hidden_cause.shared", lang, resource=leaf.name, other=other.name, node=node)
-    return translate("hidden_cause.outside", lang, resource=leaf.name, node=node)
+            return Statement(HIDDEN_CAUSE, "hidden_cause.shared", {**fields, "other": other.name})
+    return Statement(HIDDEN_CAUSE, "hidden_cause.outside", fields)
 
 
-def describe_enabled_unit(world: World, leaf: Primitive, lang: str) -> str:
-    """Name the nodes on which systemd starts the service of a primitive at boot, or return ""."""
+def find_enabled_unit(world: World, leaf: Primitive, lang: str) -> Statement | None:
+    """Name the nodes on which systemd starts the service of a primitive at boot, if any."""
     enabled = {}
     for node, machine in world.machines.items():
         name = machine.os.apache.unit if leaf.type == "apache" else resolve_unit(machine, leaf.type)
         if (unit := read_unit(machine.files, name)) and get_enablement(machine.files, unit) == "enabled":
             enabled[node] = name
     nodes = format_list(list(enabled), lang)
-    return translate("hazard.enabled", lang, name=min(enabled.values()), nodes=nodes) if enabled else ""
+    return build_hazard("enabled", min(enabled.values()), nodes).to_statement(HIDDEN_CAUSE) if enabled else None
 
 
 def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:

@@ -1,51 +1,83 @@
-"""The order of a diagnosis: what the client sees, refused commands, repeating failures, and then everything else.
-
-A refused command precedes the outage if it is older or would end it. Mistakes precede the states that were requested.
-"""
+"""The diagnosis of a cluster: detectors yield findings, duplicates are removed, and the rest is sorted by `Rank`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from enum import IntEnum, auto
 from functools import partial
+from typing import NamedTuple
 
 from hasim.cib.score import parse_score
 from hasim.cluster.fencing.devices import read_devices
-from hasim.cluster.settle import settle
 from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
+from hasim.cluster.status.cluster_status import find_running
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.core.scheduler import schedule
 from hasim.engine import EventRecord
+from hasim.explain import categories
 from hasim.explain.causes.fencing_loop import find_fencing_loop
 from hasim.explain.causes.membership import is_starting
 from hasim.explain.causes.protection import find_missing_protection
 from hasim.explain.causes.resource import find_unsettled_resources
 from hasim.explain.causes.storage import find_storage_faults
-from hasim.explain.causes.unnoticed_failure import describe_hidden_cause, find_unnoticed_failure
-from hasim.explain.explanation import Explanation
+from hasim.explain.causes.unnoticed_failure import find_hidden_cause, find_unnoticed_failure
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements, select_statements
 from hasim.explain.live.history import find_last_placement
 from hasim.explain.live.outage import explain_outage, find_outage
-from hasim.explain.live.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
+from hasim.explain.live.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals, mentions_any
 from hasim.explain.live.remedy_trials import Verifier
-from hasim.explain.live.subject import explain_problems, explain_stopped_cluster, explain_subject
+from hasim.explain.live.subject import add_root_cause, explain_in_context, explain_problems, explain_stopped_cluster
+from hasim.explain.live.trial import TrialStep, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.mistakes.hazards import find_hazards, merge_hazards
 from hasim.explain.mistakes.options import find_unknown_parameters
 from hasim.explain.mistakes.resources import check_node_addresses
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
-from hasim.i18n import join_sentences, translate
+from hasim.explain.statement import AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, NOTE, SYMPTOM, Statement
 from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.linux.time_formats import get_timezone
-from hasim.tools.runtime.shell_runner import run_line
 
 TYPO_ERRORS = tuple(
     f"check.error.{kind}"
     for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned", "hosts")
 )
 """The mistakes that are reported although they may be intended."""
-_UNMANAGED_CAUSES = frozenset({"maintenance-mode", "unmanaged"})
+_SETUP_TOPICS = ("resource", "group", "constraint", "setting", "package", "file")
+
+
+class Rank(IntEnum):
+    """The kinds of findings, most telling first. Findings of one kind keep the order of their detection."""
+
+    REFUSED_REMEDY = auto()  # Once corrected, the command ends the outage.
+    REFUSAL_BEHIND_OUTAGE = auto()
+    OUTAGE = auto()
+    REFUSED_SETUP = auto()  # It keeps a node out of the cluster,
+    MISSING_NODE = auto()  # which in turn makes other commands fail.
+    REFUSAL = auto()
+    FENCING_LOOP = auto()
+    REPEATED_FAILURE = auto()
+    PROBLEM = auto()
+    FENCE_DEVICE = auto()  # No client depends on it.
+    SECONDARY_REFUSAL = auto()  # It has not caused the problem above it.
+    FAILURE_BY_MISTAKE = auto()
+    DOWN_AND_UNMANAGED = auto()  # Unlike other requested states, nobody intends this one.
+    MISTAKE = auto()
+    REQUESTED_STATE = auto()
+    REFUSAL_WHILE_UNMANAGED = auto()  # Maintenance mode makes correct commands fail.
+    PAST_FAILURE = auto()
+    LEFTOVER_MOVE = auto()  # Unlike a failure, it was requested.
+    LOST_PREFERENCE = auto()
+    HAZARD = auto()
+
+
+class Finding(NamedTuple):
+    """An explanation and its place in a diagnosis."""
+
+    rank: Rank
+    explanation: Explanation
 
 
 def diagnose_cluster(
@@ -56,110 +88,184 @@ def diagnose_cluster(
     lang: str,
 ) -> list[Explanation]:
     """Explain every problem, most telling first. `viewpoint` is None if no node runs Pacemaker."""
-    findings = _list_findings(world, records, commands, viewpoint, lang)
-    findings[:1] = [_mention_machines(finding, world, records) for finding in findings[:1]]
+    refusals = list(explain_refusals(world, commands, lang))
+    if viewpoint is None:
+        findings = [Finding(Rank.MISSING_NODE, explain_stopped_cluster(world, world.nodes[0], lang, records))]
+    else:
+        findings = _detect_findings(Context(world, records, viewpoint, lang), commands, has_refusals=bool(refusals))
+    findings += [Finding(_rank_refusal(command, item, findings, world), item) for command, item in refusals]
+    findings.sort(key=lambda finding: finding.rank)
+    explanations = _lead_with_symptom(findings)
+    explanations[:1] = [_mention_machines(item, world, records) for item in explanations[:1]]
     verifier = Verifier(world, records, lang, viewpoint.node if viewpoint else None)
-    return [verifier.verify(finding, findings) for finding in findings]
+    return [verifier.verify(item, explanations) for item in explanations]
+
+
+def _lead_with_symptom(findings: Sequence[Finding]) -> list[Explanation]:
+    """Return the explanations. What the client sees moves to the refused command that would end the outage, if any."""
+    explanations = [finding.explanation for finding in findings]
+    for index, (rank, outage) in enumerate(findings):
+        if rank is Rank.OUTAGE and findings[0].rank is Rank.REFUSED_REMEDY:
+            explanations[0] = add_statements(explanations[0], *select_statements(outage, SYMPTOM))
+            explanations[index] = add_statements(outage, replacing=SYMPTOM)
+    return explanations
 
 
 def _mention_machines(finding: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
     """Start a finding about missing nodes with an unplugged cable, or with a boot that did not start Pacemaker."""
-    is_lost = any(key.startswith(("offline-network", "unclean", "unfenced", "no-quorum")) for key in finding.cause_keys)
+    is_lost = finding.cause_keys & categories.LOST_CONTACT
     nodes = sorted(node for node in world.network.unplugged if is_lost and world.machines[node].on)
-    sentences = [translate("hidden_cause.unplugged", finding.lang, node=node) for node in nodes]
+    facts = [Statement(HIDDEN_CAUSE, "hidden_cause.unplugged", {"node": node}) for node in nodes]
     for node in (node for cause in finding.causes if cause.key == "offline-software" for node in cause.nodes):
         machine, unit = world.machines[node], read_unit(world.machines[node].files, "pacemaker.service")
         has_run = any(
             item.node == node and item.kind == "membership" and item.time > machine.booted for item in records
         )
         if machine.booted > 0 and not has_run and unit and get_enablement(machine.files, unit) == "disabled":
-            sentences.append(translate("hidden_cause.not-enabled", finding.lang, node=node))
-    return replace(finding, hidden_cause=join_sentences([*sentences, finding.hidden_cause], finding.lang))
+            facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.not-enabled", {"node": node}))
+    return add_statements(finding, *facts, first=True)
 
 
-def _list_findings(
-    world: World,
-    records: Sequence[EventRecord],
-    commands: Sequence[PastCommand],
-    viewpoint: Viewpoint | None,
-    lang: str,
-) -> list[Explanation]:
-    refused = list(explain_refusals(world, commands, lang))
-    refusals = [explanation for _, explanation in refused]
-    if viewpoint is None:
-        return _merge_refusals(refusals, [explain_stopped_cluster(world, world.nodes[0], lang, records)])
-    problems = explain_problems(world, records, lang, viewpoint.node)
-    if is_starting(world, viewpoint):  # The status means nothing yet.
-        return _merge_refusals(refusals, problems)
-    outsiders = _find_outsiders(world, commands, viewpoint)
-    looping = set(loop.nodes) if (loop := find_fencing_loop(world, records, viewpoint)) else set()
-    unmentioned = sorted((outsiders | looping) - {item.subject for item in problems})
-    problems += [explain_subject(world, records, node, lang, viewpoint.node) for node in unmentioned]
-    hidden, recovered = _explain_faults(world, records, problems, viewpoint, lang)
-    outage = explain_outage(world, records, viewpoint, lang)
-    first, refusals = _rank_outage(outage, refused, world) if outage else ([], refusals)
-    covered = _find_top(world, viewpoint, outage.primitive) if outage else None
-    problems = [
-        item for item in (*problems, *hidden) if not covered or _find_top(world, viewpoint, item.primitive) != covered
-    ]
-    failed = {item.primitive for item in recovered}
-    problems = [_mention_failure(item) if item.primitive in failed and item.is_requested else item for item in problems]
-    explained = {item.primitive for item in (*first, *problems)}
-    blamed = (cause for item in first for cause in item.causes if item.agent_error or cause.key == "not-installed")
-    explained |= {cause.fields.get("resource", "") for cause in blamed}
-    recovered = [item for item in recovered if item.primitive not in explained]
-    missing = [item for item in problems if refusals and (item.situation == "missing" or item.subject in outsiders)]
-    others = [item for item in problems if item not in missing]
-    devices = {device.id for device in read_devices(viewpoint.cib, int(world.now))}
-    others = [item for item in others if item.primitive not in devices or not _only_follows_nodes(item)]
-    others.sort(key=lambda item: (item.subject not in looping, not _is_repeating(item), item.primitive in devices))
-    requested = [item for item in others if item.is_requested and item.subject not in looping]
-    others = [item for item in others if item not in requested]
-    attempts = [item for command, item in refused if item in refusals and _is_attempted_repair(command, others)]
-    # Maintenance mode and the like make commands fail that are spelled correctly.
-    frozen = [item for item in requested if item.situation == "unmanaged"]
-    futile = [
-        item
-        for command, item in refused
-        if item in refusals and item not in attempts and _is_attempted_repair(command, frozen) and not item.remedies
-    ]
-    refusals = [item for item in refusals if item not in (*attempts, *futile)]
-    findings = [*first, *_merge_refusals(refusals, missing), *others, *attempts]
-    mistakes = list(_explain_config_errors(world, [*findings, *requested, *recovered], viewpoint, lang))
-    # A move or ban was requested on purpose, unlike a failure.
-    leftovers = [item for item in mistakes if item.subject.startswith("cli-")]
-    mistakes = [item for item in mistakes if item not in leftovers]
-    leftovers = [_explain_lost_move(item, world, records, viewpoint) for item in leftovers]
-    flawed = [item for item in recovered if item.mistake]
-    recovered = [item for item in recovered if not item.mistake]
-    # Nobody keeps a resource down on purpose by leaving it unmanaged, so an ignored option matters less.
-    held = [item for item in requested if item.situation == "stopped" and item.cause_keys <= _UNMANAGED_CAUSES]
-    requested = [item for item in requested if item not in held]
-    ranked = [*findings, *flawed, *held, *mistakes, *requested, *futile, *recovered, *leftovers]
-    ranked += _explain_lost_preference(world, records, commands, viewpoint, lang)
-    return [*ranked, *_explain_hazards(world, ranked, viewpoint, lang)]
+def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> list[Finding]:
+    """Run the detectors. Of two findings about the same thing, that of the earlier detector says more and is kept."""
+    if is_starting(context.world, context.viewpoint):  # The status means nothing yet.
+        return [Finding(Rank.MISSING_NODE, item) for item in explain_problems(context)]
+    outage = explain_outage(context)
+    kept = [Finding(Rank.OUTAGE, outage)] if outage else []
+    for finding in (
+        *_detect_problems(context, commands, has_refusals=has_refusals),
+        *_detect_past_failures(context),
+        *_detect_mistakes(context),
+        *_detect_lost_preferences(context, commands),
+        *_detect_hazards(context),
+    ):
+        if not any(_is_duplicate(context, finding, known) for known in kept):
+            kept.append(finding)
+    return kept
 
 
-def _explain_lost_move(
-    leftover: Explanation, world: World, records: Sequence[EventRecord], viewpoint: Viewpoint
-) -> Explanation:
+def _is_duplicate(context: Context, finding: Finding, known: Finding) -> bool:
+    new, old = finding.explanation, known.explanation
+    if finding.rank in (Rank.MISTAKE, Rank.LEFTOVER_MOVE, Rank.HAZARD):
+        (mistake,) = select_statements(new, MISTAKE)
+        if mistake.key == "check.error.stop" and new.subject == old.primitive and "stop-unfenced" in old.cause_keys:
+            return True  # That finding tests which repair is still needed.
+        return mistake in old.headline
+    if finding.rank in (Rank.PAST_FAILURE, Rank.FAILURE_BY_MISTAKE):
+        # An outage may give the error of a resource on which the website depends.
+        blamed = [item.fields.get("resource") for item in old.causes if old.agent_error or item.key == "not-installed"]
+        return new.primitive == old.primitive or (known.rank is Rank.OUTAGE and new.primitive in blamed)
+    if known.rank is not Rank.OUTAGE or finding.rank is Rank.LOST_PREFERENCE:
+        return False
+    # An outage speaks for its whole group or clone.
+    tops = {leaf.configured_id: leaf.top for leaf in context.cluster.leaves()}
+    return old.primitive in tops and tops.get(new.primitive) is tops[old.primitive]
+
+
+def _detect_problems(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> Iterator[Finding]:
+    """Yield the resources and nodes that are not in their expected state."""
+    absent = (node for node in context.world.nodes if context.cluster.node(node) is None)
+    # A machine that has run Pacemaker before was removed from the cluster on purpose.
+    outsiders = {node for node in absent if all(command.before.stacks[node].cib is None for command in commands)}
+    looping = set(loop.nodes) if (loop := find_fencing_loop(context)) else set()
+    problems = explain_problems(context)
+    names = sorted((outsiders | looping) - {item.subject for item in problems})
+    names += _find_hidden_faults(context, {item.primitive for item in problems})
+    problems += [explain_in_context(context, name) for name in names]
+    devices = {device.id for device in read_devices(context.cib, int(context.world.now))}
+    failed = _list_failed(context)
+    for problem in problems:
+        item = _mention_failure(problem) if problem.is_requested and problem.primitive in failed else problem
+        if item.primitive in devices and _only_follows_nodes(item):
+            continue
+        if has_refusals and (item.situation == "missing" or item.subject in outsiders):
+            yield Finding(Rank.MISSING_NODE, item)
+        elif item.subject in looping:
+            yield Finding(Rank.FENCING_LOOP, item)
+        else:
+            yield Finding(_rank_problem(item, is_device=item.primitive in devices), item)
+
+
+def _rank_problem(problem: Explanation, *, is_device: bool) -> Rank:
+    if problem.is_requested:
+        is_held = problem.situation == "stopped" and problem.cause_keys <= categories.UNMANAGED
+        return Rank.DOWN_AND_UNMANAGED if is_held else Rank.REQUESTED_STATE
+    if "recovers-repeatedly" in problem.cause_keys:
+        return Rank.REPEATED_FAILURE
+    return Rank.FENCE_DEVICE if is_device else Rank.PROBLEM
+
+
+def _only_follows_nodes(explanation: Explanation) -> bool:
+    """Return whether a resource's problem is only that of its nodes, which have findings of their own."""
+    has_own_fault = select_statements(explanation, MISTAKE, AGENT_ERROR)
+    return bool(explanation.causes) and not has_own_fault and explanation.cause_keys <= categories.UNAVAILABLE_NODE
+
+
+def _find_hidden_faults(context: Context, known: set[str]) -> Iterator[str]:
+    """Yield the resources that have a fault although the cluster reports them as running."""
+    running = find_running(context.world)
+    for top in (top for top in context.cluster.resources if not top.removed):
+        if known.isdisjoint(leaf.configured_id for leaf in top.leaves()) and (
+            find_hidden_cause(context, top.id) or find_unnoticed_failure(context.world, context.cib, top.id, "en")
+        ):
+            yield top.id
+        else:  # A copy that was started by hand is invisible to the cluster.
+            strays = (leaf for leaf in top.leaves() if len(leaf.active_on) == 1 and not leaf.in_clone)
+            doubled = [leaf.id for leaf in strays if len(running.get(leaf.id, ())) > 1 and not leaf.is_fence_device]
+            yield from (name for name in doubled[:1] if name not in known)
+
+
+def _detect_past_failures(context: Context) -> Iterator[Finding]:
+    for name in _list_failed(context):
+        item = _mention_failure(explain_in_context(context, name))
+        yield Finding(Rank.FAILURE_BY_MISTAKE if item.mistake else Rank.PAST_FAILURE, item)
+
+
+def _list_failed(context: Context) -> list[str]:
+    """Return the primitives that have a failed operation or a fail count."""
+    failed = {failure.resource.configured_id for failure in context.cluster.failures}
+    names = dict.fromkeys(leaf.configured_id for leaf in context.cluster.leaves() if not leaf.top.removed)
+    return [name for name in names if name in failed or context.status.failcounts.get(name)]
+
+
+def _mention_failure(explanation: Explanation) -> Explanation:
+    role = NOTE if explanation.mistake or explanation.agent_error else HIDDEN_CAUSE  # A known cause stays first.
+    failure = Statement(role, "hidden_cause.not-cleaned", {"resource": explanation.subject})
+    return add_statements(explanation, failure, first=True)
+
+
+def _detect_mistakes(context: Context) -> Iterator[Finding]:
+    cluster, network = context.decision.cluster, context.world.network
+    taken = check_node_addresses(cluster, network.addresses, network.hosts)
+    for error in (*taken, *find_config_errors(context.decision), *find_unknown_parameters(cluster)):
+        if not error.is_certain and error.message not in TYPO_ERRORS:
+            continue
+        # An invalid score counts as 0, which overrides a default.
+        is_ignored = error.key.startswith("option:") and error.message != "check.error.score"
+        item = Explanation(error.subject, "ignored-option" if is_ignored else "config-error", lang=context.lang)
+        remedies = partial(error.list_remedies, context.lang)
+        item = replace(item, statements=(error.to_statement(),), find_remedies=remedies)
+        if error.subject.startswith("cli-"):
+            yield Finding(Rank.LEFTOVER_MOVE, _explain_lost_move(item, context))
+        else:
+            yield Finding(Rank.MISTAKE, item)
+
+
+def _explain_lost_move(leftover: Explanation, context: Context) -> Explanation:
     """Start the finding about a move's constraint with the reason why the resource runs elsewhere, if it does."""
-    constraint = viewpoint.cib.by_id(leftover.subject)
+    constraint = context.cib.by_id(leftover.subject)
     if constraint is None or not leftover.subject.startswith("cli-prefer-"):
         return leftover
-    placement = explain_subject(world, records, constraint.get("rsc") or "", leftover.lang, viewpoint.node)
+    placement = explain_in_context(context, constraint.get("rsc") or "")
     if placement.situation != "running" or constraint.get("node") in (None, *placement.nodes):
         return leftover
-    return replace(leftover, hidden_cause=replace(placement, warnings=()).cause)
+    return add_root_cause(leftover, placement)
 
 
-def _explain_lost_preference(
-    world: World, records: Sequence[EventRecord], commands: Sequence[PastCommand], viewpoint: Viewpoint, lang: str
-) -> Iterator[Explanation]:
+def _detect_lost_preferences(context: Context, commands: Sequence[PastCommand]) -> Iterator[Finding]:
     """Explain each location constraint that a command has added, but that has never got its resource to its node."""
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    for constraint in viewpoint.cib.constraints.all("rsc_location"):
-        node, leaves = constraint.get("node"), resolve_primitives(cluster, constraint.get("rsc") or "")
+    for constraint in context.cib.constraints.all("rsc_location"):
+        node, leaves = constraint.get("node"), resolve_primitives(context.cluster, constraint.get("rsc") or "")
         if not node or not leaves or constraint.id.startswith("cli-") or parse_score(constraint.get("score")) <= 0:
             continue
         if any(host.name == node for leaf in leaves for host in leaf.active_on):
@@ -169,145 +275,77 @@ def _explain_lost_preference(
         name = leaves[0].configured_id
         if before is None or node in find_running(before).get(name, ()):
             continue
-        if (start := find_last_placement(records, name, [node])) is None or start.completed_ms < before.time:
-            placement = explain_subject(world, records, name, lang, viewpoint.node)
+        if (start := find_last_placement(context.records, name, [node])) is None or start.completed_ms < before.time:
+            placement = explain_in_context(context, name)
             if any(cause.key in ("outweighed", "tied") and node in cause.nodes for cause in placement.causes):
-                yield placement
+                yield Finding(Rank.LOST_PREFERENCE, placement)
 
 
-def _is_attempted_repair(command: PastCommand, problems: Sequence[Explanation]) -> bool:
-    """Return whether the resource with the first problem had already failed or stopped when a command was entered."""
-    world, viewpoint = command.before, find_viewpoint(command.before)
-    if viewpoint is None or not problems or not problems[0].primitive:
-        return False
-    decision = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone))
-    return problems[0].primitive in (name.partition(":")[0] for name in find_unsettled_resources(decision))
+def _detect_hazards(context: Context) -> Iterator[Finding]:
+    """Yield the faults of storage, fencing, and quorum that have no effect yet, and the unsafe settings."""
+    hazards = (each for each in find_hazards(context.decision.cluster, context.world) if not each.is_certain)
+    settings = [(each.subject, each.to_statement()) for each in merge_hazards(hazards, context.lang)]
+    for subject, fault in (*find_storage_faults(context), *find_missing_protection(context), *settings):
+        statements = (replace(fault, role=MISTAKE),)
+        yield Finding(Rank.HAZARD, Explanation(subject, "hazard", statements=statements, lang=context.lang))
 
 
-def _rank_outage(
-    outage: Explanation, refused: Sequence[tuple[PastCommand, Explanation]], world: World
-) -> tuple[list[Explanation], list[Explanation]]:
-    """Return the outage with the refusals that belong before it, and the other refusals."""
-    early = [item for command, item in refused if _precedes_outage(command)]
-    late = [item for _, item in refused if item not in early]
-    if culprit := next((item for item in late if _ends_outage(item, world)), None):
-        late.remove(culprit)
-        return [replace(culprit, symptom=outage.symptom), *early, replace(outage, symptom="")], late
-    return [*early, outage], late
+def _rank_refusal(command: PastCommand, refusal: Explanation, findings: Sequence[Finding], world: World) -> Rank:
+    """Rank a refused command above the findings that it may have caused, and below the others."""
+
+    def select(*ranks: Rank) -> list[Explanation]:
+        return [finding.explanation for rank in ranks for finding in findings if finding.rank is rank]
+
+    for outage in select(Rank.OUTAGE):
+        if _ends_outage(refusal, world):
+            return Rank.REFUSED_REMEDY
+        view = find_viewpoint(command.before)
+        if _concerns_cause(refusal, outage) and view and find_outage(command.before, view) is None:
+            return Rank.REFUSAL_BEHIND_OUTAGE
+    for problem in select(Rank.FENCING_LOOP, Rank.REPEATED_FAILURE, Rank.PROBLEM, Rank.FENCE_DEVICE)[:1]:
+        # A resource that is down is an outage too, even if no website depends on it.
+        went_down = problem.is_problem and find_running(command.before).get(problem.primitive)
+        if (went_down and not _concerns_cause(refusal, problem)) or _was_unsettled(command.before, problem):
+            return Rank.SECONDARY_REFUSAL
+    unmanaged = [item for item in select(Rank.REQUESTED_STATE) if item.situation == "unmanaged"]
+    if unmanaged and not refusal.remedies and _was_unsettled(command.before, unmanaged[0]):
+        return Rank.REFUSAL_WHILE_UNMANAGED
+    return Rank.REFUSED_SETUP if _keeps_node_out(refusal, select(Rank.MISSING_NODE)) else Rank.REFUSAL
 
 
 def _ends_outage(refusal: Explanation, world: World) -> bool:
-    """Return whether the client gets the page after the corrected command has run on a copy of the world."""
-    for change in (change for remedy in refusal.remedies[:1] for change in remedy.changes if change.crm):
-        sim = Simulation(world)
-        run_line(sim, change.node, change.crm)
-        settle(sim)
-        response = http_client.probe_website(sim)
+    """Return whether the client gets the page after the corrected command, but not by just waiting."""
+
+    def is_served(steps: Sequence[TrialStep]) -> bool:
+        response = http_client.probe_website(Simulation(run_trial(world, steps).world))
         return response is not None and response.seen == http_client.OK
-    return False
+
+    steps = [TrialStep(item.node, item.crm) for remedy in refusal.remedies[:1] for item in remedy.changes if item.crm]
+    return bool(steps) and is_served(steps) and not is_served([])
 
 
-def _precedes_outage(command: PastCommand) -> bool:
-    """Return whether a command was entered in a running cluster whose website worked or did not exist yet."""
-    viewpoint = find_viewpoint(command.before)
-    return viewpoint is not None and find_outage(command.before, viewpoint) is None
+def _concerns_cause(refusal: Explanation, problem: Explanation) -> bool:
+    """Return whether a command was meant to set up something that a problem blames as missing or misconfigured."""
+    causes = [cause for cause in problem.causes if cause.key in categories.LACKS_SETUP]
+    names = [name for cause in causes for name in (*cause.elements, *cause.fields.values())]
+    names += [str(value) for item in select_statements(problem, MISTAKE) for value in item.fields.values()]
+    return refusal.fields["topic"] in _SETUP_TOPICS and mentions_any(refusal.subject, names)
 
 
-def _merge_refusals(refusals: Sequence[Explanation], missing: Sequence[Explanation]) -> list[Explanation]:
-    """Put the reasons why nodes are not in the cluster before the refusals that they cause."""
-    keys = {cause.key for item in missing for cause in item.causes[:1]}
-    is_obstructed = bool(keys - {"join.no-conf", "join.auth", "offline-software", "absent"})
+def _was_unsettled(past: World, problem: Explanation) -> bool:
+    """Return whether a resource had already failed or stopped, so that a command can only have tried to repair it."""
+    viewpoint = find_viewpoint(past)
+    if viewpoint is None or not problem.primitive:
+        return False
+    decision = schedule(viewpoint.cib, int(past.now), zone=get_timezone(past.timezone))
+    return problem.primitive in (name.partition(":")[0] for name in find_unsettled_resources(decision))
+
+
+def _keeps_node_out(refusal: Explanation, missing: Sequence[Explanation]) -> bool:
+    """Return whether a refusal may be why nodes are missing, as opposed to a result of what keeps them out."""
+    is_obstructed = any(cause.key not in categories.NOT_SET_UP for item in missing for cause in item.causes[:1])
+    topic, node = refusal.fields["topic"], refusal.fields["node"]
+    if topic in PREPARATIONS:
+        return not (topic == "unit" and is_obstructed and CLUSTER_SERVICES.search(refusal.subject))
     nodes = {item.subject for item in missing if item.situation in ("missing", "node")}
-
-    def is_early(refusal: Explanation) -> bool:
-        topic, node = refusal.fields["topic"], refusal.fields["node"]
-        if topic in PREPARATIONS:
-            return topic != "unit" or not is_obstructed or not CLUSTER_SERVICES.search(refusal.subject)
-        return topic in ("authentication", "setup") and not is_obstructed and (not nodes or node in nodes)
-
-    first = [item for item in refusals if is_early(item)]
-    return [*first, *missing, *(item for item in refusals if item not in first)]
-
-
-def _find_outsiders(world: World, commands: Sequence[PastCommand], viewpoint: Viewpoint) -> set[str]:
-    """Return the machines that have never run Pacemaker, as opposed to those that were removed from the cluster."""
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    absent = (node for node in world.nodes if cluster.node(node) is None)
-    return {node for node in absent if all(command.before.stacks[node].cib is None for command in commands)}
-
-
-def _find_top(world: World, viewpoint: Viewpoint, primitive: str) -> str:
-    leaves = unpack_cached(viewpoint.cib, int(world.now), world.timezone).leaves()
-    return next((leaf.top.id for leaf in leaves if leaf.configured_id == primitive), "")
-
-
-def _only_follows_nodes(explanation: Explanation) -> bool:
-    """Return whether a resource's problem is only that of its nodes, which have findings of their own."""
-    keys = explanation.cause_keys
-    is_plain = bool(keys) and not explanation.mistake and not explanation.agent_error
-    return is_plain and all(key.startswith(("unclean", "unfenced", "offline", "standby")) for key in keys)
-
-
-def _is_repeating(explanation: Explanation) -> bool:
-    return any(cause.key == "recovers-repeatedly" for cause in explanation.causes)
-
-
-def _explain_faults(
-    world: World, records: Sequence[EventRecord], known: Sequence[Explanation], viewpoint: Viewpoint, lang: str
-) -> tuple[list[Explanation], list[Explanation]]:
-    """Explain the running resources that have a hidden fault, and the primitives that have a failure on record."""
-    cib, now = viewpoint.cib, int(world.now)
-    cluster, counts = unpack_cached(cib, now, world.timezone), read_cib_status(cib, now, world.timezone).failcounts
-    failed = {failure.resource.configured_id for failure in cluster.failures} | {
-        name for name in counts if counts[name]
-    }
-    hidden, recovered, running = [], [], find_running(world)
-    for top in (top for top in cluster.resources if not top.removed):
-        names = [leaf.configured_id for leaf in top.leaves()]
-        is_known = any(item.primitive in names for item in known)
-        if not is_known and (
-            describe_hidden_cause(world, cib, top.id, lang) or find_unnoticed_failure(world, cib, top.id, lang)
-        ):
-            hidden.append(top.id)
-        else:  # A copy that was started by hand is invisible to the cluster.
-            strays = (leaf for leaf in top.leaves() if len(leaf.active_on) == 1 and not leaf.in_clone)
-            doubled = [leaf.id for leaf in strays if len(running.get(leaf.id, ())) > 1 and not leaf.is_fence_device]
-            hidden += [name for name in doubled[:1] if all(item.primitive != name for item in known)]
-        recovered += [name for name in dict.fromkeys(names) if name in failed]
-    explain = partial(explain_subject, world, records, lang=lang, seen_from=viewpoint.node)
-    return list(map(explain, hidden)), [_mention_failure(explain(name)) for name in recovered]
-
-
-def _mention_failure(explanation: Explanation) -> Explanation:
-    sentence = translate("hidden_cause.not-cleaned", explanation.lang, resource=explanation.subject)
-    if explanation.mistake or explanation.agent_error:  # These name the cause, which comes first.
-        return replace(explanation, notes=(sentence, *explanation.notes))
-    return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], explanation.lang))
-
-
-def _explain_config_errors(
-    world: World, known: Sequence[Explanation], viewpoint: Viewpoint, lang: str
-) -> Iterator[Explanation]:
-    """Explain the configuration mistakes that no other finding starts with."""
-    decision = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone))
-    blocked = {item.primitive for item in known if "stop-unfenced" in item.cause_keys}
-    taken = check_node_addresses(decision.cluster, world.network.addresses, world.network.hosts)
-    for error in (*taken, *find_config_errors(decision), *find_unknown_parameters(decision.cluster)):
-        if error.message == "check.error.stop" and error.subject in blocked:
-            continue  # That finding has tested which repair is still needed.
-        text, remedies = error.describe(lang), partial(error.list_remedies, lang)
-        if (error.is_certain or error.message in TYPO_ERRORS) and not any(text in item.cause for item in known):
-            # An invalid score counts as 0, which overrides a default.
-            is_ignored = error.key.startswith("option:") and error.message != "check.error.score"
-            situation = "ignored-option" if is_ignored else "config-error"
-            yield Explanation(error.subject, situation, lang=lang, mistake=text, find_remedies=remedies)
-
-
-def _explain_hazards(world: World, known: Sequence[Explanation], viewpoint: Viewpoint, lang: str) -> list[Explanation]:
-    """Explain the unsafe settings, and the faults of storage, fencing, and quorum, that are not yet described."""
-    cluster = schedule(viewpoint.cib, int(world.now), zone=get_timezone(world.timezone)).cluster
-    hazards = merge_hazards((each for each in find_hazards(cluster, world) if not each.is_certain), lang)
-    texts = [*find_storage_faults(world, viewpoint.cib, lang), *find_missing_protection(world, viewpoint, lang)]
-    texts += [(each.subject, each.describe(lang)) for each in hazards]
-    found = (Explanation(subject, "hazard", lang=lang, mistake=text) for subject, text in texts)
-    return [each for each in found if not any(each.mistake in item.cause for item in known)]
+    return topic in ("authentication", "setup") and not is_obstructed and (not nodes or node in nodes)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, tzinfo
 
@@ -21,14 +21,16 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
+from hasim.explain import categories
+from hasim.explain.cause import CauseDepth
 from hasim.explain.causes.node import explain_fencing
 from hasim.explain.causes.resource import explain_resource
-from hasim.explain.causes.unnoticed_failure import (
-    describe_enabled_unit,
-)
-from hasim.explain.explanation import Explanation
+from hasim.explain.causes.unnoticed_failure import find_enabled_unit
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements, note_omitted, select_statements
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
-from hasim.i18n import join_sentences, translate
+from hasim.explain.statement import ACTUAL_STATE, FENCING, HIDDEN_CAUSE, MISTAKE, Statement
+from hasim.i18n import translate
 from hasim.linux.time_formats import get_timezone
 
 PLACEMENT_OPERATIONS = ("start", "promote", "migrate_from")
@@ -112,22 +114,25 @@ def find_colocation_root(leaf: Primitive) -> Primitive:
         chain.append(following)
 
 
-def describe_fenced_absence(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> str:
+def find_fenced_absence(explanation: Explanation, context: Context) -> Statement | None:
     """Say that the node whose absence explains a placement, or is itself explained, has not been back since fencing."""
     first = explanation.causes[0] if explanation.causes and explanation.situation in ("running", "node") else None
     if first is None or first.key not in ("offline-network", "offline-software", "offline-booting"):
-        return ""
+        return None
     node = first.nodes[0]
-    for record in reversed(records):
+    for record in reversed(context.records):
         if isinstance(record, MembershipRecord) and node in record.members and len(record.members) > 1:
             break
         if isinstance(record, FenceSuccessRecord) and record.target == node and record.action != "on":
-            return translate("summary.fenced", explanation.lang, node=node, when=_format_time(world, record.time))
-    return ""
+            return Statement(
+                FENCING, "summary.fenced", {"node": node, "when": _format_time(context.world, record.time)}
+            )
+    return None
 
 
-def add_history(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
+def add_history(explanation: Explanation, context: Context) -> Explanation:
     """Extend an explanation with the time and reason of the resource's placement."""
+    world, records = context.world, context.records
     transition = find_last_placement(records, explanation.primitive, explanation.nodes)
     if transition is None or transition.decided_ms == 0:
         return explanation
@@ -136,95 +141,118 @@ def add_history(explanation: Explanation, world: World, records: Sequence[EventR
     verbs = [row.split()[0] for item in past[-2:] for row in item.actions if explanation.subject in row.split()[1:2]]
     if verbs in (["Move", "Start"], ["Restart", "Start"]) and not is_outside_partition(past[-2].cib, transition.node):
         transition = replace(transition, decided_ms=past[-2].time, cib=past[-2].cib)
+    decided = to_epoch(world, transition.decided_ms)
     try:
-        decided, timezone = to_epoch(world, transition.decided_ms), get_timezone(world.timezone)
-        earlier = explain_resource(transition.cib, decided, explanation.subject, lang=explanation.lang, zone=timezone)
+        then = explain_resource(transition.cib, decided, explanation.subject, lang=context.lang, zone=context.zone)
     except KeyError:  # the resource did not exist under this name
         return explanation
-    if any(cause.key == "multiple-active" for cause in earlier.causes) and not explanation.hidden_cause:
-        leaf = resolve_primitives(unpack_cached(transition.cib, decided, world.timezone), earlier.primitive)[0]
-        explanation = replace(explanation, hidden_cause=describe_enabled_unit(world, leaf, explanation.lang))
+    if "multiple-active" in then.cause_keys and not explanation.hidden_cause:
+        leaf = resolve_primitives(unpack_cached(transition.cib, decided, world.timezone), then.primitive)[0]
+        explanation = add_statements(explanation, find_enabled_unit(world, leaf, context.lang))
+    for mistake in select_statements(then, MISTAKE):
+        if mistake in explanation.statements and not explanation.mistake:  # Only a warning now, but it decided then.
+            explanation = add_statements(explanation, mistake)
     has_followed = False
-    if earlier.situation == "moves" and earlier.causes and (links := earlier.causes[0].links):
-        decision = schedule(transition.cib, decided, zone=timezone)
+    if then.situation == "moves" and then.causes and (links := then.causes[0].links):
+        decision = schedule(transition.cib, decided, zone=context.zone)
         leaders = {leaf.id for leaf in resolve_primitives(decision.cluster, links[-1].other)}
         has_followed = not any(row.resource in leaders for row in decision.summary.resources)
-    return explanation.with_history(_format_time(world, transition.completed_ms), earlier, has_followed=has_followed)
+    return _add_past_reason(explanation, then, _format_time(world, transition.completed_ms), has_followed)
 
 
-def describe_wait(explanation: Explanation, records: Sequence[EventRecord]) -> str:
-    """Describe the pending operation that delays a planned action, or return ""."""
-    finished, sentence, lang = set(), "", explanation.lang
-    for record in reversed(records) if explanation.situation in ("starts", "restarts", "moves", "stopping") else ():
-        if isinstance(record, TransitionRecord):
-            return "" if explanation.primitive in " ".join(record.actions).replace(":", " ").split() else sentence
-        if isinstance(record, OperationRecord):
-            finished.add((record.node, record.resource))
-        elif isinstance(record, OperationStartRecord) and (record.node, record.resource) not in finished:
-            sentence = translate("hidden_cause.busy", lang, resource=record.resource, operation=record.operation)
-    return ""
+def _add_past_reason(now: Explanation, then: Explanation, when: str, has_followed: bool) -> Explanation:
+    """Mention what placed a resource, if that differs. `has_followed` means that it joined one that stayed in place."""
+    current = now.cause_keys.union(*(keys for keys in categories.VARIANTS if keys & now.cause_keys))
+    gone = (cause for cause in then.causes if cause.key not in current | categories.RECOVERING)
+    earlier = [cause.describe(now.lang) for cause in gone if cause.depth < CauseDepth.DETAIL]
+    if then.situation.startswith("restarts"):
+        if then.cause_keys & categories.RECOVERING and "restarted" in current:  # The restart is already told.
+            return now
+        earlier = [then.fields["reason"]]
+        if current <= {"sticky", *categories.EQUAL_SCORES}:  # The restart says more than the reason for staying.
+            now = _reword(replace(now, cited=then.cited), "restarted", when=when, reason=earlier[0])
+            return add_statements(now, *note_omitted(now, now.causes), first=True)
+    elif len(now.nodes) > 1:  # The instances of a clone were placed at different times.
+        return now
+    elif then.situation == "moves" and then.causes and then.causes[0].key in {"preferred", *categories.EQUAL_SCORES}:
+        first = then.causes[0]
+        # Stickiness could not have prevented these moves.
+        is_forced = has_followed or any(name.startswith("cli-") for name in first.elements)
+        is_forced |= any(link.key == "with-promoted" for link in first.links)
+        if not is_forced and first.key in current and then.fields["nodes"] in now.nodes:
+            return _reword(replace(now, cited=then.cited), "moved", when=when, **then.fields)
+    causes = translate("why.separator", now.lang).join(earlier[:2])
+    return _reword(now, "since", reason=now.fields["reason"], when=when, causes=causes) if earlier else now
 
 
-def add_restart(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
+def _reword(explanation: Explanation, key: str, **fields: str) -> Explanation:
+    reason = translate(f"placement_reason.{key}", explanation.lang, **fields)
+    return replace(explanation, fields={**explanation.fields, "reason": reason})
+
+
+def find_wait(explanation: Explanation, records: Sequence[EventRecord]) -> Statement | None:
+    """Name the pending operation that delays a planned action, if any."""
+    if explanation.situation not in ("starts", "restarts", "moves", "stopping"):
+        return None
+    finished, wait = set(), None
+    for item in reversed(records):
+        if isinstance(item, TransitionRecord):
+            return None if explanation.primitive in " ".join(item.actions).replace(":", " ").split() else wait
+        if isinstance(item, OperationRecord):
+            finished.add((item.node, item.resource))
+        elif isinstance(item, OperationStartRecord) and (item.node, item.resource) not in finished:
+            fields = {"resource": item.resource, "operation": item.operation}
+            wait = Statement(HIDDEN_CAUSE, "hidden_cause.busy", fields)
+    return None
+
+
+def add_restart(explanation: Explanation, context: Context) -> Explanation:
     """Give the reason for a restart if the latest transition has stopped the resource that is about to start."""
-    latest = next((record for record in reversed(records) if isinstance(record, TransitionRecord)), None)
+    latest = next((record for record in reversed(context.records) if isinstance(record, TransitionRecord)), None)
     verbs = {row.split()[0] for row in (latest.actions if latest else ()) if row.split()[1:2] == [explanation.subject]}
     if latest is None or verbs.isdisjoint(("Restart", "Stop")):
         return explanation
-    lang, decided, zone = explanation.lang, to_epoch(world, latest.time), get_timezone(world.timezone)
-    earlier = explain_resource(latest.cib, decided, explanation.subject, lang=lang, zone=zone)
+    decided = to_epoch(context.world, latest.time)
+    then = explain_resource(latest.cib, decided, explanation.subject, lang=context.lang, zone=context.zone)
     if "Stop" in verbs:
-        causes = [cause.describe(lang) for cause in earlier.causes if cause.key == "multiple-active"]
-        sentence = translate("hidden_cause.stopped", lang, cause=causes[0]) if causes else ""
-        return replace(explanation, hidden_cause=join_sentences([sentence, explanation.hidden_cause], lang))
-    reason = earlier.fields.get("reason")
-    fields = {**explanation.fields, "reason": translate("placement_reason.restarting", lang, reason=reason)}
-    return replace(explanation, fields=fields) if reason else explanation
+        causes = [cause for cause in then.causes if cause.key == "multiple-active"]
+        stop = Statement(HIDDEN_CAUSE, "hidden_cause.stopped", {"cause": causes[0]}) if causes else None
+        return add_statements(explanation, stop, first=True)
+    reason = then.fields.get("reason")
+    return _reword(replace(explanation, cited=then.cited), "restarting", reason=reason) if reason else explanation
 
 
-def add_fenced_instances(
-    explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib, missing: Iterable[str]
-) -> Explanation:
-    """Extend the explanation of a clone with the missing nodes that were fenced after its instance failed to stop."""
-    name, lang = explanation.primitive, explanation.lang
-    leaves = unpack_cached(cib, int(world.now), world.timezone).leaves()
-    if not any(leaf.configured_id == name and leaf.in_clone for leaf in leaves):
-        return explanation
-    operations = (record for record in records if isinstance(record, OperationRecord))
+def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
+    """Name the missing nodes that were fenced after their instance of a cloned primitive failed to stop."""
+    if not any(leaf.configured_id == name and leaf.in_clone for leaf in context.cluster.leaves()):
+        return
+    operations = (record for record in context.records if isinstance(record, OperationRecord))
     latest = {record.node: record for record in operations if record.resource.partition(":")[0] == name}
-    sentences = [explanation.actual_state]
-    for node in missing:
+    for node in context.facts.missing_nodes:
         if node in latest and latest[node].operation == "stop" and latest[node].rc:
-            when, reason = _find_last_fencing(world, records, node, lang)
-            if reason:
-                sentences.append(translate("actual_state.fenced.instance", lang, node=node, when=when, reason=reason))
-    return replace(explanation, actual_state=join_sentences(sentences, lang))
+            fencing = _find_last_fencing(context, node)
+            if fencing.get("reason"):
+                yield Statement(ACTUAL_STATE, "actual_state.fenced.instance", {"node": node, **fencing})
 
 
-def is_unclean(explanation: Explanation) -> bool:
-    return any(cause.key.startswith(("unclean", "unfenced")) for cause in explanation.causes)
-
-
-def add_fencing(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Extend an explanation with the time and reason of the node's last fencing, and why Pacemaker exited on it."""
-    node, lang = explanation.subject, explanation.lang
-    when, reason = _find_last_fencing(world, records, node, lang)
-    if is_unclean(explanation):
-        when = ""  # An earlier fencing would be mistaken for the one that is due.
-    explanation, machine = explanation.with_fencing(when, reason) if when else explanation, world.machines[node]
-    latest = {record.kind: record.time for record in records if getattr(record, "target", "") == node}
+def find_past_fencing(context: Context, node: str, *, is_unclean: bool) -> Iterator[Statement]:
+    """State the time and reason of a node's last fencing, and why Pacemaker exited on it."""
+    # On an unclean node, an earlier fencing would be mistaken for the one that is due.
+    if not is_unclean and (fencing := _find_last_fencing(context, node)):
+        key = "actual_state.fenced" if fencing["reason"] else "actual_state.fenced.no_reason"
+        yield Statement(ACTUAL_STATE, key, {"subject": node, **fencing})
+    machine = context.world.machines[node]
+    latest = {record.kind: record.time for record in context.records if getattr(record, "target", "") == node}
     was_notified = latest.get("fenced-alive", machine.booted) > machine.booted
-    if not was_notified or not machine.on or world.stacks[node].launcher is not None:
-        return explanation
-    is_early = machine.booted > latest.get("fencing", machine.booted)
+    if not was_notified or not machine.on or context.world.stacks[node].launcher is not None:
+        return
     if machine.storage_fenced:
         kind = "storage"
-    elif is_early:
+    elif machine.booted > latest.get("fencing", machine.booted):
         kind = "early"
     else:
         kind = "alive"
-    sentence = translate(f"actual_state.fenced.{kind}", lang, node=node)
-    return replace(explanation, actual_state=join_sentences([explanation.actual_state, sentence], lang))
+    yield Statement(ACTUAL_STATE, f"actual_state.fenced.{kind}", {"node": node})
 
 
 def to_epoch(world: World, time_ms: int) -> int:
@@ -232,16 +260,16 @@ def to_epoch(world: World, time_ms: int) -> int:
     return int(world.start + time_ms / 1000)
 
 
-def _find_last_fencing(world: World, records: Sequence[EventRecord], node: str, lang: str) -> tuple[str, str]:
-    """Return the time of day and the reason of a node's last fencing. Each is "" if it is unknown."""
-    when = reason = ""
-    for transition in find_fencing_transitions(records, node):
-        when = _format_time(world, transition.completed_ms)
-        decided, timezone = to_epoch(world, transition.decided_ms), get_timezone(world.timezone)
-        reason = explain_fencing(transition.cib, decided, node, lang, zone=timezone)
-        if reason:
+def _find_last_fencing(context: Context, node: str) -> dict[str, str]:
+    """Return the fields "when" and "reason" of a node's last fencing, if any. An unknown reason is empty."""
+    fields = {}
+    for transition in find_fencing_transitions(context.records, node):
+        decided = to_epoch(context.world, transition.decided_ms)
+        fields["when"] = _format_time(context.world, transition.completed_ms)
+        fields["reason"] = explain_fencing(transition.cib, decided, node, context.lang, zone=context.zone)
+        if fields["reason"]:
             break
-    return when, reason
+    return fields
 
 
 def _format_time(world: World, time_ms: int) -> str:

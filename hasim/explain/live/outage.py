@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from hasim.cluster.status import http_client
@@ -11,10 +10,11 @@ from hasim.cluster.status.service_availability import WEB_AGENT_PREFIXES, find_w
 from hasim.cluster.status.viewpoint import Viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
-from hasim.engine import EventRecord
-from hasim.explain.explanation import Explanation
-from hasim.explain.live.subject import explain_subject
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements, select_statements
+from hasim.explain.live.subject import explain_in_context
+from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, SYMPTOM, Statement
+from hasim.i18n import format_list
 from hasim.linux.network.reachability import accept_connection
 from hasim.linux.services.httpd import HttpRequest, find_listeners
 
@@ -39,41 +39,38 @@ def find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitiv
     return address, server, response
 
 
-def explain_outage(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, lang: str) -> Explanation | None:
+def explain_outage(context: Context) -> Explanation | None:
     """Explain why the client does not get the web page. Return None if it does, or if there is no website."""
-    if (outage := find_outage(world, viewpoint)) is None:
+    if (outage := find_outage(context.world, context.viewpoint)) is None:
         return None
     address, server, response = outage
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
+    world, cluster, lang = context.world, context.cluster, context.lang
     nodes, kind = format_list(list(response.servers), lang), response.seen.replace(" ", "-")
-    symptom = translate(f"symptom.{kind}", lang, address=response.address, nodes=nodes)
+    symptoms = [Statement(SYMPTOM, f"symptom.{kind}", {"address": response.address, "nodes": nodes})]
     rings = {node: ring for node in response.servers if (ring := world.stacks[node].corosync)}
     inquorate = [node for node, ring in rings.items() if not ring.quorate]
     if response.seen == http_client.DOUBLE and inquorate and cluster.options.no_quorum_policy == "ignore":
-        sentence = translate("symptom.quorum-ignored", lang, node=inquorate[0])
-        symptom = join_sentences([symptom, sentence], lang)
+        symptoms.append(Statement(SYMPTOM, "symptom.quorum-ignored", {"node": inquorate[0]}))
     kind, fields = _inspect_server(world, response, lang)
     suspects: list[Primitive] = {0: [address, server], 1: [server, address]}.get(len(response.servers), [address])
     if len(response.servers) == 1:  # Another server may be the one that clients connect to, as a proxy is.
         others = (leaf for leaf in cluster.leaves() if leaf.type.startswith(WEB_AGENT_PREFIXES) and not leaf.removed)
         suspects += {leaf.configured_id: leaf for leaf in others if leaf.configured_id != server.configured_id}.values()
     for leaf in suspects if response.seen != http_client.ERROR else ():
-        explanation = explain_subject(world, records, leaf.configured_id, lang, viewpoint.node)
+        explanation = explain_in_context(context, leaf.configured_id)
         if leaf is address and explanation.is_requested:  # Undoing the request does not help a broken server.
-            behind = explain_subject(world, records, server.configured_id, lang, viewpoint.node)
+            behind = explain_in_context(context, server.configured_id)
             if (behind.hidden_cause or behind.agent_error) and explanation.cause_keys <= behind.cause_keys:
                 explanation = behind
-        if (
-            explanation.mistake
-            or explanation.hidden_cause
-            or explanation.actual_state
-            or not explanation.situation.startswith("running")
-        ):
+        has_fault = select_statements(explanation, MISTAKE, HIDDEN_CAUSE, ACTUAL_STATE)
+        if has_fault or not explanation.situation.startswith("running"):
             if explanation.situation == "running" and explanation.hidden_cause and not explanation.actual_state:
                 explanation = replace(explanation, situation="running.brief")  # Its placement is not to blame.
-            sentences = [symptom, translate("situation.outage.silent", lang, nodes=nodes) if kind == "silent" else ""]
-            return replace(explanation, symptom=join_sentences(sentences, lang))
-    return Explanation(server.configured_id, f"outage.{kind}", {"nodes": nodes, **fields}, lang=lang, symptom=symptom)
+            if kind == "silent":
+                symptoms.append(Statement(SYMPTOM, "situation.outage.silent", {"nodes": nodes}))
+            return add_statements(explanation, *symptoms)
+    explanation = Explanation(server.configured_id, f"outage.{kind}", {"nodes": nodes, **fields}, lang=lang)
+    return add_statements(explanation, *symptoms)
 
 
 def _inspect_server(world: World, response: http_client.ClientResponse, lang: str) -> tuple[str, dict[str, str]]:

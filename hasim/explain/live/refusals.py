@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache, lru_cache, partial
 from itertools import groupby, product
@@ -15,11 +15,12 @@ from hasim.cluster.status.cluster_status import unpack_cached
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.world import Simulation, World
 from hasim.data import load_toml
+from hasim.explain import categories
 from hasim.explain.cause import Cause
 from hasim.explain.causes.membership import diagnose_hosts, diagnose_node, diagnose_peer_pcsd
-from hasim.explain.explanation import Explanation
+from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.remedies import Remedy, changes
-from hasim.i18n import translate
+from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n.display import truncate
 from hasim.i18n.notices import translate_notices
 from hasim.linux.programs.real_names import is_within_one_edit
@@ -100,13 +101,19 @@ def explain_refusals(
         fields = {"node": command.node, "error": error, "topic": _parse_line(command.line)[0].topic}
         obstacle = None if line == command.line else next(_find_obstacles(command, world), None)
         remedies = partial(_list_remedies, command, "" if is_risky else line, obstacle, lang)
-        reason = _describe_missing_copy(command, lang) or _describe_missing_key(command, world, lang)
+        reason = _find_missing_copy(command) or _find_missing_key(command, world)
         if group := _find_incomplete_group(command, world):
-            reason = translate("actual_state.missing-member", lang, group=group)
+            reason = Statement(ACTUAL_STATE, "actual_state.missing-member", {"group": group})
         elif obstacle:
-            reason = translate("actual_state.obstacle", lang, cause=obstacle.describe(lang))
-        reason = reason or ("" if line else _describe_missing_step(command, succeeded, world, lang))
-        yield command, Explanation(shown, "refused", fields, lang=lang, actual_state=reason, find_remedies=remedies)
+            reason = Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": obstacle})
+        reason = reason or (None if line else _find_missing_step(command, succeeded, world))
+        yield command, add_statements(Explanation(shown, "refused", fields, lang=lang, find_remedies=remedies), reason)
+
+
+def mentions_any(line: str, names: Iterable[str]) -> bool:
+    """Return whether one of the names, perhaps misspelled, is an operand of a command."""
+    operands = [word for change in _parse_line(line) for word in change.operands]
+    return any(word == name or _is_typo(word, name) for name in names for word in operands)
 
 
 def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
@@ -114,7 +121,7 @@ def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
     change = _parse_line(command.line)[0]
     if change.topic in ("unit", "cluster-services") and CLUSTER_SERVICES.search(command.line):
         if _START_FAILURE.search(command.result.stderr) or change.topic == "cluster-services":
-            yield from (cause for cause in diagnose_node(world, command.node) if cause.key.startswith("join."))
+            yield from (cause for cause in diagnose_node(world, command.node) if cause.key not in categories.OFFLINE)
     elif change.topic == "authentication" or "scp" in change.verbs:
         # A host that is given with its address needs no entry.
         named = set() if "addr=" in command.line else {word.partition(":")[0] for word in change.operands}
@@ -133,12 +140,12 @@ def _find_incomplete_group(command: PastCommand, world: World) -> str:
     return ""
 
 
-def _describe_missing_key(command: PastCommand, world: World, lang: str) -> str:
+def _find_missing_key(command: PastCommand, world: World) -> Statement | None:
     """Say so if a command was meant to install an SSH key that does not exist."""
     found = re.match(r"ssh-copy-id .*?-i (/\S+?)(?:\.pub)?\s", command.line)
     if found is None or world.machines[command.node].find_file(found[1]):
-        return ""
-    return translate("actual_state.missing-key", lang, file=found[1], node=command.node)
+        return None
+    return Statement(ACTUAL_STATE, "actual_state.missing-key", {"file": found[1], "node": command.node})
 
 
 def _is_redundant_test(command: PastCommand, world: World) -> bool:
@@ -153,16 +160,18 @@ def _is_redundant_test(command: PastCommand, world: World) -> bool:
     return (result.exit, result.stderr) != (command.result.exit, command.result.stderr)
 
 
-def _describe_missing_copy(command: PastCommand, lang: str) -> str:
+def _find_missing_copy(command: PastCommand) -> Statement | None:
     """Say so if a command was meant to edit a copy of the CIB that did not exist."""
     found = re.match(r"(?:CIB_file=|pcs -f )([\w./-]+)", command.line)
     if found is None or _succeeds(Simulation(command.before), command.node, f"test -f {found[1]}"):
-        return ""
+        return None
     save = f"pcs cluster cib {found[1]}" if command.line.startswith("pcs") else f"cibadmin --query > {found[1]}"
-    return translate("actual_state.missing-copy", lang, command=save, node=command.node, file=found[1])
+    return Statement(
+        ACTUAL_STATE, "actual_state.missing-copy", {"command": save, "node": command.node, "file": found[1]}
+    )
 
 
-def _describe_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], world: World, lang: str) -> str:
+def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], world: World) -> Statement | None:
     """Name a command that one node lacks, if the refused command succeeds after it on a copy of the world."""
     done = {(past.node, past.line) for past in succeeded}
     steps = [
@@ -174,8 +183,9 @@ def _describe_missing_step(command: PastCommand, succeeded: Sequence[PastCommand
     for past, node in steps[-MAX_TRIALS:]:
         sim = Simulation(world)
         if _succeeds(sim, node, past.line) and _succeeds(sim, command.node, command.line):
-            return translate("actual_state.missing-step", lang, command=mask_text(past.line), node=node, peer=past.node)
-    return ""
+            fields = {"command": mask_text(past.line), "node": node, "peer": past.node}
+            return Statement(ACTUAL_STATE, "actual_state.missing-step", fields)
+    return None
 
 
 def _succeeds(sim: Simulation, node: str, line: str) -> bool:
@@ -296,8 +306,7 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
     if change.topic in ("setup", "authentication"):
         return set(world.nodes) <= set(viewpoint.members)
     if change.topic == "deletion":
-        names = _list_names(world)
-        return not any(word == name or _is_typo(word, name) for word in change.operands for name in names)
+        return not mentions_any(command.line, _list_names(world))
     if change.has_flag("creates") and change.operands and _matches_element(command.line, change, viewpoint.cib):
         return True
     return change.topic != "resource" and bool(re.search(r"already|[Dd]uplicate", command.result.stderr))

@@ -21,9 +21,11 @@ from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.engine import EventRecord
+from hasim.explain import categories
 from hasim.explain.cause import format_names
 from hasim.explain.causes.resource import list_single_remedies
-from hasim.explain.explanation import Explanation
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements, select_statements
 from hasim.explain.live.outage import explain_outage
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
@@ -32,7 +34,7 @@ from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, changes
 from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
-from hasim.i18n import join_sentences, translate
+from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
 from hasim.linux.network.reachability import can_ping, resolve
 from hasim.linux.time_formats import get_timezone
 
@@ -108,25 +110,24 @@ class Verifier:
         """Replace the error of a past failure with the one that occurs now, and name the nodes that work again."""
         causes = [cause for cause in explanation.causes if cause.key != "missing-constraint"]
         is_telling = explanation.is_problem or bool(explanation.agent_error)
-        is_telling = is_telling or any(cause.key in ("start-failed", "not-installed", "no-agent") for cause in causes)
+        is_telling = is_telling or any(cause.key in categories.CANNOT_START for cause in causes)
         cleanups = [change for cause in causes for change in cause.remedies if change.key in _CLEANUPS]
         if explanation.mistake or not is_telling:
             return explanation
         tested = [(change.fields, retest) for change in cleanups[:MAX_RETESTS] if (retest := self._retest(change))]
-        lang, error = self._lang, "" if len(tested) == len(cleanups) > 0 else explanation.agent_error
+        is_all_tested = len(tested) == len(cleanups) > 0
+        statements = [] if is_all_tested else select_statements(explanation, AGENT_ERROR)
         for fields, retest in reversed(tested):
             if retest.error:
                 names = {"resource": fields["resource"], "node": fields["node"], "text": retest.error.text}
-                error = translate(f"hidden_cause.{retest.error.kind}", lang, **names)
-        sentences = [explanation.actual_state]
+                statements = [Statement(AGENT_ERROR, f"hidden_cause.{retest.error.kind}", names)]
         working = sorted({(fields["resource"], fields["node"]) for fields, retest in tested if not retest.repair})
         for resource, pairs in groupby(working, lambda pair: pair[0]):
-            nodes = format_names([node for _, node in pairs], lang)
-            sentences.append(translate("actual_state.only-cleanup", lang, resource=resource, nodes=nodes))
+            names = {"resource": resource, "nodes": format_names([node for _, node in pairs], self._lang)}
+            statements.append(Statement(ACTUAL_STATE, "actual_state.only-cleanup", names))
         others = (cause for cause in causes if not any(change.key in _CLEANUPS for change in cause.remedies))
         lasting = next(others, None) if working and explanation.is_problem and not explanation.actual_state else None
-        state = join_sentences(sentences, lang)
-        return replace(explanation, agent_error=error, actual_state=state, lasting_cause=lasting)
+        return add_statements(replace(explanation, lasting_cause=lasting), *statements, replacing=AGENT_ERROR)
 
     def _add_masked_fault(self, explanation: Explanation) -> Explanation:
         """Start with the error of a resource whose failure was cleared while the cluster may not start it."""
@@ -136,8 +137,8 @@ class Verifier:
         for node in sorted(node for resource, node in self._witnessed if resource == name)[:MAX_RETESTS]:
             retest = self._retest(changes.clean_up(name, node, {}, ()))
             if retest and retest.error and retest.error.kind == "error":
-                text = translate("hidden_cause.masked", self._lang, resource=name, node=node, text=retest.error.text)
-                return replace(explanation, agent_error=text)
+                fields = {"resource": name, "node": node, "text": retest.error.text}
+                return add_statements(explanation, Statement(AGENT_ERROR, "hidden_cause.masked", fields))
         return explanation
 
     # -- candidates --
@@ -323,7 +324,7 @@ class Verifier:
         if viewpoint is None:
             return explain_stopped_cluster(world, name, lang)
         if is_outage:
-            return explain_outage(world, records, viewpoint, lang)
+            return explain_outage(Context(world, records, viewpoint, lang))
         is_known = name in world.nodes or _list_leaves(world, name)
         return explain_subject(world, records, name, lang) if is_known else None
 

@@ -5,17 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from hasim.cib import Cib
-from hasim.cluster.status.cluster_status import find_running, read_cib_status, unpack_cached
-from hasim.cluster.status.records import (
-    TransitionRecord,
-)
+from hasim.cluster.status.records import TransitionRecord
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.cluster.world import World
-from hasim.core.scheduler import schedule
 from hasim.engine import EventRecord
+from hasim.explain import categories
 from hasim.explain.cause import Cause, merge_causes
-from hasim.explain.causes.agent_error import describe_agent_error
+from hasim.explain.causes import unnoticed_failure as unnoticed
+from hasim.explain.causes.agent_error import state_agent_error
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.fence_device import add_device_fault
 from hasim.explain.causes.fencing_loop import add_fencing_loop, find_fencing_loop
@@ -30,42 +27,16 @@ from hasim.explain.causes.membership import (
     is_starting,
 )
 from hasim.explain.causes.node import explain_fencing, explain_scheduled_node
-from hasim.explain.causes.preference import describe_missing_instance
-from hasim.explain.causes.resource import explain_resource, find_unsettled_resources
+from hasim.explain.causes.preference import find_missing_instance
+from hasim.explain.causes.resource import ResourceExplainer, find_unsettled_resources
 from hasim.explain.causes.storage import add_storage_fault
-from hasim.explain.causes.unnoticed_failure import (
-    describe_enabled_unit,
-    describe_extra_copy,
-    describe_hidden_cause,
-    find_unnoticed_failure,
-)
-from hasim.explain.explanation import Explanation
-from hasim.explain.live.history import (
-    add_fenced_instances,
-    add_fencing,
-    add_history,
-    add_restart,
-    describe_fenced_absence,
-    describe_wait,
-    is_unclean,
-    to_epoch,
-)
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements, note_omitted
+from hasim.explain.live import history
 from hasim.explain.remedies import Remedy
-from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
-from hasim.i18n import join_sentences, translate
+from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
 from hasim.linux.time_formats import get_timezone
-
-MEMBERSHIP_CAUSES = ("no-quorum", "offline", "unclean", "unfenced", "pending", "absent")
-"""The prefixes of the keys of the causes that result from a missing node."""
-
-SETTINGS_CAUSES = tuple(
-    f"join.{key}" for key in ("restart", "mismatch", "unlisted", "wrong-host", "loopback", "bindnetaddr", "frozen")
-)
-"""The keys of the causes that separate nodes although the network works."""
-
-IDLE_CAUSES = tuple(f"join.{key}" for key in ("pacemaker", "package", "masked", "watchdog", "sbd-header", "sbd-disk"))
-"""The keys of the causes that already say that Pacemaker is not running on a node."""
 
 
 def explain_subject(
@@ -74,119 +45,143 @@ def explain_subject(
     """Explain a resource or node. Raises KeyError if the name is unknown or no CIB manager is running."""
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         raise KeyError("no configuration is available because the cluster is not running on any node")
-    if is_starting(world, viewpoint):
-        return _explain_startup(world, records, viewpoint, name, lang)
-    explanation = _explain_from(viewpoint, world, records, name, lang)
-    explanation = _add_obstacles(explanation, _find_obstacles(world, viewpoint, name))
-    explanation = add_fencing_loop(explanation, world, find_fencing_loop(world, records, viewpoint))
-    explanation = add_device_fault(explanation, world, records, viewpoint.cib, viewpoint.members)
-    explanation = add_storage_fault(explanation, world, viewpoint.cib)
-    explanation = add_machine_facts(explanation, world, records)
-    explanation = replace(explanation, fencing=describe_fenced_absence(explanation, world, records))
+    return explain_in_context(Context(world, records, viewpoint, lang), name)
+
+
+def explain_in_context(context: Context, name: str) -> Explanation:
+    """Explain a resource or node, reusing what the context has computed. Raises KeyError if the name is unknown."""
+    world, view = context.world, context.viewpoint
+    obstacles = _find_obstacles(context, name)
+    if is_starting(world, view):  # The status means nothing yet.
+        explanation = Explanation(name, "electing.blocked" if obstacles else "electing", lang=context.lang)
+        return add_fencing_loop(_add_obstacles(explanation, obstacles), context)
+    is_node = name in world.nodes and context.cib.by_id(name) is None
+    explanation = _explain_node(context, name) if is_node else _explain_resource(context, name)
+    explanation = _add_obstacles(explanation, obstacles)
+    explanation = add_fencing_loop(explanation, context)
+    explanation = add_device_fault(explanation, world, context.records, context.cib, view.members)
+    explanation = add_storage_fault(explanation, context)
+    explanation = add_machine_facts(explanation, world, context.records)
+    explanation = add_statements(explanation, history.find_fenced_absence(explanation, context))
     if name in world.nodes:
-        notes = explanation.describe_omitted(merge_causes(diagnose_pcsd(world)))
-        explanation = replace(explanation, notes=(*explanation.notes, *notes))
-    if not viewpoint.is_partitioned:
+        explanation = add_statements(explanation, *note_omitted(explanation, merge_causes(diagnose_pcsd(world))))
+    if not view.is_partitioned:
         return explanation
-    return replace(explanation, notes=(viewpoint.describe(lang), *explanation.notes))
+    key = "viewpoint.quorate" if view.is_quorate else "viewpoint.inquorate"
+    note = Statement(NOTE, key, {"node": view.node, "members": list(view.members)})
+    return add_statements(explanation, note, first=True)
 
 
-def _explain_startup(
-    world: World, records: Sequence[EventRecord], view: Viewpoint, name: str, lang: str
-) -> Explanation:
-    """Explain a cluster whose status means nothing yet, and name what will keep nodes from joining."""
-    obstacles = _find_obstacles(world, view, name)
-    explanation = _add_obstacles(
-        Explanation(name, "electing.blocked" if obstacles else "electing", lang=lang), obstacles
-    )
-    return add_fencing_loop(explanation, world, find_fencing_loop(world, records, view))
+def _explain_node(context: Context, name: str) -> Explanation:
+    if context.cluster.node(name) is None:
+        absent = Cause("absent", {"peer": context.viewpoint.node}, lambda cib: cib, (name,))
+        return Explanation(name, "node", causes=(absent,), lang=context.lang)
+    explanation = explain_scheduled_node(context.decision, name, context.lang, context.facts, context.zone)
+    is_unclean = bool(explanation.cause_keys & categories.AWAITS_FENCING)
+    is_down = context.facts.missing_nodes.get(name) == "software" and context.world.stacks[name].corosync is None
+    if is_unclean and is_down:
+        explanation = add_statements(explanation, Statement(ACTUAL_STATE, "actual_state.services-down"))
+    return add_statements(explanation, *history.find_past_fencing(context, name, is_unclean=is_unclean))
 
 
-def _explain_from(
-    viewpoint: Viewpoint, world: World, records: Sequence[EventRecord], name: str, lang: str
-) -> Explanation:
-    cib, facts = viewpoint.cib, collect_runtime_facts(world, viewpoint.node, records)
-    now, timezone = int(world.now), get_timezone(world.timezone)
-    if name in world.nodes and cib.by_id(name) is None:
-        if unpack_cached(cib, now, world.timezone).node(name) is None:
-            absent = Cause("absent", {"peer": viewpoint.node}, lambda cib: cib, (name,))
-            return Explanation(name, "node", causes=(absent,), lang=lang)
-        decision = schedule(cib, now, explain=True, zone=timezone)
-        explanation = explain_scheduled_node(decision, name, lang, facts, timezone)
-        is_down = world.machines[name].on and world.stacks[name].corosync is None
-        if is_down and facts.missing_nodes.get(name) == "software" and is_unclean(explanation):
-            explanation = replace(explanation, actual_state=translate("actual_state.services-down", lang))
-        return add_fencing(explanation, world, records)
-    explanation = explain_resource(cib, now, name, lang=lang, facts=facts, zone=timezone)
-    if explanation.situation == "running" and (unnoticed := find_unnoticed_failure(world, cib, name, lang)):
-        return unnoticed
-    actual = find_running(world).get(explanation.primitive)
-    if actual is not None:
-        frozen = [node for node, stack in world.stacks.items() if "corosync" in stack.frozen]
-        is_split = any(facts.missing_nodes.get(node) == "network" or node in frozen for node in actual)
-        options = unpack_cached(cib, now, world.timezone).options
-        may_fence = viewpoint.is_quorate or options.no_quorum_policy == "ignore"
-        is_unfenced = is_split and may_fence and not options.fencing_enabled
-        explanation = explanation.with_actual_nodes(actual, is_unfenced=is_unfenced)
-    cluster = unpack_cached(cib, now, world.timezone)
-    blamed = {(id_, node) for cause in explanation.causes for id_ in cause.elements for node in cause.nodes}
-    failures = [failure for failure in cluster.failures if (failure.operation.id, failure.node.name) in blamed]
-    error = next(filter(None, (describe_agent_error(world, failure, facts, lang) for failure in failures)), "")
-    explanation = replace(explanation, agent_error="" if explanation.mistake else error)
-    hidden, stray = "", [node for node in actual or () if facts.missing_nodes.get(node) == "software"]
-    stray = [node for node in stray if world.stacks[node].remoted is None]  # A remote node has no cluster services.
-    if stray and not cluster.options.fencing_enabled and explanation.situation == "running":
-        hidden = translate("hidden_cause.stray", lang, resource=explanation.subject, node=stray[0])
-    unknown = [node for node in actual or () if node not in explanation.nodes and node in viewpoint.members]
-    if unknown and explanation.situation == "running" and explanation.actual_state:
-        hidden = hidden or describe_extra_copy(world, cib, explanation.primitive, unknown[0], lang)
-    if explanation.situation == "blocked" and "multiple-active" in explanation.cause_keys:
-        hidden = describe_enabled_unit(world, resolve_primitives(cluster, explanation.primitive)[0], lang)
-    hidden = hidden or ("" if error else describe_wait(explanation, records))
-    explanation = replace(explanation, hidden_cause="" if explanation.mistake else hidden)
-    explanation = _add_writer(explanation, world, cib, facts)
+def _explain_decision(context: Context, name: str) -> Explanation:
+    return ResourceExplainer(context.scheduler, name, context.lang, context.facts, context.decision).explain()
+
+
+def _explain_resource(context: Context, name: str) -> Explanation:
+    explanation = _add_actual_nodes(_explain_decision(context, name), context)
+    if not explanation.mistake:  # A deciding mistake says more than its effects.
+        explanation = _add_operation_facts(explanation, context)
     if explanation.situation == "starts":
-        return add_restart(explanation, world, records)
+        return history.add_restart(explanation, context)
     if explanation.situation != "running":
-        return explanation
-    hidden = describe_hidden_cause(world, cib, name, lang) or ("" if explanation.mistake and unknown else hidden)
-    explanation = replace(explanation, hidden_cause=hidden)
+        return _add_writer(explanation, context)
+    if failure := unnoticed.find_unnoticed_failure(context.world, context.cib, name, context.lang):
+        return failure
+    hidden = unnoticed.find_hidden_cause(context, name) or _find_stray_copy(explanation, context)
+    explanation = add_statements(explanation, hidden)
     if not explanation.actual_state:  # Otherwise, the cluster's reasons matter less than what it does not know.
-        explanation = add_history(explanation, world, records)
-    return add_fenced_instances(explanation, world, records, cib, facts.missing_nodes)
+        explanation = history.add_history(explanation, context)
+    return add_statements(explanation, *history.find_fenced_instances(context, explanation.primitive))
 
 
-def _add_writer(explanation: Explanation, world: World, cib: Cib, facts: RuntimeFacts) -> Explanation:
+def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation:
+    """Say where a resource actually runs, if the cluster reports otherwise."""
+    situation = explanation.situation
+    nodes = list(context.facts.running.get(explanation.primitive, explanation.nodes))
+    if set(nodes) == set(explanation.nodes) or situation not in ("running", "unmanaged", "stopped"):
+        return explanation
+    key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
+    state = Statement(ACTUAL_STATE, key, {"subject": explanation.subject, "nodes": nodes})
+    if situation == "unmanaged" and set(nodes).isdisjoint(explanation.nodes):
+        return add_statements(replace(explanation, situation="unmanaged.down"), state if nodes else None)
+    frozen = [node for node, stack in context.world.stacks.items() if "corosync" in stack.frozen]
+    is_split = any(context.facts.missing_nodes.get(node) == "network" or node in frozen for node in nodes)
+    may_fence = context.viewpoint.is_quorate or context.cluster.options.no_quorum_policy == "ignore"
+    if is_split and may_fence and not context.cluster.options.fencing_enabled:
+        state = replace(state, key="actual_state.unfenced")
+    if situation == "stopped":
+        explanation = replace(explanation, situation="stopped.reported")
+    return add_statements(explanation, state)
+
+
+def _add_operation_facts(explanation: Explanation, context: Context) -> Explanation:
+    """Add the unit behind a second copy, and the error of a failed operation or else the operation that is awaited."""
+    if explanation.situation == "blocked" and "multiple-active" in explanation.cause_keys:
+        leaf = resolve_primitives(context.cluster, explanation.primitive)[0]
+        explanation = add_statements(explanation, unnoticed.find_enabled_unit(context.world, leaf, context.lang))
+    blamed = {(id_, node) for cause in explanation.causes for id_ in cause.elements for node in cause.nodes}
+    for failure in context.cluster.failures:
+        if (failure.operation.id, failure.node.name) in blamed and (error := state_agent_error(context, failure)):
+            return add_statements(explanation, error)
+    return add_statements(explanation, history.find_wait(explanation, context.records))
+
+
+def _find_stray_copy(explanation: Explanation, context: Context) -> Statement | None:
+    """Name a copy of a running resource that the cluster does not control."""
+    actual = context.facts.running.get(explanation.primitive, ())
+    unknown = [node for node in actual if node not in explanation.nodes and node in context.viewpoint.members]
+    if unknown and explanation.mistake:  # The mistake already accounts for the copy.
+        return None
+    left = [node for node in actual if context.facts.missing_nodes.get(node) == "software"]
+    left = [node for node in left if context.world.stacks[node].remoted is None]  # A remote node runs no cluster stack.
+    if left and not context.cluster.options.fencing_enabled:
+        return Statement(HIDDEN_CAUSE, "hidden_cause.stray", {"resource": explanation.subject, "node": left[0]})
+    return unnoticed.state_extra_copy(context, explanation.primitive, unknown[0]) if unknown else None
+
+
+def _add_writer(explanation: Explanation, context: Context) -> Explanation:
     """Start an explanation with the problem of the ping resource whose attribute a rule misses."""
-    writer = next((cause.fields["writer"] for cause in explanation.causes if cause.key == "attribute-unwritten"), "")
+    unwritten = [cause for cause in explanation.causes if cause.key == "attribute-unwritten"]
+    writer = unwritten[0].fields["writer"] if unwritten else ""
     if not explanation.is_problem or writer in ("", explanation.primitive):
         return explanation
-    zone = get_timezone(world.timezone)
-    root = explain_resource(cib, int(world.now), writer, lang=explanation.lang, facts=facts, zone=zone)
+    root = _explain_decision(context, writer)
     if not root.is_problem:  # It runs, but on other nodes.
-        search = BlockerSearch(schedule(cib, int(world.now), explain=True, zone=zone), facts)
-        nodes = (node for cause in explanation.causes if cause.key == "attribute-unwritten" for node in cause.nodes)
+        search = BlockerSearch(context.decision, context.facts)
+        nodes = (node for cause in unwritten for node in cause.nodes)
         leaf = resolve_primitives(search.cluster, writer)[0]
-        hidden = explanation.hidden_cause or describe_missing_instance(search, leaf, nodes, explanation.lang)
-        return replace(explanation, hidden_cause=hidden)
-    hidden = explanation.hidden_cause if root.cause_keys <= explanation.cause_keys else root.cause
-    return replace(explanation, hidden_cause=hidden, find_remedies=lambda: [*root.remedies, *explanation.remedies])
+        return add_statements(explanation, find_missing_instance(search, leaf, nodes, context.lang))
+    result = replace(explanation, find_remedies=lambda: [*root.remedies, *explanation.remedies])
+    return result if root.cause_keys <= explanation.cause_keys else add_root_cause(result, root)
 
 
-def explain_problems(
-    world: World, records: Sequence[EventRecord], lang: str, seen_from: str | None = None
-) -> list[Explanation]:
-    """Explain every resource and node that has a problem. Return an empty list if no CIB manager is running."""
-    if (viewpoint := find_viewpoint(world, seen_from)) is None:
-        return []
-    if is_starting(world, viewpoint):
-        return [_explain_startup(world, records, viewpoint, viewpoint.node, lang)]
-    cib, status = viewpoint.cib, read_cib_status(viewpoint.cib, int(world.now), world.timezone)
-    names = find_unsettled_resources(schedule(cib, int(world.now), zone=get_timezone(world.timezone)))
-    names += [name for name, state in status.nodes.items() if state != "online"]
-    names += [name for name in world.nodes if name not in status.nodes and world.stacks[name].corosync is not None]
+def add_root_cause(explanation: Explanation, root: Explanation) -> Explanation:
+    """Start an explanation with the first line of another one, without its warning."""
+    hidden = (replace(item, role=HIDDEN_CAUSE) for item in root.headline if item.role is not WARNING)
+    return add_statements(explanation, *hidden, replacing=HIDDEN_CAUSE)
+
+
+def explain_problems(context: Context) -> list[Explanation]:
+    """Explain every resource and node that has a problem."""
+    world, states = context.world, context.status.nodes
+    if is_starting(world, context.viewpoint):
+        return [explain_in_context(context, context.viewpoint.node)]
+    names = find_unsettled_resources(context.decision)
+    names += [name for name, state in states.items() if state != "online"]
+    names += [name for name in world.nodes if name not in states and world.stacks[name].corosync is not None]
     # A remote node and its connection share a name.
-    return [explain_subject(world, records, name, lang, seen_from) for name in dict.fromkeys(names)]
+    return [explain_in_context(context, name) for name in dict.fromkeys(names)]
 
 
 def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequence[EventRecord] = ()) -> Explanation:
@@ -197,33 +192,33 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
     explanation = Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang)
     explanation = _add_obstacles(explanation, causes)
     for last in [record for record in records if isinstance(record, TransitionRecord)][-1:]:
-        decided, zone = to_epoch(world, last.time), get_timezone(world.timezone)
+        decided, zone = history.to_epoch(world, last.time), get_timezone(world.timezone)
         if reason := explain_fencing(last.cib, decided, last.node, lang, zone=zone):
-            sentence = translate("hidden_cause.self-fenced", lang, node=last.node, reason=reason)
-            explanation = replace(explanation, hidden_cause=sentence)
+            fencing = Statement(HIDDEN_CAUSE, "hidden_cause.self-fenced", {"node": last.node, "reason": reason})
+            explanation = add_statements(explanation, fencing)
         explanation = add_device_fault(explanation, world, records, last.cib, world.nodes)
     return add_machine_facts(explanation, world, records)
 
 
 def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, node: str) -> bool:
     """Return whether a machine is not in the CIB, or needs time or a repair before it can join the partition."""
-    if is_starting(world, viewpoint) or ((loop := find_fencing_loop(world, records, viewpoint)) and node in loop.nodes):
+    context = Context(world, records, viewpoint, "en")
+    if is_starting(world, viewpoint) or ((loop := find_fencing_loop(context)) and node in loop.nodes):
         return True
     if node not in world.nodes or node in viewpoint.members:
         return False
-    is_absent = unpack_cached(viewpoint.cib, int(world.now), world.timezone).node(node) is None
-    return is_absent or bool(_find_obstacles(world, viewpoint, node))
+    return context.cluster.node(node) is None or bool(_find_obstacles(context, node))
 
 
-def _find_obstacles(world: World, viewpoint: Viewpoint, name: str) -> list[Cause]:
+def _find_obstacles(context: Context, name: str) -> list[Cause]:
     """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
+    world, viewpoint, cluster = context.world, context.viewpoint, context.cluster
     causes = [*(cause for cause in diagnose_pcsd(world) if cause.key == "join.pcsd"), *diagnose_packaged(world)]
     configured = {node.name for node in cluster.nodes if not node.is_remote}
     for node in [name] if name in world.nodes and name not in viewpoint.members else world.nodes:
         is_absent = node == name and cluster.node(node) is None and cluster.resource(node) is None
         if node not in viewpoint.members and (node in configured or is_absent):
-            causes += (cause for cause in diagnose_node(world, node) if is_absent or cause.key.startswith("join."))
+            causes += (item for item in diagnose_node(world, node) if is_absent or item.key not in categories.OFFLINE)
         elif node in viewpoint.members:
             causes += diagnose_pacemaker(world, node)
         causes += diagnose_link(world, viewpoint.node, node)
@@ -237,14 +232,15 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         return explanation
     lang, original = explanation.lang, explanation
     fixes = [Remedy((change,), lang=lang) for cause in obstacles for change in cause.remedies]
-    keys = [cause.key for cause in explanation.causes]
-    if explanation.is_problem and (not keys or any(key.startswith(MEMBERSHIP_CAUSES) for key in keys)):
+    keys = explanation.cause_keys
+    lacks_node = bool(keys & categories.MISSING_NODE)
+    if explanation.is_problem and (not keys or lacks_node):
         # A node that has been removed is explained by that fact, not by its missing files.
-        is_removed = keys == ["absent"] and obstacles[0].key.startswith(("join.no-conf", "offline-"))
+        is_removed = keys == {"absent"} and obstacles[0].key in {"join.no-conf", *categories.OFFLINE}
         causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
-        if any(cause.key in SETTINGS_CAUSES for cause in obstacles):  # The network is not to blame.
+        if any(cause.key in categories.COROSYNC_FAULT for cause in obstacles):  # The network is not to blame.
             causes = [cause for cause in causes if cause.key not in ("offline", "offline-network") or cause.nodes[1:]]
-        idle = {node for cause in obstacles if cause.key in IDLE_CAUSES for node in cause.nodes}
+        idle = {node for cause in obstacles if cause.key in categories.PACEMAKER_DOWN for node in cause.nodes}
         vague = ("pending", "offline", "offline-software")
         causes = [cause for cause in causes if cause.key not in vague or not idle.issuperset(cause.nodes)]
         if explanation.situation == "node" and not is_removed:
@@ -255,12 +251,8 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
             find_remedies=lambda: [*fixes, *(item for item in original.remedies if item.changes[0].key != "power-off")],
         )
     else:
-        sentence = translate("actual_state.separate", lang, cause=obstacles[0].describe(lang))
-        if any(key.startswith(MEMBERSHIP_CAUSES) for key in keys):
-            explanation = replace(explanation, hidden_cause=join_sentences([explanation.hidden_cause, sentence], lang))
-        else:
-            explanation = replace(explanation, actual_state=join_sentences([explanation.actual_state, sentence], lang))
+        role = HIDDEN_CAUSE if lacks_node else ACTUAL_STATE
+        explanation = add_statements(explanation, Statement(role, "actual_state.separate", {"cause": obstacles[0]}))
         explanation = replace(explanation, find_remedies=lambda: [*original.remedies, *fixes])
-    omitted = [cause for cause in obstacles if cause.describe(lang) not in explanation.hidden_cause]
-    notes = explanation.describe_omitted((*omitted, *(explanation.causes if explanation.is_problem else ())))
-    return replace(explanation, notes=tuple(dict.fromkeys((*notes, *explanation.notes))))
+    notes = note_omitted(explanation, (*obstacles, *(explanation.causes if explanation.is_problem else ())))
+    return add_statements(explanation, *notes, first=True)

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from dataclasses import replace
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
-from hasim.explain.explanation import Explanation
+from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.mistakes import dependencies, options, resources, roles
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.remedies import Remedy
 from hasim.explain.remedies.changes import adapt_changes
 from hasim.explain.scheduling.what_if import CibEdit
+from hasim.explain.statement import WARNING
 
 __all__ = ["Mistake", "add_mistakes", "find_config_errors"]
 
@@ -66,10 +66,9 @@ def add_mistakes(
     deciding = [error for error, correction in corrections if changes_outcome(correction)]
     deciding += (error for error in own if error.symptom in symptoms)
     # Omit the constraints and failures that the explanation already names.
-    named = {name for cause in explanation.causes for name in cause.elements}
-    named.update(re.findall(r"[\w.-]*\w", explanation.cause, re.ASCII))
+    named = {name for cause in explanation.causes for name in (*cause.elements, *cause.fields.values())}
     shown = [error for error in own if error.fields.get("element") not in named]
-    warnings = tuple(error.describe_briefly(lang) for error in shown)
+    warnings = [error.to_statement(WARNING) for error in shown]
     cib = decision.cluster.cib
     first, last = (
         [
@@ -79,7 +78,7 @@ def add_mistakes(
         ]
         for group in (deciding, shown)
     )
-    result = replace(explanation, mistake=deciding[0].describe(lang) if deciding else "", warnings=warnings)
+    result = add_statements(explanation, deciding[0].to_statement() if deciding else None, *warnings)
 
     def list_remedies() -> list[Remedy]:
         remedies = {remedy.changes: remedy for remedy in (*first, *explanation.remedies)}

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from enum import Enum, auto
 
 from hasim.explain.remedies import Remedy, RemedyChange
 from hasim.explain.remedies.changes import assess_command_risk
 from hasim.explain.scheduling.what_if import CibEdit
-from hasim.i18n import has_message, translate
+from hasim.explain.statement import MISTAKE, WARNING, Statement, StatementRole
+from hasim.i18n import has_message
 
 
 class Symptom(Enum):
@@ -61,14 +62,17 @@ class Mistake:
 
     def describe_briefly(self, lang: str) -> str:
         """Describe the mistake without commands, which its remedy provides."""
-        brief = f"{self.message}.brief"
-        return (replace(self, message=brief) if has_message(brief) else self).describe(lang)
+        return self.to_statement(WARNING).describe(lang)
 
     def describe(self, lang: str) -> str:
         """Describe the mistake, its effect and the correction."""
-        places = {
-            name: translate(f"check.option.{name}.{place}", lang, owner=self.fields["owner"])
-            for name, place in self.fields.items()
-            if name in ("where", "instead")
-        }
-        return translate(self.message, lang, id=self.subject, **{**self.fields, **places})
+        return self.to_statement().describe(lang)
+
+    def to_statement(self, role: StatementRole = MISTAKE) -> Statement:
+        """Return the mistake as a statement. A warning has the brief wording, if there is one."""
+        brief = f"{self.message}.brief"
+        key = brief if role is WARNING and has_message(brief) else self.message
+        fields: dict[str, object] = {"id": self.subject, **self.fields}
+        for name in fields.keys() & {"where", "instead"}:
+            fields[name] = Statement(role, f"check.option.{name}.{fields[name]}", {"owner": fields["owner"]})
+        return Statement(role, key, fields)

@@ -91,7 +91,7 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
         ),
     ]
     urgent = [item for item in session.diagnose(lang=lang) if item.symptom or item.situation == "refused"]
-    others = [escape(item.cause) for item in urgent if not item.cause.endswith(explanation.cause)]
+    others = [escape(item.cause) for item in urgent if not set(explanation.headline) <= set(item.headline)]
     parts.append(_render_list("panel.why.other_problems", others, lang))
     if primitive := _find_primitive(session, name):
         scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))

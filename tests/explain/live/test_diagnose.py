@@ -204,10 +204,24 @@ def test_a_misspelled_metapackage_fails_the_installation() -> None:
 
 
 @pytest.mark.slow
-def test_a_command_that_was_refused_before_the_outage_comes_first() -> None:
-    refusal, outage = play("pcs resource meta htpd migration-threshold=2", "pcs resource disable httpd").diagnose()
-    assert refusal.situation == "refused"
+@pytest.mark.parametrize("typo", ["pcs resource meta htpd migration-threshold=2", "crm resource stop wbe"])
+def test_an_unrelated_refusal_follows_the_outage(typo: str) -> None:
+    outage, refusal = play(typo, "pcs resource disable httpd").diagnose()
     assert outage.symptom
+    assert refusal.subject == typo
+
+
+@pytest.mark.slow
+def test_an_unrelated_refusal_follows_a_stopped_resource_that_is_no_website() -> None:
+    findings = play(CREATE, "crm resource stop wbe", "pcs constraint location app avoids node1 node2").diagnose()
+    assert [finding.situation for finding in findings[:2]] == ["stopped", "refused"]
+
+
+@pytest.mark.slow
+def test_a_refusal_is_not_blamed_for_an_outage_that_ends_by_itself() -> None:
+    session = play("pcs resource meta htpd migration-threshold=2")
+    session.run("node1", "pkill -9 httpd")
+    assert [finding.situation for finding in session.diagnose()] == ["undetected", "refused"]
 
 
 @pytest.mark.slow

@@ -1,0 +1,40 @@
+"""What the explanations of one moment of a simulation share."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+
+from hasim.cluster.status.cluster_status import read_cib_status, unpack_cached
+from hasim.cluster.status.viewpoint import Viewpoint
+from hasim.cluster.world import World
+from hasim.core.scheduler import Decision
+from hasim.engine import EventRecord
+from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts
+from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.linux.time_formats import get_timezone
+
+
+class Context:
+    """A world and its records as one node sees them. `cluster` is the unpacked CIB before scheduling."""
+
+    def __init__(self, world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, lang: str) -> None:
+        self.world = world
+        self.records = records
+        self.viewpoint = viewpoint
+        self.lang = lang
+        self.cib = viewpoint.cib
+        self.zone = get_timezone(world.timezone)
+        self.cluster = unpack_cached(self.cib, int(world.now), world.timezone)
+        self.status = read_cib_status(self.cib, int(world.now), world.timezone)
+        self.scheduler = WhatIfScheduler(self.cib, int(world.now), self.zone)
+
+    @cached_property
+    def decision(self) -> Decision:
+        """The scheduler's decision, with the reasons for its scores. It is shared, so it must not be modified."""
+        return self.scheduler.schedule(explain=True)
+
+    @cached_property
+    def facts(self) -> RuntimeFacts:
+        """The facts that the CIB lacks."""
+        return collect_runtime_facts(self.world, self.viewpoint.node, self.records)
