@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, lru_cache, partial
-from itertools import groupby, product
+from itertools import product
 
 from hasim.cib import Cib, write_xml_line
 from hasim.cib.secrets import MASK, find_secrets, mask_text, replace_spans
@@ -19,11 +18,13 @@ from hasim.explain import categories
 from hasim.explain.cause import Cause
 from hasim.explain.causes.membership import diagnose_hosts, diagnose_node, diagnose_peer_pcsd
 from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.mistakes.machine_hazards import AGENT_UNITS
 from hasim.explain.remedies import Remedy, changes
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n.display import truncate
 from hasim.i18n.notices import translate_notices
 from hasim.linux.programs.real_names import is_within_one_edit
+from hasim.linux.shell.inspection import list_pipelines, split_line
 from hasim.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
 
 MAX_REFUSALS = 5
@@ -83,7 +84,7 @@ def explain_refusals(
     """Explain the refused commands that no later command made up for and whose effect is missing, oldest first."""
     pending: dict[tuple[str, str], PastCommand] = {}
     succeeded: list[PastCommand] = []
-    for command in (command for command in commands if _parse_line(command.line)):
+    for command in (part for whole in commands for part in _split_command(whole) if _parse_line(part.line)):
         if not _was_refused(command):
             pending = {key: past for key, past in pending.items() if not _supersedes(command, past, succeeded, world)}
             succeeded.append(command)
@@ -101,13 +102,41 @@ def explain_refusals(
         fields = {"node": command.node, "error": error, "topic": _parse_line(command.line)[0].topic}
         obstacle = None if line == command.line else next(_find_obstacles(command, world), None)
         remedies = partial(_list_remedies, command, "" if is_risky else line, obstacle, lang)
-        reason = _find_missing_copy(command) or _find_missing_key(command, world)
+        reason = _find_missing_copy(command) or _find_missing_key(command, world) or _find_manager(command, world)
         if group := _find_incomplete_group(command, world):
             reason = Statement(ACTUAL_STATE, "actual_state.missing-member", {"group": group})
         elif obstacle:
             reason = Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": obstacle})
         reason = reason or (None if line else _find_missing_step(command, succeeded, world))
         yield command, add_statements(Explanation(shown, "refused", fields, lang=lang, find_remedies=remedies), reason)
+
+
+def _split_command(whole: PastCommand) -> Iterator[PastCommand]:
+    """Yield the commands of a line, each with its own result. The status of a line is only that of its last command."""
+    chains = split_line(whole.line)
+    lines = [line for chain in chains for line in chain]
+    is_success = not whole.result.exit and not whole.result.stderr
+    if len(lines) < 2 or whole.result.exit == INTERRUPTED or (is_success and is_changing_command(whole.line)):
+        yield whole
+    elif is_success:
+        yield from (replace(whole, line=line) for line in lines)
+    elif any(map(is_changing_command, lines)):
+        yield from _replay_chains(whole, chains)
+
+
+def _replay_chains(whole: PastCommand, chains: Sequence[Sequence[str]]) -> Iterator[PastCommand]:
+    world = whole.before
+    for chain in chains:
+        for index, line in enumerate(chain):
+            sim = Simulation(world)
+            part = PastCommand(whole.node, line, run_line(sim, whole.node, line), world)
+            world = sim.freeze()
+            if part.result.stderr not in whole.result.stderr:  # The replay lacks the user's replies to prompts.
+                return
+            if part.result.exit:  # The changes after && were skipped, so they are missing too.
+                yield replace(part, line=" && ".join([line, *filter(is_changing_command, chain[index + 1 :])]))
+                break
+            yield part
 
 
 def mentions_any(line: str, names: Iterable[str]) -> bool:
@@ -146,6 +175,19 @@ def _find_missing_key(command: PastCommand, world: World) -> Statement | None:
     if found is None or world.machines[command.node].find_file(found[1]):
         return None
     return Statement(ACTUAL_STATE, "actual_state.missing-key", {"file": found[1], "node": command.node})
+
+
+def _find_manager(command: PastCommand, world: World) -> Statement | None:
+    """Name the resource as which the cluster runs the service that a command gave to systemd."""
+    change, viewpoint = _parse_line(command.line)[0], find_viewpoint(world)
+    if change.topic != "unit" or viewpoint is None:
+        return None
+    units = {name.removesuffix(".service") for name in change.operands}
+    for leaf in unpack_cached(viewpoint.cib, int(world.now), world.timezone).leaves():
+        is_here = any(node.name == command.node for node in leaf.active_on)
+        if is_here and leaf.managed and units & {leaf.type, *AGENT_UNITS.get(leaf.type, ())}:
+            return Statement(ACTUAL_STATE, "actual_state.managed", {"resource": leaf.name, "node": command.node})
+    return None
 
 
 def _is_redundant_test(command: PastCommand, world: World) -> bool:
@@ -371,25 +413,13 @@ def _list_patterns() -> list[tuple[str, list[list[str]]]]:
 @lru_cache(maxsize=1024)
 def _parse_line(line: str) -> tuple[_Change, ...]:
     """Return the change of each pipeline, or nothing if a failure could come from a command that only reads."""
-    lexer = shlex.shlex(
-        re.sub(r"\\\n|2>&1|\d?> ?/dev/null", " ", line).strip().replace("\n", " ; "), posix=True, punctuation_chars=True
-    )
-    lexer.whitespace_split = True
-    try:
-        tokens = list(lexer)
-    except ValueError:
-        return ()
     found = []
-    for pipeline in _split_words(tokens, (";", "&&", "||")):
-        commands = [words for words in _split_words(pipeline, ("|",)) if words[0] not in _FILTERS]
+    for pipeline in list_pipelines(line):
+        commands = [words for words in pipeline if words[0] not in _FILTERS]
         if not commands or (change := _parse_command(commands[-1])) is None:
             return ()
         found.append(change)
     return tuple(found)
-
-
-def _split_words(words: Sequence[str], separators: Sequence[str]) -> list[list[str]]:
-    return [list(group) for is_separator, group in groupby(words, separators.__contains__) if not is_separator]
 
 
 def _parse_command(words: Sequence[str]) -> _Change | None:

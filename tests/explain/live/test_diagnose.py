@@ -347,3 +347,24 @@ def test_a_trial_start_that_confirms_a_known_failure_is_not_reported() -> None:
     session = play("pcs resource update httpd configfile=/ec/httpd.conf")
     assert session.run("node1", "crm_resource --force-start -r httpd").exit
     assert list_refused(session) == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("line", ["systemctl restart httpd", "systemctl start httpd.service", "systemctl reload httpd"])
+def test_systemctl_on_a_service_of_the_cluster_names_the_resource(line: str) -> None:
+    assert "on node1 as the resource httpd" in play(line).diagnose()[0].cause
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "line",
+    ["{}; pcs status", "pcs status && {} && pcs status", "pcs node standby node2; {}", 'echo "a;" 2>&1 | cat\n{} #x'],
+)
+def test_each_command_of_a_line_is_examined(line: str) -> None:
+    typo = "pcs resource disable htpd"
+    assert list_refused(play(line.format(typo))) == [typo]
+
+
+@pytest.mark.slow
+def test_a_correction_counts_although_its_line_also_reads() -> None:
+    assert list_refused(play("pcs node standby nod2", "pcs node unstandby node2; pcs status")) == []
