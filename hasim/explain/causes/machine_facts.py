@@ -26,9 +26,8 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
         if isinstance(last, FatalErrorRecord):
             exits.setdefault(last.reason, []).append(node)
     for reason, nodes in exits.items():
-        facts.append(
-            Statement(HIDDEN_CAUSE, "hidden_cause.exited", {"nodes": format_names(nodes, lang), "reason": reason})
-        )
+        fields = {"nodes": format_names(nodes, lang), "reason": reason}
+        facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.exited", fields))
     if explanation.cause_keys & {"no-quorum-two-node", "unclean-no-quorum-two-node"}:  # Only a new Corosync waits.
         resets = {item.node: item for item in records if isinstance(item, WatchdogRecord) and item.why == "alone"}
         for node, reset in resets.items():

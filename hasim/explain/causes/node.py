@@ -32,9 +32,8 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
     if not causes and facts.is_status_assumed:
         return Explanation(node.name, "node-unknown", lang=lang)
     if not causes and notes:
-        return Explanation(
-            node.name, "node-fencing", {"reason": notes[0].describe(lang)}, statements=notes[1:], lang=lang
-        )
+        fields = {"reason": notes[0].describe(lang)}
+        return Explanation(node.name, "node-fencing", fields, statements=notes[1:], lang=lang)
     if not causes:
         running = [leaf.id for leaf in node.running]
         key = "node-busy" if running else "node-idle"

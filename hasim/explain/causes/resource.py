@@ -338,9 +338,8 @@ class ResourceExplainer:
         causes = merge_causes(cause for node in others for cause in search.find_node_problems(node))
         text = translate("why.separator", lang).join(cause.describe(lang) for cause in causes)
         nodes = [node.name for node in others]
-        yield Statement(
-            ACTUAL_STATE, "actual_state.no-takeover", {"subject": leaf.name, "nodes": nodes, "causes": text}
-        )
+        fields = {"subject": leaf.name, "nodes": nodes, "causes": text}
+        yield Statement(ACTUAL_STATE, "actual_state.no-takeover", fields)
 
     def find_causes(self) -> tuple[list[Cause], bool]:
         """Return the causes and whether they are proven.

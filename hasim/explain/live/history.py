@@ -124,9 +124,8 @@ def find_fenced_absence(explanation: Explanation, context: Context) -> Statement
         if isinstance(record, MembershipRecord) and node in record.members and len(record.members) > 1:
             break
         if isinstance(record, FenceSuccessRecord) and record.target == node and record.action != "on":
-            return Statement(
-                FENCING, "summary.fenced", {"node": node, "when": _format_time(context.world, record.time)}
-            )
+            fields = {"node": node, "when": _format_time(context.world, record.time)}
+            return Statement(FENCING, "summary.fenced", fields)
     return None
 
 

@@ -208,9 +208,8 @@ def _find_missing_copy(command: PastCommand) -> Statement | None:
     if found is None or _succeeds(Simulation(command.before), command.node, f"test -f {found[1]}"):
         return None
     save = f"pcs cluster cib {found[1]}" if command.line.startswith("pcs") else f"cibadmin --query > {found[1]}"
-    return Statement(
-        ACTUAL_STATE, "actual_state.missing-copy", {"command": save, "node": command.node, "file": found[1]}
-    )
+    fields = {"command": save, "node": command.node, "file": found[1]}
+    return Statement(ACTUAL_STATE, "actual_state.missing-copy", fields)
 
 
 def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], world: World) -> Statement | None:
