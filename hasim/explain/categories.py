@@ -38,6 +38,8 @@ LACKS_SETUP = CANNOT_START | ATTRIBUTE | {"no-fence-device", "unclean-no-device"
 FAILURE_BAN = CANNOT_START | {"failures", "failed", "failed-policy", "missing-constraint", "standby-on-fail"}
 # These get remedies even if the resource is running.
 REPAIRABLE = RECOVERING | CANNOT_START | {"restarted", "recovered", "failures", "cli-ban", "preferred"}
+REPAIRABLE |= {"standby-on-fail", "preferred-anyway"}
+CONSTRAINT_BAN = {"location", "location-negative", "cli-ban", "anti-colocation", "anti-colocation-optional"}
 COLOCATION = {"colocation", "colocation-unpromoted", "colocation-elsewhere"}
 EQUAL_SCORES = {"equal", "equal-stays", "equal-balanced", "equal-starts"}
 UNCERTAIN = {"unknown-attribute.stub", "unknown-attribute.no-status", "unknown-ticket"}

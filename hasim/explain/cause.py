@@ -41,12 +41,21 @@ class ResourceDependency:
 
 
 @dataclass(frozen=True, slots=True)
+class Setting:
+    """An option that decided an outcome. If no cause describes its effect, the message ``setting.<key>`` does."""
+
+    name: str
+    key: str = ""
+    fields: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
 class Cause:
     """A fact that affects a resource. Its message is ``explain.<key>``, formatted with `fields`.
 
     `nodes` is empty if the cause applies to all nodes. `edit` removes the cause from a CIB, whereas `remedies` are
     changes that a user can make. `links` is the dependency chain from the explained resource to the affected resource.
-    `elements` holds the ids and option names to show as evidence.
+    `elements` holds the ids and attribute names to show as evidence, and `settings` the options that decided.
     """
 
     key: str
@@ -57,6 +66,7 @@ class Cause:
     links: tuple[ResourceDependency, ...] = ()
     elements: tuple[str, ...] = field(default=(), compare=False)
     depth: CauseDepth = CauseDepth.STATE
+    settings: tuple[Setting, ...] = field(default=(), compare=False)
 
     @property
     def identity(self) -> tuple[object, ...]:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from hasim.explain import categories
-from hasim.explain.cause import Cause
+from hasim.explain.cause import Cause, Setting
 from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
@@ -72,6 +72,8 @@ class Explanation:
         The causes that ``fields["reason"]`` describes.
     lasting_cause : Cause or None
         If `actual_state` only says that a failure needs a cleanup, the first cause that a cleanup would not remove.
+    event_settings : tuple of Setting
+        The options that decided something other than the causes, such as a fence race. They lead `settings`.
     is_outdated : bool
         Whether the situation rests on a status that differs from what runs, so it is worded as the cluster's view.
 
@@ -96,6 +98,7 @@ class Explanation:
     nodes: tuple[str, ...] = ()
     cited: tuple[Cause, ...] = ()
     lasting_cause: Cause | None = None
+    event_settings: tuple[Setting, ...] = ()
     is_outdated: bool = False
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
@@ -178,6 +181,14 @@ class Explanation:
         return {cause.key for cause in self.causes}
 
     @property
+    def settings(self) -> tuple[str, ...]:
+        """The names of the options that decided, such as "migration-threshold", most decisive first."""
+        return tuple(dict.fromkeys(setting.name for setting in self._list_settings()))
+
+    def _list_settings(self) -> list[Setting]:
+        return [*self.event_settings, *(setting for cause in self.causes for setting in cause.settings)]
+
+    @property
     def is_requested(self) -> bool:
         """Whether this only describes a state that a command or a power switch has asked for."""
         is_plain = not select_statements(self, MISTAKE, HIDDEN_CAUSE, AGENT_ERROR, ACTUAL_STATE)
@@ -202,9 +213,12 @@ class Explanation:
 
     @property
     def details(self) -> list[str]:
-        """The warnings and the notes that `cause` omits."""
+        """The warnings, the notes, and the effects of settings that `cause` omits."""
         headline = self.headline
-        return [item.describe(self.lang) for item in select_statements(self, WARNING, NOTE) if item not in headline]
+        settings = (item for item in self._list_settings() if item.key)
+        effects = (Statement(NOTE, f"setting.{item.key}", {"name": item.name, **item.fields}) for item in settings)
+        statements = select_statements(add_statements(self, *effects), WARNING, NOTE)
+        return [item.describe(self.lang) for item in statements if item not in headline]
 
     def _state_situation(self) -> Statement:
         lang = self.lang

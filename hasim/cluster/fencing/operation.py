@@ -16,7 +16,7 @@ from hasim.cluster.daemons import events
 from hasim.cluster.daemons.backlog import requires
 from hasim.cluster.daemons.daemon_log import log_pacemaker
 from hasim.cluster.daemons.pacemakerd import daemon_name
-from hasim.cluster.fencing.agents import HANG_MS, RETRY_DELAY_MS, UNREACHABLE
+from hasim.cluster.fencing.agents import HANG_MS, RETRY_DELAY_MS, UNREACHABLE, SbdFenceAgent
 from hasim.cluster.fencing.devices import (
     build_call,
     compute_total_timeout,
@@ -141,11 +141,32 @@ def request(
             action=action,
             client=client,
             asker=node,
+            delays=_list_delays(sim, operation),
         )
     )
     asks = any(device.check in ("dynamic-list", "status") for device in list_configured_devices(sim, owner))
     sim.schedule(QUERY_MS + (LIST_MS if asks else 0), events.FenceQueryCompleted(id=number), owner)
     return operation
+
+
+def _list_delays(sim: Simulation, operation: FenceOperation) -> tuple[tuple[str, int], ...]:
+    """Return the options that will postpone the first attempt of an operation, each with its share in ms."""
+    steps = plan_next_level(sim, operation)[1]
+    if not steps or operation.action == "on":
+        return ()
+    attempt = steps[0][0]
+    if (device := find_device(sim, attempt.peer, attempt.device)) is None:
+        return ()
+    delays = {}
+    if operation.delay >= 0:
+        is_scheduled = operation.client.startswith(daemon_name(sim.dialect, "controld"))
+        delays["priority-fencing-delay" if is_scheduled else "--delay"] = operation.delay
+        base = device.get_delay_range(operation.target)[0]
+        delays["pcmk_delay_base"] = base
+        delays["pcmk_delay_max"] = device.delay(operation.target, operation.id) - base
+    if not isinstance(device.agent, SbdFenceAgent):  # That agent writes its message immediately.
+        delays["delay"] = build_call(sim, attempt.peer, device, operation.target).get_milliseconds("delay")
+    return tuple((name, ms) for name, ms in delays.items() if ms)
 
 
 def _is_duplicate(sim: Simulation, node: str, target: str, action: str, tolerance: int) -> FenceOperation | None:

@@ -195,13 +195,14 @@ class AttributeRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class FenceRequestRecord(EventRecord):
-    """The node ``asker`` requested fencing."""
+    """The node ``asker`` requested fencing. ``delays`` lists each option that postpones it, with its share in ms."""
 
     kind = "fencing"
     target: str
     action: str
     client: str
     asker: str
+    delays: tuple[tuple[str, int], ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

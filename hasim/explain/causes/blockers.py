@@ -15,7 +15,7 @@ from hasim.core.scheduler import Decision
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
-from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, Setting
 from hasim.explain.causes.failed_operation import FailureCauseBuilder
 from hasim.explain.causes.location_rule import blame_attribute, blame_unknown_attribute, find_unknown_attribute
 from hasim.explain.causes.lost_node import LostNodeCauseBuilder
@@ -81,11 +81,11 @@ class BlockerSearch:
 
     def _blame_missing_device(self) -> Cause:
         fix = changes.add_fence_device(self.cib)
-        return Cause("no-fence-device", {}, fix.edit, remedies=(fix,), elements=("stonith-enabled",))
+        return Cause("no-fence-device", {}, fix.edit, remedies=(fix,), settings=(Setting("stonith-enabled"),))
 
     def _blame_property(self, key: str, name: str, value: str) -> Cause:
         fix = changes.set_property(name, value)
-        return Cause(key, {}, fix.edit, remedies=(fix,), elements=(name,))
+        return Cause(key, {}, fix.edit, remedies=(fix,), settings=(Setting(name),))
 
     def _find_disabling_settings(self, leaf: Resource) -> Iterator[Cause]:
         """Yield the settings that stop or unmanage the resource."""
@@ -138,7 +138,7 @@ class BlockerSearch:
         fields = {"resource": fixes[0].fields["resource"]}
         if not holders and any(pair.get("name") == name for pair in self.cib.rsc_defaults.walk()):
             fixes = (changes.set_default(name, value), *fixes)
-        return Cause(key, fields, edit, remedies=fixes, elements=(name,))
+        return Cause(key, fields, edit, remedies=fixes, settings=(Setting(name),))
 
     def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
         """Return whether a meta-attribute is set to `value` directly on the resource's element."""
@@ -176,9 +176,8 @@ class BlockerSearch:
         fixes = tuple(changes.stop_manually(target, node.name, names) for node in first.active_on)
         nodes = tuple(node.name for node in first.active_on)
         fields = {"resource": first.name, "value": first.multiple_active.value}
-        yield Cause(
-            "multiple-active", fields, changes.combine_edits(fixes[1:]), nodes, fixes, elements=("multiple-active",)
-        )
+        edit = changes.combine_edits(fixes[1:])
+        yield Cause("multiple-active", fields, edit, nodes, fixes, settings=(Setting("multiple-active"),))
 
     # -- causes on one node --
 
@@ -255,11 +254,13 @@ class BlockerSearch:
             locations = (each for each in self.cib.constraints.all("rsc_location") if each.get("rsc") == top)
             rules = ((each, rule) for each in locations for rule in each.all("rule"))
             allowing = [(each, rule) for each, rule in rules if not (rule.get("score") or "").startswith("-")]
-            elements = ("symmetric-cluster", *(each.id for each, _ in allowing))
+            ids = tuple(each.id for each, _ in allowing)
+            settings = (Setting("symmetric-cluster"),)
             # A rule for one role can match without allowing the resource.
             unmatched = [each.id for each, rule in allowing if not (each.get("role") or rule.get("role"))]
             key, fields = ("opt-in.rule", {"id": unmatched[0]}) if unmatched else ("opt-in", {})
-            yield Cause(key, {"resource": top, **fields}, allow.edit, (node.name,), fixes, elements=elements)
+            fields["resource"] = top
+            yield Cause(key, fields, allow.edit, (node.name,), fixes, elements=ids, settings=settings)
 
     def _trace_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the causes behind the -INFINITY terms of a score or, if there are none, behind all negative terms."""
@@ -389,9 +390,8 @@ class BlockerSearch:
         if isinstance(clone, Clone):
             fixes = tuple(self.candidates.suggest_clone_limits(owner))
             fields = {"resource": clone.configured_id, "most": str(clone.clone_max), "here": str(clone.clone_node_max)}
-            yield Cause(
-                "limit", fields, changes.combine_edits(fixes), (), fixes, elements=("clone-max",), depth=CauseDepth.RULE
-            )
+            edit = changes.combine_edits(fixes)
+            yield Cause("limit", fields, edit, (), fixes, settings=(Setting("clone-max"),), depth=CauseDepth.RULE)
 
     # -- causes in other resources --
 

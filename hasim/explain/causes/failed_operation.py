@@ -16,13 +16,19 @@ from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.core.scores import ScoreCause
-from hasim.explain.cause import Cause
+from hasim.explain.cause import Cause, Setting
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
 
 _ENDPOINT_ATTRIBUTES = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("then", "first")}
 """The attributes that name the dependent resource and its prerequisite, by constraint tag."""
+_OPTION_BY_KEY = {
+    "restarted": "migration-threshold",
+    "stop-unfenced": "stonith-enabled",
+    **dict.fromkeys(("failed-policy", "failed-fence", "standby-on-fail", "ignored"), "on-fail"),
+}
+"""The option that chose the response to a failure, by the key of the message that names it."""
 
 
 class ConstraintPresence(Enum):
@@ -137,7 +143,10 @@ class FailureCauseBuilder:
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)
             kinds = "/".join(tag.removeprefix("rsc_") for tag in missing)
             key, fields = "missing-constraint", fields | {"other": other.configured_id, "missing": kinds}
-        return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,))
+        settings = (Setting(_OPTION_BY_KEY[key]),) if key in _OPTION_BY_KEY else ()
+        if not settings and policy not in (None, "restart") and policy == failure.on_fail.name.lower():
+            settings = (Setting("on-fail", "on-fail", {**fields, "policy": policy}),)
+        return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,), settings=settings)
 
     def _suggest_constraints(self, leaf: Primitive, other: Resource, missing: tuple[str, ...]) -> changes.RemedyChange:
         """Return a change that adds the missing constraints and cleans up all failures of the resource."""
@@ -169,14 +178,20 @@ class FailureCauseBuilder:
         fix = self.candidates.suggest_cleanup(leaf, node)
         count, threshold = format_score(count_failures(leaf, node)), format_score(leaf.migration_threshold)
         key, fields = "failures", {"resource": leaf.name, "count": count, "threshold": threshold}
+        limit = Setting("migration-threshold")
+        expiry = {"resource": leaf.name, "seconds": str(leaf.failure_timeout)}
+        timeout = Setting("failure-timeout", "expires" if leaf.failure_timeout else "never-expires", expiry)
         if recorded:
             last = min((failure.operation for failure in recorded), key=lambda entry: entry.operation != "start")
             result = describe_result(last.rc, last.status, last.exit_reason)
             fix = changes.repair(fix, result)
             if last.operation == "start":
+                limit = Setting("migration-threshold", "start-counted", fields)
+                if self.cluster.options.start_failure_is_fatal and count == "INFINITY":
+                    limit = Setting("start-failure-is-fatal", "start-fatal")
                 key, fields = "start-failed", {"resource": leaf.name, "result": result}
-        ids = [failure.operation.id for failure in recorded]
-        return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=("migration-threshold", *ids))
+        ids = tuple(failure.operation.id for failure in recorded)
+        return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=ids, settings=(limit, timeout))
 
     def find_banning_failures(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the failures that ban a resource from a node regardless of its threshold."""

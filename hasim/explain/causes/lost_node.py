@@ -11,7 +11,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.explain.cause import Cause
+from hasim.explain.cause import Cause, Setting
 from hasim.explain.remedies import changes
 from hasim.explain.runtime_facts import FencingProblem, RuntimeFacts
 from hasim.explain.scheduling.what_if import compose_edits
@@ -29,6 +29,7 @@ class LostNodeCauseBuilder:
         """Return the cause for a partition without quorum."""
         offline = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
         key, fields = "no-quorum", {"policy": self.cluster.options.no_quorum_policy}
+        settings = [Setting("no-quorum-policy")]
         votes = self.facts.votes
         if votes is not None:
             fields |= {"present": str(votes.present), "expected": str(votes.expected)}
@@ -37,12 +38,14 @@ class LostNodeCauseBuilder:
                 key = "no-quorum-pair"
             if votes.waiting:
                 key = "no-quorum-two-node" if votes.two_node else "no-quorum-waiting"
+            if key == "no-quorum-votes" and 2 * votes.present == votes.expected:
+                settings.append(Setting("auto_tie_breaker", "tie"))
         return Cause(
             key,
             fields,
             lambda cib: cib.with_root_attributes({"have-quorum": "1"}),
             remedies=tuple(fix for node in offline for fix in self.suggest_rejoin(node)),
-            elements=("no-quorum-policy",),
+            settings=tuple(settings),
         )
 
     def suggest_rejoin(self, node: Node) -> tuple[changes.RemedyChange, ...]:
@@ -117,12 +120,13 @@ class LostNodeCauseBuilder:
         # A node whose services are merely stopped does not have to be switched off.
         is_stopped = self.facts.missing_nodes.get(node.name) == "software"
         fixes = (*self._suggest_device_changes(node), *(rejoin + manual if is_stopped else manual + rejoin))
+        settings = (Setting("stonith-enabled"),)
         if not self.cluster.options.fencing_enabled:
-            return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, elements=("stonith-enabled",))
+            return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, settings=settings)
         if not self.cluster.has_fence_device:
             if can_fence(replace(self.cluster, has_fence_device=True), node):  # A device is useless without quorum.
                 fixes = (*fixes, changes.add_fence_device(self.cib))
-            return Cause("unclean-no-device", {}, start.edit, (node.name,), fixes)
+            return Cause("unclean-no-device", {}, start.edit, (node.name,), fixes, settings=settings)
         if not can_fence(self.cluster, node) and not node.is_guest:
             quorum = self.blame_quorum()
             key = "unclean-no-quorum-votes" if self.facts.votes is not None else "unclean-no-quorum"

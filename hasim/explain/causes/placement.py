@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from hasim.cib.score import INFINITY, format_score
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler import Decision
 from hasim.core.scheduler.actions.config_changes import DEFINITION_CHANGE, DigestComparison, compare_digests
 from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scheduler.placement.node_criteria import count_failures
@@ -16,11 +15,11 @@ from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
-from hasim.explain.causes.preference import explain_absence
+from hasim.explain.causes.preference import demote_idle_bans, explain_absence
 from hasim.explain.explanation import Explanation, describe_links
-from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles
+from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.i18n import format_list, translate
 
 RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
@@ -86,14 +85,13 @@ MAX_HEADLINE_CAUSES = 2
 
 
 def explain_placement(
-    decision: Decision, leaf: Primitive, state: PredictedResourceRoles, lang: str, facts: RuntimeFacts
+    scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
 ) -> Explanation:
     """Explain where a resource runs or is going. The causes are what keeps it off the other nodes."""
-    search = BlockerSearch(decision, facts)
     multiple_active = _explain_multiple_active(search, leaf, lang)
     if multiple_active is not None:
         return multiple_active
-    instances = [instance for instance in decision.cluster.leaves() if instance.configured_id == leaf.configured_id]
+    instances = [instance for instance in search.cluster.leaves() if instance.configured_id == leaf.configured_id]
     new_nodes = [node for node in state.planned if node not in state.current]
     if state.current:  # for a clone, describe the instance that changes
         leaf = next(
@@ -105,7 +103,7 @@ def explain_placement(
             leaf,
         )
     old_nodes = [node for node in state.current if node not in state.planned]
-    causes, parts = _explain_other_nodes(search, leaf, state, lang)
+    causes, parts = _explain_other_nodes(scheduler, search, leaf, state, lang)
     failed = _find_failures(search, leaf, state)
     recovers = bool(failed) and "stop" in state.tasks
     is_banned = bool(recovers and old_nodes and causes)  # a ban on the old node is more informative than the failure
@@ -133,7 +131,7 @@ def explain_placement(
             situation, nodes = "promotes", [instance.assigned.name]
     if situation == "running" and (change := _explain_other_change(search, instances, failed, lang)):
         situation, nodes, parts = change
-    unclean = {node.name for node in decision.cluster.nodes if node.unclean}
+    unclean = {node.name for node in search.cluster.nodes if node.unclean}
     if situation == "instance.leaves" and unclean.issuperset(nodes):  # Only fencing ends it there, and that may fail.
         situation = "instance.leaves.unclean"
     parts = [part for part in parts if part] or [
@@ -150,7 +148,7 @@ def explain_placement(
 
 
 def _explain_other_nodes(
-    search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
+    scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
 ) -> tuple[list[Cause], Sequence[Cause | str]]:
     """Return a reason for every node on which the resource does not run or is not promoted, and the main clauses."""
     nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
@@ -165,6 +163,7 @@ def _explain_other_nodes(
             cause.depth is CauseDepth.DETAIL,
         )
     )
+    causes = demote_idle_bans(scheduler, search, leaf, causes, lang)
     promoted = [node for node in nodes if state.planned.get(node.name) is Role.PROMOTED]
     parts = []
     if promoted and (instance := search.find_instance(leaf, promoted[0])):

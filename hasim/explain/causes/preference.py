@@ -13,11 +13,14 @@ from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, Setting, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.remedies import changes
+from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import translate
+
+MAX_TESTED_BANS = 4
 
 
 def explain_absence(
@@ -35,6 +38,29 @@ def explain_absence(
         visited.add(leaf)
     causes = list(_compare_scores(search, leaf, node, lang, promoted))
     return [reduce(Cause.with_link, reversed(links), cause) for cause in causes]
+
+
+def demote_idle_bans(
+    scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, causes: list[Cause], lang: str
+) -> list[Cause]:
+    """Move the leading bans to the end if the primitive would be on the same node without them."""
+    # A ban that drove the resource off a node has had its effect, even if stickiness would now keep it away.
+    histories = (item for item in search.cluster.histories if item.resource is leaf)
+    used = {item.node.name for item in histories if any(entry.operation != "monitor" for entry in item.operations)}
+    idle: list[Cause] = []
+    reasons: list[Cause] = []
+    for ban in causes[:MAX_TESTED_BANS]:
+        if ban.key not in categories.CONSTRAINT_BAN or used & set(ban.nodes) or leaf.in_clone or not leaf.assigned:
+            break
+        decision = scheduler.try_schedule(*(cause.edit for cause in (*idle, ban)), explain=True)
+        twin = decision.cluster.resource(leaf.id) if decision else None
+        if not (decision and isinstance(twin, Primitive) and twin.assigned and twin.assigned.id == leaf.assigned.id):
+            break
+        node = next(node for node in decision.cluster.nodes if node.name in ban.nodes)
+        reasons += explain_absence(BlockerSearch(decision, search.facts), twin, node, lang)
+        idle.append(ban)
+    preferences = [replace(cause, key="preferred-anyway") for cause in reasons[:1] if cause.key == "preferred"]
+    return [*(causes[len(idle) :] or preferences), *idle]
 
 
 def find_missing_instance(search: BlockerSearch, leaf: Primitive, names: Iterable[str], lang: str) -> Statement | None:
@@ -60,22 +86,24 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     differences += [replace(term, score=-term.score) for term in rival_terms if term not in own_terms]
     differences.sort(key=lambda term: (abs(term.score), term.kind is CauseKind.LOCATION), reverse=True)
     deciding = next((term for term in differences if term.score > 0), None)
+    # Stickiness only adds to a preference that would win without it.
+    lasting = [term for term in differences if term.kind is not CauseKind.STICKINESS]
+    if own_total > rival_total and deciding not in lasting and sum(term.score for term in lasting) > 0:
+        deciding = next((term for term in lasting if term.score > 0 and term.kind is CauseKind.LOCATION), deciding)
     opposing = next((term for term in differences if term.score < 0), None)
     is_current = leaf.role is Role.PROMOTED if promoted else host in leaf.active_on
     stays = is_current and own_total > 0  # A tie at 0 is broken by the number of resources first.
 
     def build(key: str, term: ScoreCause | None = None, **fields: str) -> Cause:
         fields |= {"resource": leaf.name} | ({"term": _describe_term(term, lang)} if term else {})
-        if term is None:
-            id_ = ""
-        elif term.kind is CauseKind.STICKINESS:
-            id_ = "resource-stickiness"
-        else:
-            id_ = term.id
+        is_sticky = term is not None and term.kind is CauseKind.STICKINESS
+        settings = (Setting("resource-stickiness"),) if is_sticky else ()
+        id_ = "" if term is None or is_sticky else term.id
         constraint = search.find_constraint(id_) if key == "preferred" and id_.startswith("cli-") else None
         fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
         depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
-        return Cause(key, fields, changes.combine_edits(fixes), (node.name,), fixes, elements=(id_,), depth=depth)
+        edit = changes.combine_edits(fixes)
+        return Cause(key, fields, edit, (node.name,), fixes, elements=(id_,), depth=depth, settings=settings)
 
     clone = leaf.in_clone
     if not promoted and isinstance(clone, Clone) and _count_instances(clone, leaf) >= clone.clone_max:

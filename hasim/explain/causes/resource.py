@@ -265,7 +265,8 @@ class ResourceExplainer:
                 find_remedies=lambda: list_single_remedies(cycle, cib, lang),
             )
         if status.situation == "running":
-            placement = explain_placement(self._decision, status.leaf, status.state, lang, self._facts)
+            search = BlockerSearch(self._decision, self._facts)
+            placement = explain_placement(self._scheduler, search, status.leaf, status.state, lang)
             repairable = [cause for cause in placement.causes if cause.key in categories.REPAIRABLE]
             return replace(
                 placement,

@@ -22,7 +22,7 @@ from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.colocation import list_this_with
 from hasim.engine import EventRecord
 from hasim.explain import categories
-from hasim.explain.cause import CauseDepth
+from hasim.explain.cause import CauseDepth, Setting
 from hasim.explain.causes.node import explain_fencing
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_enabled_unit
@@ -179,7 +179,8 @@ def _add_past_reason(now: Explanation, then: Explanation, when: str, has_followe
         is_forced = has_followed or any(name.startswith("cli-") for name in first.elements)
         is_forced |= any(link.key == "with-promoted" for link in first.links)
         if not is_forced and first.key in current and then.fields["nodes"] in now.nodes:
-            return _reword(replace(now, cited=then.cited), "moved", when=when, **then.fields)
+            now = replace(now, cited=then.cited, event_settings=(Setting("resource-stickiness"),))
+            return _reword(now, "moved", when=when, **then.fields)
     causes = translate("why.separator", now.lang).join(earlier[:2])
     return _reword(now, "since", reason=now.fields["reason"], when=when, causes=causes) if earlier else now
 

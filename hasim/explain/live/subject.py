@@ -10,7 +10,7 @@ from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.cluster.world import World
 from hasim.engine import EventRecord
 from hasim.explain import categories
-from hasim.explain.cause import Cause, merge_causes
+from hasim.explain.cause import Cause, Setting, merge_causes
 from hasim.explain.causes import unnoticed_failure as unnoticed
 from hasim.explain.causes.agent_error import state_agent_error
 from hasim.explain.causes.blockers import BlockerSearch
@@ -33,6 +33,7 @@ from hasim.explain.causes.storage import add_storage_fault
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.live import history
+from hasim.explain.live.settings import add_event_settings
 from hasim.explain.remedies import Remedy
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
@@ -63,6 +64,7 @@ def explain_in_context(context: Context, name: str) -> Explanation:
     explanation = add_storage_fault(explanation, context)
     explanation = add_machine_facts(explanation, world, context.records)
     explanation = add_statements(explanation, history.find_fenced_absence(explanation, context))
+    explanation = add_event_settings(explanation, context)
     if name in world.nodes:
         explanation = add_statements(explanation, *note_omitted(explanation, merge_causes(diagnose_pcsd(world))))
     if not view.is_partitioned:
@@ -120,6 +122,7 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
     may_fence = context.viewpoint.is_quorate or context.cluster.options.no_quorum_policy == "ignore"
     if is_split and may_fence and not context.cluster.options.fencing_enabled:
         state = replace(state, key="actual_state.unfenced")
+        explanation = replace(explanation, event_settings=(Setting("stonith-enabled"),))
     if situation == "stopped":
         explanation = replace(explanation, situation="stopped.reported")
     return add_statements(explanation, state)

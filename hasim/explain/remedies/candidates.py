@@ -9,7 +9,7 @@ from hasim.cib.value_parsing import is_true
 from hasim.core.breakdown import ScoreIndex
 from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
-from hasim.core.roles import Role
+from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
@@ -91,6 +91,10 @@ class CandidateGenerator:
             return
         if not node.online or node.unclean or node.shutting_down:
             yield changes.start_node(node.name)
+        elif node.standby_on_fail:  # No node attribute is set, so only a cleanup ends it.
+            for failure in self.cluster.failures:
+                if failure.node is node and failure.on_fail is OnFail.STANDBY:
+                    yield self.suggest_cleanup(failure.resource, node)
         elif node.standby and not node.pending:
             yield changes.end_standby(node.name)
         if node.maintenance and not self.cluster.options.maintenance_mode:

@@ -198,7 +198,7 @@ def test_score_on_a_node_names_the_settings_that_it_does_not_show() -> None:
 def test_score_on_a_node_says_that_the_node_is_unavailable() -> None:
     session = build(WEBSITE.replace("apache op monitor", "apache op monitor on-fail=standby"), "pkill -9 httpd")
     (note,) = session.why("web", "node1").notes
-    assert "node1 went into standby because the monitor operation of httpd failed" in note
+    assert "node1 went into standby because the monitor operation of httpd, which has on-fail" in note
     notes = build(WEBSITE, "ssh node2 crm cluster stop").why("vip", "node2").notes
     assert notes == ("In addition, node2 is offline because its cluster services are not running.",)
 
