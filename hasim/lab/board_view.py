@@ -10,12 +10,12 @@ import ipywidgets as widgets
 
 from hasim.cluster import World
 from hasim.i18n import translate
-from hasim.lab.model.caption_subject import choose_caption_subject
 from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_menu_items
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.overflow_menu import list_overflow_items
+from hasim.lab.model.state import CAPTION
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import get_cell_id, wait_for_delivery
 from hasim.lab.panels.area import MENU_PANELS, BoardPanel, PanelArea
@@ -161,10 +161,14 @@ class BoardView:
     def _toggle_terminal(self) -> None:
         self._open_panel("" if self.controller.terminal_open else "terminal")
 
-    def _follow_link(self, panel: str) -> None:
-        """Open the explanation of the caption or of the status line."""
+    def _follow_link(self, link: str) -> None:
+        """Open the explanation of the caption or of the status line, or a setting such as "what_if:fencing"."""
+        panel, _, setting = link.partition(":")
         if panel == "why":
-            self.controller.explain(choose_caption_subject(self.controller.session, self.controller.selected))
+            self.controller.explain(CAPTION)
+        elif panel == "what_if":
+            if not self.controller.what_if_obstacle and (what_if := self.panels.open(panel)):
+                what_if.setting.value = setting
         else:
             self.panels.open("commands")
 
@@ -218,6 +222,7 @@ class BoardView:
                     self._update_scores()
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
+        controller.captioned_steps = self.animator.captioned_steps
         if self.cluster_widget.number != previous and not controller.is_ticking:
             wait_for_delivery()  # This step had no separate first frame.
         update_traits(self._log, value=render_log(lang, controller.outcome, hidden=controller.hidden))

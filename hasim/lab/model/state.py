@@ -14,6 +14,9 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.session import Session, VerbError
 from hasim.views.timeline_series import ResourceSelection
 
+CAPTION = "#caption"
+"""The value of `explained` that stands for the caption. It is not a valid name."""
+
 
 @contextmanager
 def pause_garbage_collection() -> Iterator[None]:
@@ -64,18 +67,21 @@ class ObservableBoardState(HasTraits):
     followed = Instance(ResourceSelection, allow_none=True)
     """The resource that the user last selected, which the timeline follows until an action concerns another one."""
     explained = Unicode()
-    """The resource or node that is explained instead of the selected resource, or ""."""
+    """The resource or node that is explained instead of the selected resource, `CAPTION`, or ""."""
 
     def __init__(self, session: Session, lang: str) -> None:
         super().__init__(session=session, branches=BranchSet(session, lang), nodes=session.nodes)
         self.lang = lang
         self.outcome = StepOutcome()
         self._shown_world = self._last_revealed_world = session.world
+        self.captioned_steps = range(0)
+        """The indexes of the steps that the diagram's caption describes."""
         self.is_in_step = False
         """Whether `run_step` is calling its action. A refresh will follow."""
         self.is_ticking = False
         """Whether the current change comes from the running clock and not from the user."""
         self.observe(lambda _: setattr(self, "explained", ""), "selected")
+        self.observe(self._forget_caption, "panel")
         self.observe(self._on_mode_change, ["hidden", "large"])
         self.observe(self._close_unavailable_panel, ["hidden", "predicting", "graded"])
 
@@ -204,6 +210,10 @@ class ObservableBoardState(HasTraits):
 
     def _activate(self, branch: Session) -> None:
         self.session = branch
+
+    def _forget_caption(self, _: object) -> None:
+        if self.panel != "why" and self.explained == CAPTION:
+            self.explained = ""
 
     def _close_unavailable_panel(self, _: object) -> None:
         if self.what_if_obstacle:

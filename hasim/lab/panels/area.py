@@ -36,6 +36,12 @@ class PanelArea:
         self._pages: dict[str, widgets.VBox] = {}
         self.widget = widgets.VBox().add_class("hasim-panels")
         controller.observe(lambda _: self.refresh(), ["panel", "selected", "explained"])
+        controller.observe(self._refresh_explanation, ["predicting", "graded"])
+
+    def _refresh_explanation(self, _: object) -> None:
+        """Update an open explanation, which says less while it could reveal an answer."""
+        if self._controller.panel == "why":
+            self.refresh()
 
     @cached_property
     def _header(self) -> widgets.HBox:

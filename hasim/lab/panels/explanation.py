@@ -1,6 +1,7 @@
 """The panel that explains a resource's placement: its scores per node and the configuration behind them."""
 
 import re
+from collections.abc import Iterable
 from html import escape
 
 import ipywidgets as widgets
@@ -14,11 +15,14 @@ from hasim.explain.evidence import StatementIndex
 from hasim.explain.remedies import Remedy
 from hasim.explain.summary import summarize_explanation
 from hasim.i18n import format_list, translate
+from hasim.lab.model.caption_answer import CaptionAnswer, explain_caption
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import list_movable
+from hasim.lab.model.state import CAPTION
 from hasim.lab.widgets.base import PANEL_STYLE, render_more, update_traits
 from hasim.lab.widgets.remedy_picker import RemedyPicker
 from hasim.linux.time_formats import get_timezone
+from hasim.replay.settings import get_settings
 from hasim.session import Session
 from hasim.tools.equivalents.verbs import CRM, PCS
 from hasim.views import resource_hierarchy
@@ -36,7 +40,7 @@ CHOSEN, OTHER = THEME.ok, THEME.muted
 
 
 class ExplanationPanel:
-    """A panel that explains the selected resource, or the resource or node that the user asked about."""
+    """A panel that explains the selected resource, or the resource, node or caption that the user asked about."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller, self._lang = controller, lang
@@ -47,10 +51,19 @@ class ExplanationPanel:
     def refresh(self) -> None:
         """Update the explanation."""
         controller, session = self._controller, self._controller.session
-        name = controller.explained
+        name, lead = controller.explained, None
+        may_reveal = not controller.what_if_obstacle
+        if name == CAPTION:
+            # A running cell may have changed the history since the caption was drawn.
+            steps = range(0) if controller.is_stale else controller.captioned_steps
+            lead = explain_caption(session, steps, self._lang, with_rules=may_reveal)
+            name = lead.subject
         if name not in session.machines and name.partition(":")[0] not in list_movable(session):
             name = controller.selected
-        update_traits(self._answer, value=render_answer(session, name or None, self._lang, controller.tools))
+        if lead and not name:
+            name = session.nodes[0]
+        answer = render_answer(session, name or None, self._lang, controller.tools, lead=lead, with_link=may_reveal)
+        update_traits(self._answer, value=answer)
         primitive = _find_primitive(session, name)
         update_traits(self._remedies.widget.layout, display=None if primitive else "none")
         self._remedies.set_resource(primitive)
@@ -70,17 +83,34 @@ def _find_primitive(session: Session, name: str) -> str | None:
     return next((instance for instance in instances if instance == name or instance.partition(":")[0] in members), None)
 
 
-def render_answer(session: Session, name: str | None, lang: str, tools: str = CRM) -> str:
-    """Render a summary, and fold the cause, evidence, remedies and scores below it. Commands follow `tools`."""
+def render_answer(
+    session: Session,
+    name: str | None,
+    lang: str,
+    tools: str = CRM,
+    *,
+    lead: CaptionAnswer | None = None,
+    with_link: bool = False,
+) -> str:
+    """Render a summary, and fold the cause, evidence, remedies and scores below it. Commands follow `tools`.
+
+    A `lead` with a text replaces the summary. `with_link` adds a link to the What if control of the deciding setting.
+    """
     viewpoint = find_viewpoint(session.world)
     if viewpoint is None:
         reasons = "".join(f"<p>{escape(finding.cause)}</p>" for finding in session.diagnose(lang=lang))
+        if lead and lead.text:
+            return _wrap(f'<p class="hasim-cause">{escape(lead.text)}</p>{render_more(reasons, lang)}', lang)
         return _wrap(escape(translate("panel.why.no_cluster", lang)) + reasons, lang)
     if name is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
     cib = viewpoint.cib
     origins, explanation = StatementIndex(cib), session.why(name, lang=lang).with_tools(tools)
-    summary = summarize_explanation(explanation)
+    if lead and lead.text:
+        summary, settings = lead.text, lead.settings
+    else:
+        summary, settings = summarize_explanation(explanation), explanation.settings
+    link = _render_what_if_link(settings, lang) if with_link else ""
     parts = [
         *(f"<p>{escape(text)}</p>" for text in (explanation.cause, *explanation.details) if text != summary),
         _render_list(
@@ -97,7 +127,17 @@ def render_answer(session: Session, name: str | None, lang: str, tools: str = CR
         scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))
         parts.append(_render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem))
     parts.append(f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=viewpoint.node))}</div>')
-    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{render_more("".join(parts), lang)}', lang)
+    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{link}{render_more("".join(parts), lang)}', lang)
+
+
+def _render_what_if_link(options: Iterable[str], lang: str) -> str:
+    """Render a link to the first of the Pacemaker options that the What if panel can change, if any."""
+    names = {setting.option: name for name, setting in get_settings().items()}
+    option = next((option for option in options if option in names), None)
+    if option is None:
+        return ""
+    label = escape(translate("panel.why.what_if", lang, option=option))
+    return f'<p><button class="hasim-why-link" data-hasim-link="what_if:{names[option]}">{label}</button></p>'
 
 
 def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:

@@ -76,6 +76,8 @@ class ClusterAnimator:
         """The last result, with its headline in the first and the second language."""
         self._start = self._seek_start = 0
         """The index of the first step of `_frames`, and of the step whose events the page has."""
+        self.captioned_steps = range(0)
+        """The indexes of the steps that the caption describes."""
         self.revision = 0
         self.moments: list[Moment] = []
         """The frames that the page has, followed by their events."""
@@ -264,6 +266,9 @@ class ClusterAnimator:
         view = animation.frames[-1].view
         if keep_events and self._caption and self._caption[0] == view:  # The previous caption is still true.
             animation, also = replace(animation, summary=self._caption[1]), self._caption[2]
+        else:
+            end = len(session.history)
+            self.captioned_steps = range(end - len(new) if animation.summary else end, end)
         self._caption = view, animation.summary, also
         self._send(session, name, animation, at_rest=at_rest, moved=moved, also=also, keep_events=keep_events)
         self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
@@ -291,6 +296,7 @@ class ClusterAnimator:
         """Replace the diagram with a message."""
         clock = f"{to_local_time(session.timestamp(), session.world.timezone):%H:%M:%S}"
         self._number, self._shown_world = next(self._numbers), None
+        self.captioned_steps = range(0)
         self._send(
             session,
             name,

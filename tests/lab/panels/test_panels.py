@@ -7,7 +7,6 @@ from ipywidgets.widgets import widget
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
-from hasim.lab.model.user_actions import create_run_action
 from hasim.lab.panels.area import PANELS
 from hasim.session import Session
 from tests.lab.board_inspection import get_widget_states
@@ -89,17 +88,6 @@ def test_new_board_has_few_widget_models(start: Session) -> None:
     before = set(widget._instances)
     Board(start.fork(""))
     assert len(set(widget._instances) - before) <= 32
-
-
-@pytest.mark.parametrize(
-    ("line", "subject"),
-    [("pkill -9 httpd", "httpd"), ("crm resource stop httpd", "httpd"), ("crm node standby node2", "node2")],
-)
-def test_why_link_explains_what_the_last_step_changed(board: Board, line: str, subject: str) -> None:
-    board.controller.selected = "vip"
-    board.controller.run_actions(lambda: create_run_action("node1", line))
-    board.view._handle_input({"link": "why"})
-    assert (board.controller.panel, board.controller.explained) == ("why", subject)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

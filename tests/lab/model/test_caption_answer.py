@@ -1,0 +1,109 @@
+"""Tests for the answer to the caption's "Why?" link."""
+
+from html import unescape
+
+import pytest
+
+from hasim import Session
+from hasim.lab import Board
+
+pytestmark = pytest.mark.slow
+
+KILL = "pkill -9 httpd"
+FENCING = (
+    "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
+    'pcmk_host_map="node1:1;node2:2"; crm configure property stonith-enabled=true'
+)
+
+
+def create_board(*lines: str, lang: str = "en") -> Board:
+    board = Board(Session("tutorial"), lang=lang, autosave=False)
+    for line in lines:
+        board.session.run("node1", line)
+        board.session.settle()
+        board.controller.refresh()
+    return board
+
+
+def click_why(board: Board) -> str:
+    """Return the HTML that is visible without unfolding the details."""
+    board.view._handle_input({"link": "why"})
+    return unescape(board.view.panels.open("why")._answer.value.partition("<details")[0])
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ([KILL], "fail count (1) is still below migration-threshold (3)"),
+        ([KILL, "crm_mon -1"], "checks httpd every 10 s"),
+        ([KILL] * 3, "bans it there until the failures are cleared"),
+        (["crm resource move web node2"], "a tie does not move a running resource"),
+        (["crm resource stop vip"], "httpd must run with vip"),
+        (["crm node standby node2"], "A node in standby"),
+        (["crm -w node standby node1; crm node online node1"], "chose node2 for vip: node1 is in standby"),
+        (["crm resource stop httpd", "crm node standby node2"], "The website is down because httpd is not running"),
+        (["crm configure set httpd.monitor.on-fail standby"], "monitor operation of httpd now has on-fail=standby"),
+        (["kill -9 $(pidof pacemaker-schedulerd)"], "started pacemaker-schedulerd again"),
+        (["crm cluster stop --all", "crm cluster start"], "wait_for_all withholds quorum"),
+        ([f"{FENCING} no-quorum-policy=stop", "crm cluster stop --all", "crm cluster start"], "down because vip"),
+        ([FENCING, "stonith_admin --reboot node2"], "a command asked for it"),
+        ([FENCING, "pkill -STOP corosync"], "fenced node1 because the node left the cluster unexpectedly"),
+    ],
+)
+def test_answer_explains_the_captioned_event(lines: list[str], expected: str) -> None:
+    assert expected in click_why(create_board(*lines))
+
+
+def test_return_after_an_expiry_names_the_failure_timeout() -> None:
+    board = create_board(
+        "crm configure rsc_defaults resource-stickiness=0 migration-threshold=1 failure-timeout=600s",
+        "crm configure location home web 100: node1",
+        KILL,
+        "sleep 1000",
+    )
+    answer = click_why(board)
+    assert "expired after its failure-timeout" in answer
+    assert "what_if:failure_timeout" in answer
+
+
+@pytest.mark.parametrize(
+    ("policy", "expected"), [("stop", "pcmk_delay_base made node2 wait"), ("ignore", "each fenced the other")]
+)
+def test_fence_race_names_its_outcome(policy: str, expected: str) -> None:
+    board = create_board(
+        f"{FENCING} no-quorum-policy={policy}", 'crm resource param switch set pcmk_delay_base "node1:15s;node2:0s"'
+    )
+    board.controller.fault("cut", between=["node1", "node2"])
+    assert expected in click_why(board)
+
+
+def test_japanese_answer_gives_the_reason_that_it_announces() -> None:
+    board = create_board("crm -w configure property maintenance-mode=true", KILL, lang="ja")
+    assert "maintenance-mode=true" in click_why(board)
+
+
+def test_outage_is_explained_without_a_caption() -> None:
+    board = create_board("crm resource stop httpd", "crm node standby node2")
+    board.controller.undo()
+    assert "target-role=Stopped" in click_why(board)
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_link_selects_the_deciding_setting(lang: str) -> None:
+    board = create_board(KILL, "crm resource cleanup httpd", lang=lang)
+    assert 'data-hasim-link="what_if:stickiness"' in click_why(board)
+    board.view._handle_input({"link": "what_if:stickiness"})
+    assert board.controller.what_if_open
+    assert board.view.panels.open("what_if").model.setting == "stickiness"
+
+
+@pytest.mark.parametrize("mode", ["predicting", "graded"])
+def test_open_question_withholds_rules_and_the_link(mode: str) -> None:
+    board = create_board("crm resource meta httpd set migration-threshold 1")
+    assert "must leave that node" in click_why(board)
+    setattr(board.controller, mode, True)
+    answer = click_why(board)
+    assert "must leave that node" not in answer
+    assert "data-hasim-link" not in answer
+    board.view._handle_input({"link": "what_if:migration_threshold"})
+    assert board.controller.panel == "why"
