@@ -70,6 +70,8 @@ def test_internet_hosts_respond_only_while_gateway_is_reachable(host: str) -> No
         ("IPaddr2 ip=192.168.0.99 nic=eth1", 'interface="eth1"'),
         ("IPaddr2 ip=10.9.9.9", "addresses="),
         ("IPaddr2 ip=192.168.0.99 nic=eth0", ""),
+        ("IPaddr2 ip=192.168.0.99 nic=eth0:1", ""),
+        ("IPaddr2 ip=192.168.0.99 nic=eth1:1", 'interface="eth1"'),
         ("ocf:pacemaker:ping host_list=192.168.0.254", "gateway, 192.168.0.1"),
         ("ocf:pacemaker:ping host_list='192.168.0.1 node2 1.1.1.1'", ""),
     ],

@@ -45,7 +45,7 @@ def _get_netmask(parameters: Mapping[str, str]) -> str:
     return parameters.get("cidr_netmask") or parameters.get("netmask", "")
 
 
-def _split_nic(parameters: Mapping[str, str]) -> tuple[str, str]:
+def split_nic(parameters: Mapping[str, str]) -> tuple[str, str]:
     """Return the interface and the label, which can also be written as part of ``nic``, as in ``eth0:web``."""
     nic, _, label = parameters.get("nic", "").partition(":")
     return nic, label or parameters.get("iflabel", "")
@@ -64,7 +64,7 @@ def _find_route(machine: Machine, parameters: Mapping[str, str]) -> tuple[str, s
     Unless both are configured, they come from the most specific local route that covers the address and its netmask.
     An interface that is down has no routes.
     """
-    nic, netmask = _split_nic(parameters)[0], _get_netmask(parameters)
+    nic, netmask = split_nic(parameters)[0], _get_netmask(parameters)
     if nic and netmask:
         return nic, netmask
     wanted = _parse_network(parameters.get("ip", ""), netmask or 32)
@@ -109,7 +109,7 @@ class IPaddr2(ResourceAgent):
         return super().execute(call)
 
     def _find_holder(self, machine: Machine, parameters: Mapping[str, str]) -> NetworkInterface | None:
-        wanted, nic = parameters.get("ip", ""), _split_nic(parameters)[0]
+        wanted, nic = parameters.get("ip", ""), split_nic(parameters)[0]
         for interface in machine.interfaces:
             if any(address.ip == wanted for address in interface.addresses) and nic in ("", interface.name):
                 return interface
@@ -121,7 +121,7 @@ class IPaddr2(ResourceAgent):
 
     def check_nic(self, call: AgentCall) -> ActionResult | None:
         """Check that the configured interface exists."""
-        nic = _split_nic(call.parameters)[0]
+        nic = split_nic(call.parameters)[0]
         if not nic or call.machine.find_interface(nic):
             return None
         error = f'ERROR: Invalid interface name [{nic}]: Device "{nic}" does not exist.'
@@ -143,7 +143,7 @@ class IPaddr2(ResourceAgent):
     def check_label(self, call: AgentCall) -> ActionResult | None:
         """Check that the label fits in an interface name."""
         route = _find_route(call.machine, call.parameters)
-        label = f"{route[0]}:{_split_nic(call.parameters)[1]}" if route else ""
+        label = f"{route[0]}:{split_nic(call.parameters)[1]}" if route else ""
         reason = f"Interface label [{label}] exceeds maximum character limit of {MAX_LABEL_LENGTH}"
         return ActionResult(NOT_CONFIGURED, reason, PROBE_MS) if len(label) > MAX_LABEL_LENGTH else None
 
@@ -156,7 +156,7 @@ class IPaddr2(ResourceAgent):
         """Add the address and bring its interface up."""
         if self._find_holder(call.machine, call.parameters) is not None:
             return ActionResult(OK, after=START_MS)
-        ip, label = call.parameters["ip"], _split_nic(call.parameters)[1]
+        ip, label = call.parameters["ip"], split_nic(call.parameters)[1]
         nic, netmask = _find_route(call.machine, call.parameters) or ("", "")
         network, interface = _parse_network(ip, netmask), call.machine.find_interface(nic)
         if network is None or interface is None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cib import Cib, Element
 from hasim.cluster.agents import find_agent, format_agent_name, is_stub
-from hasim.cluster.agents.ipaddr2 import IPaddr2
+from hasim.cluster.agents.ipaddr2 import IPaddr2, split_nic
 from hasim.cluster.agents.ping import Ping
 from hasim.cluster.agents.servers import MysqlAgent
 from hasim.cluster.agents.stub import read_promoted_max
@@ -118,7 +118,7 @@ def _find_service_notice(sim: Simulation, node: str, service: str) -> AgentNotic
 def _find_missing_network(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
     """Return a notice if a virtual address needs an interface or a subnet that the session does not have."""
     machine, parameters = sim.machines[node], read_parameters(primitive)
-    if nic := parameters.get("nic"):
+    if nic := split_nic(parameters)[0]:
         if machine.find_interface(nic) is not None:
             return None
         only, second = format_interface_arguments(machine, nic)

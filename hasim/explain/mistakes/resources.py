@@ -10,6 +10,7 @@ from typing import Final
 
 from hasim.cib.value_parsing import is_true, parse_boolean
 from hasim.cluster.agents.filesystem import CLUSTER_AWARE, SINGLE_NODE_TYPES
+from hasim.cluster.agents.ipaddr2 import split_nic
 from hasim.cluster.agents.node_attributes import (
     PING_AGENTS,
     find_external_attributes,
@@ -107,7 +108,7 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
         if not values.get("ip") or isinstance(leaf.top, Clone) or is_true(values.get("lvs_support")):
             continue
         owner = owners.setdefault(values["ip"], leaf)
-        is_other_interface = len({values.get("nic"), get_parameters(owner).get("nic")} - {None}) > 1
+        is_other_interface = len({split_nic(values)[0], split_nic(get_parameters(owner))[0]} - {""}) > 1
         if set(owner.active_on) != set(leaf.active_on) or (owner is not leaf and not is_other_interface):
             name, fields = leaf.configured_id, {"other": owner.configured_id, "address": values["ip"]}
             related = frozenset({leaf.top.id, owner.top.id})
@@ -135,7 +136,7 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
         is_cloned = leaf.type in ADDRESS_TYPES and leaf.in_clone and not (leaf.removed or leaf.unique)
         for node in leaf.active_on if is_cloned else ():
             values = get_parameters(leaf, node)
-            if not values.get("ip") or values.get("nic") == "lo" or is_true(values.get("lvs_support")):
+            if not values.get("ip") or split_nic(values)[0] == "lo" or is_true(values.get("lvs_support")):
                 continue
             name, nodes = leaf.configured_id, holders.setdefault((leaf.configured_id, values["ip"]), set())
             nodes.add(node.name)
