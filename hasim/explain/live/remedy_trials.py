@@ -259,7 +259,7 @@ class Verifier:
             if tool != "low" or not working:
                 lines = [getattr(change, tool) or change.low for change in remedy.changes]
                 trial = self._run(tuple(chain.from_iterable(map(self._list_steps, remedy.changes, lines))))
-                if trial.has_succeeded and goal(remedy, trial):
+                if trial.has_succeeded and self._is_as_described(remedy, trial) and goal(remedy, trial):
                     working[tool] = lines, trial
         for best in list(working.values())[:1]:
             (crm_lines, trial), (pcs_lines, _) = working.get("crm", best), working.get("pcs", best)
@@ -268,6 +268,12 @@ class Verifier:
                 for change, crm, pcs in zip(remedy.changes, crm_lines, pcs_lines, strict=True)
             )
             yield replace(remedy, changes=tuple(steps)), trial
+
+    def _is_as_described(self, remedy: Remedy, trial: Trial) -> bool:
+        before, after = self._viewpoint, find_viewpoint(trial.world)
+        if before is None or after is None or after.is_partitioned:  # Another partition has not seen the commands.
+            return True
+        return changes.has_described_locations(remedy.changes, before.cib, after.cib)
 
     def _place(self, change: RemedyChange) -> str:
         """Return the node for a change's command, or "" if every node would do."""

@@ -292,7 +292,7 @@ class CandidateGenerator:
         if -INFINITY < score < INFINITY and (best.score or 0) < INFINITY:
             yield self._prefer(leaf, node, gap + 1)
         yield changes.move(top.configured_id, node.name)
-        if leaf.in_clone is None:
+        if leaf.in_clone is None and leaf.active_on:  # Forcing bans only a node that runs the resource.
             yield changes.move(top.configured_id, node.name, winner.name)
         yield changes.ban(top.configured_id, winner.name)
         yield from self._remove_preferences(best.causes, leaf)

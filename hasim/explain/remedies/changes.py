@@ -15,7 +15,7 @@ from hasim.explain.remedies import cib_edits
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits
 from hasim.i18n import has_message, translate
 from hasim.tools.equivalents.diff import is_cli_constraint
-from hasim.tools.equivalents.pcs_releases import adapt_pcs_command
+from hasim.tools.equivalents.pcs_limits import adapt_pcs_line
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 RANKS = (
@@ -139,20 +139,23 @@ def combine_edits(changes: Iterable[RemedyChange]) -> CibEdit:
     return compose_edits(*(change.edit for change in changes))
 
 
+def has_described_locations(changes: Iterable[RemedyChange], before: Cib, after: Cib) -> bool:
+    """Return whether the commands of a move, ban, or preference have left the constraints that the changes describe."""
+    relevant = [change for change in changes if change.key in PREFERENCES or change.key.startswith("remove-")]
+    if not any(change.key in PREFERENCES for change in relevant):
+        return True
+    return _read_locations(combine_edits(relevant)(before)) <= _read_locations(after)
+
+
+def _read_locations(cib: Cib) -> set[tuple[object, ...]]:
+    """Return the node scores, and whether clearing the resource removes each. The IDs differ between the tools."""
+    scores = (each for each in cib.constraints.children if each.get("node"))
+    return {(each.get("rsc"), each.get("node"), each.get("score"), is_cli_constraint(each)) for each in scores}
+
+
 def adapt_changes(changes: Iterable[RemedyChange], cib: Cib) -> tuple[RemedyChange, ...]:
-    """Convert the pcs commands of the changes to the syntax of the pcs release that manages this CIB."""
-    dialect = infer_dialect(cib)
-    devices = {element.id for element in cib.resources.walk() if element.get("class") == "stonith"}
-
-    def adapt(line: str) -> str:
-        match line.split():
-            case ["pcs", "resource", "meta" | "update", id, *_] if id in devices:
-                line = line.replace("resource", "stonith", 1)
-        return adapt_pcs_command(line, dialect)
-
-    return tuple(
-        replace(change, pcs=" && ".join(map(adapt, change.pcs.split(" && "))) or change.low) for change in changes
-    )
+    """Adapt the pcs commands of the changes to this CIB. What its pcs cannot express gets the low-level command."""
+    return tuple(replace(change, pcs=adapt_pcs_line(change.pcs, cib) or change.low) for change in changes)
 
 
 def _build(key: str, verb: str, edit: CibEdit, fields: Mapping[str, str], **arguments: str) -> RemedyChange:
@@ -202,7 +205,7 @@ def move(resource: str, node: str, away_from: str = "") -> RemedyChange:
         cib = cib_edits.put_constraint(cib, preference)
         return ban(resource, away_from).edit(cib) if away_from else cib
 
-    key, verb = ("move-force", "remedy.force") if away_from else ("move", "remedy.move")
+    key, verb = ("move-force", "remedy.force") if away_from else ("move", "resource.move")
     return _build(key, verb, edit, {"resource": resource, "node": node, "other": away_from}, target=resource)
 
 
@@ -333,7 +336,7 @@ def confirm_fencing(node: str) -> RemedyChange:
 def fence_again(node: str) -> RemedyChange:
     """Request the fencing of a node, which the cluster stops doing after ``stonith-max-attempts`` failures."""
     command, edit = f"stonith_admin --reboot {quote(node)}", partial(cib_edits.mark_fenced, node=node)
-    return RemedyChange("fence-again", command, f"pcs stonith fence {quote(node)}", edit, {"node": node}, "", command)
+    return RemedyChange("fence-again", command, command, edit, {"node": node}, pcs=f"pcs stonith fence {quote(node)}")
 
 
 def power_off(node: str) -> RemedyChange:
