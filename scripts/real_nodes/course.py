@@ -45,7 +45,7 @@ PAGE_REQUEST = {"at": "node1", "run": "curl -fs -m 5 http://192.168.0.203/ | gre
 FENCING_METHODS = ("virsh", "project")
 INTERRUPTED = 130
 """The exit status of a script that Ctrl+C has stopped."""
-UNINTERRUPTED = r"else$|fi$|done$|#|until |export |unset |exit_if|cibadmin --query|crm configure|pcs -f|\w+ status$"
+UNINTERRUPTED = r"else$|fi$|done$|#|until |export |unset |exit_if|cibadmin --query|crm configure|pcs -f"
 """The lines before which a stop is impossible or adds nothing, such as edits of the copy of the CIB."""
 
 
@@ -140,7 +140,7 @@ def read_script(tools: str, fencing: str) -> Lines:
 
     As a learner would, it first edits the variables. `fencing` is the value of the variable FENCING. With the
     default, each stage is interrupted at each of its stops in turn before it runs to the end. Otherwise, `create` is
-    interrupted at its password prompt.
+    interrupted at its password prompt, and then given a wrong password.
     """
     sample = build_sample_project(tools)
     text = export_script(sample.world, tools, "en").text
@@ -157,7 +157,10 @@ def read_script(tools: str, fencing: str) -> Lines:
         command = f"{run} {stage} >> {stage}.log 2>&1"
         interrupted = [f"STOP={number} {command}" for number in stops[stage]] if fencing == "virsh" else []
         if fencing != "virsh" and stage == "create":
-            interrupted = [f"{command.replace(' SWITCH_PASSWORD=apc', '')} < /dev/null"]
+            interrupted = [
+                f"{command.replace(' SWITCH_PASSWORD=apc', '')} < /dev/null",
+                command.replace("=apc", "=typo"),
+            ]
         return [{"at": node, "run": line} for line in (*interrupted, command)]
 
     inputs = [

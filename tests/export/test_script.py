@@ -60,7 +60,7 @@ def read_settings(session: Session) -> set[tuple[str | None, ...]]:
 def test_script_builds_the_cluster_with_other_names_and_addresses(tools: str) -> None:
     sample, script = export_changed(tools)
     assert script.omissions == ()
-    assert len(script.text.splitlines()) < 185
+    assert len(script.text.splitlines()) < 220
     session = Session(
         "bare", os=sample.header["os"], nodes=["ash", "elm"], addresses=["10.0.0.5", "10.0.0.6"], domains=["b", "a"]
     )
@@ -103,7 +103,7 @@ def prepare_servers(tools: str, text: str) -> Session:
 
 @pytest.mark.exhaustive(sample=2)
 @EACH_EDITION
-@pytest.mark.parametrize("stop", range(1, 11))
+@pytest.mark.parametrize("stop", range(1, 13))
 def test_interrupted_creation_can_be_repeated(tools: str, stop: int) -> None:
     text, stops = course.add_stops(export_changed(tools)[1].text)
     if stop not in stops["create"]:
@@ -126,6 +126,43 @@ def test_creation_changes_nothing_before_it_has_the_passwords(tools: str) -> Non
     session = prepare_servers(tools, export_changed(tools)[1].text)
     assert session.run("node1", "HACLUSTER_PASSWORD=practice bash cluster.sh create < /dev/null").exit == 1
     assert session.run("node1", "ls /etc/corosync/authkey /var/lib/pcsd/known-hosts").stdout == ""
+
+
+@pytest.mark.exhaustive(sample=1)
+@EACH_EDITION
+def test_mistyped_password_fails_until_it_is_corrected(tools: str) -> None:
+    session = prepare_servers(tools, export_changed(tools)[1].text)
+    mistyped = f"{SECRETS}x bash cluster.sh create"
+    for _ in range(2):
+        result = session.run("node1", mistyped)
+        assert (result.exit, "switch: not running" in result.stderr) == (1, True), result.stderr
+    assert "already belongs" in session.run("node1", "bash cluster.sh prepare").stdout
+    assert session.run("node1", f"{SECRETS} bash cluster.sh create").exit == 0
+    assert "already belongs" in session.run("node1", mistyped).stdout
+    assert read_settings(session) == read_settings(get_sample(tools).fork())
+    assert all(session.running().values())
+
+
+def test_creation_fails_until_a_service_is_repaired() -> None:
+    session = prepare_servers("pcs", export_changed("pcs")[1].text)
+    for command, status in (("echo Nonsense >", 1), ("rm", 0)):
+        for node in session.nodes:
+            session.run(node, f"{command} /etc/httpd/conf.d/broken.conf")
+        result = session.run("node1", f"{SECRETS} bash cluster.sh create")
+        assert (result.exit, "not running" in result.stderr) == (status, bool(status))
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        ("pcs resource disable vip", ""),
+        ("pcs resource disable httpd", " vip"),
+        ("pcs node standby --all", " vip httpd"),
+        ("pcs resource create copy ocf:pacemaker:Dummy clone clone-max=3", " vip httpd copy"),
+    ],
+)
+def test_creation_requires_only_what_should_run(command: str, expected: str) -> None:
+    assert f"for id in $FENCE_DEVICES{expected}; do" in export_changed("pcs", command)[1].text
 
 
 def test_creation_gives_up_without_quorum() -> None:
@@ -242,7 +279,7 @@ def test_current_script_has_survived_the_drill_on_real_nodes(tools: str, fencing
     session = course.read_script(tools, fencing)
     lines = read_recording(course.FOLDER / f"{session[0]['course']}-{course.compute_digest(session)}.session.jsonl")
     runs = [(line["run"], line["answer"]["exit"]) for line in lines if "cluster.sh" in line.get("run", "")]
-    expected = [course.INTERRUPTED if run.startswith("STOP=") else int("/dev/null" in run) for run, _ in runs]
+    expected = [course.INTERRUPTED if run.startswith("STOP=") else int("=apc" not in run) for run, _ in runs]
     assert [status for _, status in runs] == expected
     assert any(expected)
     pages = [read_evidence(line) for line in lines if line.get("run") == course.PAGE_REQUEST["run"]]

@@ -9,6 +9,8 @@ from typing import Final
 
 from hasim.cib import Cib, Dialect, Element
 from hasim.cib.secrets import find_secrets, is_secret
+from hasim.core.scheduler import schedule
+from hasim.explain.remedies.cib_edits import mark_online, set_property
 from hasim.export.script.writer import ScriptWriter, refer_to
 from hasim.linux.network.hosts_file import is_address
 from hasim.tools.equivalents import CommandLanguage, translate_change
@@ -28,11 +30,12 @@ _VIRSH_DELAY: Final = "10s"
 
 @dataclass(slots=True)
 class ConfigurationPart:
-    """Commands, the variables that they use, and the names of those that hold secrets."""
+    """Commands, the variables that they use, the names of those that hold secrets, and the new primitives' IDs."""
 
     commands: list[str] = field(default_factory=list)
     variables: dict[str, str] = field(default_factory=dict)
     secrets: list[str] = field(default_factory=list)
+    primitives: list[str] = field(default_factory=list)
 
 
 class ConfigurationChanges:
@@ -42,6 +45,8 @@ class ConfigurationChanges:
 
     Attributes
     ----------
+    exported : Cib
+        The given CIB without temporary constraints and settings.
     services : ConfigurationPart
         Everything except the fence devices.
     devices : ConfigurationPart
@@ -57,8 +62,10 @@ class ConfigurationChanges:
         self.services, self.devices = ConfigurationPart(), ConfigurationPart()
         self._names = set(writer.values)
         cib = _edit(cib, self._drop_leftover)
+        self.exported = cib
         for primitive in [each for each in cib.resources.walk() if each.tag == "primitive"]:
             part = self.devices if primitive.get("class") == "stonith" else self.services
+            part.primitives.append(primitive.id)
             cib = cib.edit(primitive, self._insert_variables(primitive, part))
         nodes_section = cib.nodes.with_children(node.with_children(()) for node in cib.nodes.children)
         empty = Cib.empty().with_section(nodes_section)
@@ -69,6 +76,7 @@ class ConfigurationChanges:
         self.properties = ConfigurationPart(self._translate(without_properties, cib))
         device = _build_virsh_device(nodes, "hypervisor" if cib.by_id("hypervisor") is None else "virsh-hypervisor")
         self.virsh = ConfigurationPart(self._translate(empty, empty.with_section(empty.resources.with_child(device))))
+        self.virsh.primitives.append(device.id)
 
     def _split_fencing(self, cib: Cib, empty: Cib) -> tuple[Cib, Cib]:
         """Return a CIB without the fence devices, and one with only the devices and what refers to them."""
@@ -136,6 +144,18 @@ class ConfigurationChanges:
                 lines = [re.sub(rf" id={re.escape(operation.id)}(?!\S)", "", line) for line in lines]
             lines = [re.sub(r"^pcs ", f"pcs -f {refer_to('DRAFT')} ", line) for line in lines]  # It ignores CIB_file.
         return [self._writer.format_command(line) for line in lines]
+
+
+def find_idle_primitives(cib: Cib, now: int) -> set[str]:
+    """Return the primitives that a new, healthy cluster would not start, such as disabled ones and their dependents."""
+    cib = cib.with_section(Element("status"))
+    for node in cib.nodes.all("node"):
+        cib = mark_online(cib, node.get("uname") or node.id)
+    # The script can add a fence device that the project lacks.
+    decision = schedule(set_property(cib, "stonith-enabled", "false"), now)
+    actions = decision.graph.list_executable_actions()
+    started = {each.primitive.id.partition(":")[0] for each in actions if each.primitive and each.operation == "start"}
+    return {each.id for each in cib.resources.walk() if each.tag == "primitive"} - started
 
 
 def _edit(cib: Cib, is_dropped: Callable[[Element, Element], bool]) -> Cib:

@@ -1,7 +1,8 @@
 """The layout of an exported script: its variables, the stages ``prepare`` and ``create``, and the final checks.
 
 Both stages can be interrupted and repeated. They ask for input first, never replace the key of a running Corosync, and
-load the whole configuration in one step.
+load the whole configuration in one step. ``create`` has finished only once the resources run. Until then, repeating it
+replaces the configuration.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from typing import Final
 from hasim.cluster.corosync.conf import ConfError, ConfSection, parse
 from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.cluster.world import World
-from hasim.export.script.configuration import ConfigurationChanges
+from hasim.export.script.configuration import ConfigurationChanges, ConfigurationPart, find_idle_primitives
 from hasim.export.script.hosts import INSTALL_COMMANDS, HostChanges
 from hasim.export.script.writer import APPEND_FUNCTION, BREAK, ScriptWriter, indent, join_commands, refer_to
 from hasim.i18n import translate
@@ -28,6 +29,8 @@ FILE_NAME: Final = "cluster.sh"
 _PACKAGES: Final = {"crm": ("pacemaker", "corosync", "crmsh"), "pcs": ("pacemaker", "pcs")}
 _VIRSH_PACKAGES: Final = {"apt": "fence-agents", "dnf": "fence-agents-virsh"}
 _CIB_FOLDER: Final = "/var/lib/pacemaker/cib"
+_INITIAL_CIB: Final = "/var/lib/pacemaker/cib-before-create.xml"
+"""The copy of the new cluster's configuration, which exists only while ``create`` is unfinished."""
 _FINISH_INSTALLATION: Final = "dpkg --configure -a || apt-get install -y --fix-broken"
 """The command without which apt refuses to continue after an interrupted installation."""
 _KEY: Final = "/etc/corosync/authkey"
@@ -93,6 +96,7 @@ class _ScriptLayout:
         elements = viewpoint.cib.resources.walk()
         self._fence_agents = {each.get("type") or "" for each in elements if each.get("class") == "stonith"}
         self._cib = ConfigurationChanges(viewpoint.cib, world.nodes, tools, world.dialect, writer)
+        self._idle = find_idle_primitives(self._cib.exported, int(world.now))
 
     def build(self) -> ClusterScript:
         writer = self._writer
@@ -196,9 +200,9 @@ class _ScriptLayout:
         comment, cib = self._writer.comment, self._cib
         prompts = _format_prompts([*self._list_login_secrets(), *cib.services.secrets])
         prompts += _format_prompts(cib.devices.secrets, unless='[ "$FENCING" = virsh ] || ')
-        fencing = cib.virsh.commands
+        fencing = self._format_devices(cib.virsh)
         if cib.devices.commands:
-            fencing = [_IF_VIRSH, *indent(fencing), "else", *indent(cib.devices.commands), "fi"]
+            fencing = [_IF_VIRSH, *indent(fencing), "else", *indent(self._format_devices(cib.devices)), "fi"]
         wait = [
             "deadline=$((SECONDS + TIMEOUT_SECONDS))",
             "until crm_mon -1 2>&1 | grep 'with quorum'; do",
@@ -206,16 +210,44 @@ class _ScriptLayout:
             "done",
         ]
         draft = ['cibadmin --query > "$DRAFT"', 'exit_if_configured "$DRAFT"', 'export CIB_file="$DRAFT"']
+        retry = [
+            """if grep -q '<primitive' "$DRAFT"; then""",
+            *indent(['cibadmin --replace --scope configuration --xml-file "$INITIAL_CIB"', "IS_RETRY=yes"]),
+            "else",
+            *indent(['cibadmin --query --scope configuration > "$INITIAL_CIB"', "IS_RETRY=no"]),
+            "fi",
+        ]
         load = ["unset CIB_file", 'cibadmin --replace --scope configuration --xml-file "$DRAFT"']
         return _format_function(
             "create",
             [*comment("input"), *prompts],
             *(self._format_manual_start() if self._tools == CRM else [self._format_pcs_start()]),
             [*comment("quorum"), *wait],
-            [*comment("draft"), *draft],
+            [*comment("draft"), *draft, *comment("retry"), *retry],
             [*comment("fence"), *fencing, *cib.properties.commands],
             [*comment("services"), *cib.services.commands],
-            [*comment("load"), *load, 'crm_resource --wait --timeout="${TIMEOUT_SECONDS}s"', f"{self._tools} status"],
+            [*comment("load"), *load, "wait_for_resources", 'rm "$INITIAL_CIB"'],
+        )
+
+    def _list_expected(self, part: ConfigurationPart) -> list[str]:
+        """Return the IDs of the primitives that must run in the new cluster."""
+        return [name for name in part.primitives if name not in self._idle]
+
+    def _format_devices(self, part: ConfigurationPart) -> list[str]:
+        return [*part.commands, *_format_assignments({"FENCE_DEVICES": " ".join(self._list_expected(part))})]
+
+    def _format_wait(self) -> list[str]:
+        comment = self._writer.comment
+        wait = 'crm_resource --wait --timeout="${TIMEOUT_SECONDS}s"'
+        # The fail counts reach the CIB only after the cleanup has returned.
+        cleanup = ['if [ "$IS_RETRY" = yes ]; then', *indent(["crm_resource --cleanup", "sleep 5", wait]), "fi"]
+        names = " ".join(["$FENCE_DEVICES", *map(shlex.quote, self._list_expected(self._cib.services))])
+        pattern = r'"<resource id=\"${id}[:\"].* active=.true.* failed=.false"'
+        check = f'crm_mon --output-as=xml | grep -q {pattern} ||{BREAK}fail "$id: "{self._quote_message("inactive")}'
+        return _format_function(
+            "wait_for_resources",
+            [wait, *comment("cleanup"), *cleanup],
+            [f"{self._tools} status", f"for id in {names}; do", *indent([check]), "done"],
         )
 
     def _format_manual_start(self) -> list[list[str]]:
@@ -271,8 +303,10 @@ class _ScriptLayout:
             *self._writer.comment("helpers"),
             'fail() { echo "$1" >&2; exit 1; }',
             *(APPEND_FUNCTION if self._writer.has_appended else ()),
+            *self._format_wait(),
             *_format_function(
                 "exit_if_configured",
+                ['if [ "$STAGE" = create ] && [ -f "$INITIAL_CIB" ]; then return; fi'],
                 ["if grep -qs '<primitive' \"$1\"; then", *indent([notice, "ADVICE=", "exit"]), "fi"],
             ),
         ]
@@ -283,14 +317,16 @@ class _ScriptLayout:
         return [
             *self._writer.comment("main"),
             "THIS_NODE=$(uname -n)",
-            'case "${1:-} $THIS_NODE" in',
+            "STAGE=${1:-}",
+            f"INITIAL_CIB={_INITIAL_CIB}",
+            'case "$STAGE $THIS_NODE" in',
             *indent([f"{stages}) ;;", f"*) {self._format_failure('usage')} ;;"]),
             "esac",
             f"exit_if_configured {_CIB_FOLDER}/cib.xml",
             "DRAFT=$(mktemp)",
             f"ADVICE={self._quote_message('stopped')}",
             """trap 'rm -f "$DRAFT"; [ -z "$ADVICE" ] || echo "$ADVICE" >&2' EXIT""",
-            '"$1"',
+            '"$STAGE"',
             "ADVICE=",
         ]
 
