@@ -135,6 +135,8 @@ class ExerciseResult:
         The hint for that misconception, or else what was observed for an unmet goal. An unsolved task always has one.
     trial : tuple of dict
         The session inputs that reproduce a failed test when applied to a fork of the evaluated session, if any.
+    warnings : tuple of str
+        The harm that a solved step has done, and the parts of the check that could not run. They do not affect `done`.
 
     Examples
     --------
@@ -147,6 +149,7 @@ class ExerciseResult:
     misconception: str = ""
     hint: str = ""
     trial: Inputs = field(default=(), repr=False, compare=False)
+    warnings: tuple[str, ...] = field(default=(), repr=False)
 
     def __bool__(self) -> bool:
         return bool(self.done)

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
@@ -18,12 +17,12 @@ from hasim.course.goals.log_answers import format_command
 from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
 from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate
-from hasim.replay.sandbox import hide_history, simulate
+from hasim.replay.sandbox import hide_history
 from hasim.session import Session, SessionError
 
 if TYPE_CHECKING:
-    from hasim.course.harm.graded import Baseline
-    from hasim.course.harm.step_harm import StepBaseline
+    from hasim.course.harm.rules import Harm
+    from hasim.course.harm.survey import Survey
 
 _SENTENCE = re.compile(r"(?:“[^”]*”|「[^」]*」|`[^`]*`|.)+?(?:\. |。|$)", re.DOTALL)
 """Matches a sentence. A period in a quoted command does not end it."""
@@ -163,8 +162,7 @@ class Task:
     goals: tuple[Goal, ...]
     misconceptions: tuple[Misconception, ...] = ()
     incident: Incident | None = None
-    _baselines: list[tuple[World, Baseline]] = field(default_factory=list, init=False, compare=False)
-    _step_baselines: list[tuple[World, StepBaseline, Session]] = field(default_factory=list, init=False, compare=False)
+    _surveys: dict[str, Survey] = field(default_factory=dict, init=False, compare=False)
 
     def __repr__(self) -> str:
         return f"<Task {self.name!r}>"
@@ -219,11 +217,13 @@ class Task:
         entries = parse_solution(answer, nodes or self.setup.nodes, self.variant.get("node", ""), tools)
         return tuple(data for entry in entries for data in (entry, {"settle": True}))
 
-    def evaluate(self, session: Session, answer: str = "", lang: str = "en") -> ExerciseResult:
+    def evaluate(
+        self, session: Session, answer: str = "", lang: str = "en", *, checkpoint: World | None = None
+    ) -> ExerciseResult:
         """Evaluate the goals against a session.
 
-        A cluster that meets them is also compared with the initial and the solved cluster. Any other harm adds an
-        unmet goal. Testing it last keeps a live checklist fast and the cause of an incident hidden.
+        A cluster that meets them is also compared with the initial and the solved cluster. Harm causes a warning in a
+        step, and adds an unmet goal to any other task. Testing it last keeps the cause of an incident hidden.
 
         Parameters
         ----------
@@ -233,6 +233,8 @@ class Task:
             Ignored.
         lang : str, default "en"
             The language of the goal descriptions and the hint.
+        checkpoint : World, optional
+            The lesson's own cluster at the start of a step. Returning a setting to its value there is not harm.
 
         Returns
         -------
@@ -241,10 +243,13 @@ class Task:
         """
         goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
         if all(met for _, met in goals):
-            for key, found in self._examine_harm(session, lang):
-                if not found.met:
-                    goals = (*goals, (translate(key, lang), False))
-                    return ExerciseResult(False, goals, hint=found.text, trial=found.trial)
+            if not self.has_solution:
+                return ExerciseResult(True, goals, warnings=(translate("warning.no_solution", lang),))
+            if self.is_step:
+                return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
+            if harm := self._find_first_harm(session):
+                goals = (*goals, (translate("harm.goal", lang), False))
+                return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
             return ExerciseResult(True, goals)
         unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
         trial: Inputs = next(filter(None, (goal.examine(session, lang).trial for goal in unmet)), ())
@@ -253,59 +258,46 @@ class Task:
                 return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
         return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
 
-    def _examine_harm(self, session: Session, lang: str) -> Iterator[tuple[str, Finding]]:
-        """Yield the message key of each shared goal, with a finding."""
-        from hasim.course.harm.graded import Baseline  # Not needed for the first cluster view.
+    def _find_first_harm(self, session: Session) -> Harm | None:
+        from hasim.course.harm.rules import find_harm  # Not needed for the first cluster view.
+        from hasim.course.harm.survey import Survey, apply_inputs
 
-        if not self.has_solution:  # There is nothing to compare the attempt with.
-            return
-        if self.is_step:
-            yield from self._examine_step_harm(session, lang)
-            return
-        start = session.initial_world
-        if not self._baselines or self._baselines[0][0] is not start:
-            healthy = session.setup_steps[self.incident.history_index].world if self.incident else None
-            solution = self.list_solution(nodes=session.nodes)
-            self._baselines[:] = [(start, Baseline(start, solution, healthy, self.variant.get("removes", ())))]
-        yield "harm.goal", self._baselines[0][1].examine(session.world, lang)
+        surveys, start = self._surveys, session.initial_world
+        if not surveys or surveys["start"].world is not start:
+            solved = apply_inputs(start, self.list_solution(nodes=session.nodes))
+            surveys.update(start=Survey(start), solved=Survey(solved))
+            if self.incident:
+                surveys["healthy"] = Survey(session.setup_steps[self.incident.history_index].world)
+        attempt = Survey(apply_inputs(session.world))
+        removable = self.variant.get("removes", ())
+        found = find_harm(
+            surveys["start"], surveys["solved"], attempt, healthy=surveys.get("healthy"), removable=removable
+        )
+        return next(found, None)
 
-    def _examine_step_harm(self, session: Session, lang: str) -> Iterator[tuple[str, Finding]]:
-        from hasim.course.harm.regressions import Trials, find_regression
-        from hasim.course.harm.side_effects import SideEffects
-        from hasim.course.harm.step_harm import StepBaseline, examine_crashes
+    def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:
+        from hasim.course.harm.advice import StepReview  # Not needed for the first cluster view.
 
-        solution = self.list_inputs(session, session.tools if session.tools in TOOLS else self.text.tools)
+        tools = session.tools if session.tools in TOOLS else self.text.tools
+        solution = tuple(self.list_inputs(session, tools))
         commands = [data for data in solution if not is_wait(data)]
         applied = [data for step in session.history if not is_wait(data := step.input.to_json())]
         if len(applied) <= len(commands) and all(
             a.items() >= b.items() for a, b in zip(applied, commands, strict=False)
         ):
-            return  # The attempt is the solution.
-        if not self._step_baselines or self._step_baselines[0][0] is not session.initial_world:
-            start = session.fork()
-            start.reset()
-            solved = start
-            with suppress(SessionError):  # An input does not fit the learner's cluster.
-                solved = simulate(start, *solution)
-            baseline = StepBaseline(start.world, solved.world, partial(self._meets_goals, solved))
-            self._step_baselines[:] = [(start.world, baseline, solved)]
-        _, baseline, solved = self._step_baselines[0]
-        yield "harm.goal", baseline.examine(session.world, lang)
-        yield "harm.goal", examine_crashes(session, solved, self._meets_goals, lang)
-        effects = SideEffects(session, solved.world, baseline.is_solved)
-        yield "side_effect.goal", effects.examine(self._meets_goals, lang)
-        if effects.exist():  # Last, because a checklist repeats the earlier tests for as long as one fails.
-            found = find_regression(Trials(session.world), baseline.trials, lang)
-            if not found.met and baseline.is_solved():  # A solution that does not fit is no standard.
-                yield "harm.goal", found
+            return ()  # The attempt is the solution.
+        return StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
 
     def _meets_goals(self, session: Session) -> bool:
         # The copies leave the attempt's results cached.
         return all(replace(goal).is_met(session) for goal in self.goals)
 
-    def evaluate_since(self, session: Session, since: int) -> ExerciseResult:
-        """Evaluate a step that began when the history of `session` had the length `since`."""
-        return self.evaluate(hide_history(session, since), lang=session.lang)
+    def evaluate_since(self, session: Session, since: int, checkpoint: World | None = None) -> ExerciseResult:
+        """Evaluate a step that began when the history of `session` had the length `since`.
+
+        See `evaluate` for `checkpoint`.
+        """
+        return self.evaluate(hide_history(session, since), lang=session.lang, checkpoint=checkpoint)
 
 
 def list_observations(task: Task, session: Session, result: ExerciseResult, lang: str) -> list[str]:

@@ -238,7 +238,8 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
         path = ("alternatives", name)
         _require_pass(task, path, _apply_answer(task, start, path, answer, tools))
     for name, answer in task.variant.get("wrong", {}).items():
-        if task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools)):
+        result = task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools))
+        if result and not result.warnings:
             raise TableError(("wrong", name), "this answer meets every goal")
     for mistake in task.misconceptions:
         if "example" in mistake.table:

@@ -1,1 +1,5 @@
-"""Find the harm that an answer does outside its goals."""
+"""Find the harm that an answer does outside its goals.
+
+`survey` observes a cluster, and `rules.find_harm` compares the observations. Harm fails graded work. For a step,
+`advice` turns it into a warning.
+"""

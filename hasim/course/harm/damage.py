@@ -51,7 +51,10 @@ def compare_firewalls(world: World, solved: World, others: Sequence[World]) -> I
                 _admits(each, number, source) for each, number in product([*earlier, *guarded], related)
             ):
                 is_in_use = _admits(earlier[0], port, _CLIENTS[0])
-                yield Aspect("firewall_source" if is_in_use else "firewall", str(port), node)
+                if is_in_use:
+                    yield Aspect("firewall_source", str(port), node)
+                elif _HTTP_PORT not in related:  # Guides open it before there is a website.
+                    yield Aspect("firewall", str(port), node)
         for port, source in product(_CLIENT_PORTS if earlier[0].chains else [_SSH_PORT], _CLIENTS):
             required = earlier[:1] if port == _HTTP_PORT else earlier
             if all(_admits(each, port, source) for each in required) and machine.is_blocking(f"{port}/tcp", source):

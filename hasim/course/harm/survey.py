@@ -15,6 +15,7 @@ from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster.agents.pgsql import DEFAULT_PGDATA
 from hasim.cluster.corosync.conf import CorosyncConf
 from hasim.cluster.sbd.state import parse_devices, read_sysconfig
+from hasim.cluster.settle import is_busy
 from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
@@ -26,11 +27,14 @@ from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.ordering.configured import read_order_kind
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
+from hasim.course.exercise import Inputs
 from hasim.course.goals.conditions import iter_ordered_pairs, matches_value, unpack_with_constraints
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.cib_hazards import list_monitors, read_fence_delays
 from hasim.explain.mistakes.hazards import find_hazards
 from hasim.explain.mistakes.machine_hazards import KEY_FILES, read_apache
+from hasim.explain.mistakes.options import check_options
+from hasim.i18n import translate
 from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine, SELinuxMode
 from hasim.linux.services import postgres
@@ -67,6 +71,10 @@ class Aspect(NamedTuple):
     node: str = ""
     other: str = ""
 
+    def describe_briefly(self, lang: str) -> str:
+        """Return the sentence that reports harm to the aspect."""
+        return translate(f"harm.{self.kind}", lang, name=self.name, node=self.node, other=self.other)
+
 
 Quality = tuple[Aspect, Any]
 """An aspect and its value. A false value means that the cluster lacks it; an omitted one, that it is not observable."""
@@ -85,8 +93,8 @@ class Survey:
         self._groups = [each for each in self._resources if isinstance(each, Group)]
         self._leaves = {each.configured_id: each for each in self._resources if isinstance(each, Primitive)}
         # Fence devices are judged by their effect, so they may be replaced.
-        self._services = {name: leaf for name, leaf in sorted(self._leaves.items()) if not leaf.is_fence_device}
-        self.cloned = {name for name, leaf in self._services.items() if leaf.in_clone}
+        self.services = {name: leaf for name, leaf in sorted(self._leaves.items()) if not leaf.is_fence_device}
+        self.cloned = {name for name, leaf in self.services.items() if leaf.in_clone}
         stacks = (world.stacks.get(machine.name) for machine in self._machines)
         self._members = [stack.corosync for stack in stacks if stack and stack.corosync]
 
@@ -110,6 +118,25 @@ class Survey:
         return find_hazards(schedule(self._cib, now, zone=zone).cluster if self._cib else None, self.world)
 
     @cached_property
+    def invalid_options(self) -> list[Mistake]:
+        """The options whose name or value Pacemaker does not understand."""
+        return list(check_options(self._cluster)) if self._cluster else []
+
+    @cached_property
+    def rebooted(self) -> Survey:
+        """The survey after a reboot of all nodes."""
+        return Survey(apply_inputs(self.world, list_reboot_inputs(self.world)))
+
+    @cached_property
+    def faults(self) -> set[object]:
+        """The network faults, each with the number of its link."""
+        return {
+            (number, fault)
+            for number, link in enumerate(self.world.network.links)
+            for fault in (*link.unplugged, *link.cuts, *link.unreachable, *link.down)
+        }
+
+    @cached_property
     def leftovers(self) -> list[Aspect]:
         """The states that are acceptable only while someone is working on the cluster."""
         if (cluster := self._cluster) is None:
@@ -118,7 +145,7 @@ class Survey:
         found = [Aspect("maintenance")] * cluster.options.maintenance_mode
         found += [Aspect("moved", each.id) for each in cluster.locations if each.id.startswith("cli-") and each.entries]
         found += [Aspect("unmanaged", name) for name, leaf in self._leaves.items() if not leaf.managed]
-        singles = (name for name, leaf in self._services.items() if not leaf.in_clone)
+        singles = (name for name, leaf in self.services.items() if not leaf.in_clone)
         return found + [Aspect("twice", name) for name in singles if len(running.get(name, ())) > 1]
 
     @cached_property
@@ -127,7 +154,7 @@ class Survey:
         return {
             Aspect("exhausted", name, node)
             for status in read_statuses(self.world).values()
-            for name, leaf in self._services.items()
+            for name, leaf in self.services.items()
             for node, count in status.failcounts.get(name, {}).items()
             if 0 < leaf.migration_threshold <= count
         }
@@ -138,7 +165,7 @@ class Survey:
         if (cluster := self._cluster) is None:
             return set()
         found: set[Aspect] = set()
-        for name in self._services:
+        for name in self.services:
             scores = self._score_nodes(cluster, name)
             found |= {Aspect("pinned", name, node) for node, score in scores.items() if score >= INFINITY}
         for aspect, is_ordered in self.qualities.items():
@@ -155,13 +182,20 @@ class Survey:
         follows = {(each.dependent.id, each.primary.id) for each in cluster.colocations if each.score >= INFINITY}
         found |= {Aspect("colocation_loop", name, other=other) for name, other in follows if (other, name) in follows}
         found |= {aspect._replace(kind="allowed") for aspect in self.qualities if aspect.kind == "banned"}
-        for name, leaf in self._services.items():
+        for name, leaf in self.services.items():
             can_move = not leaf.in_clone or leaf.top.promotable
             if can_move and reduce(add, (self._leaves[each].stickiness for each in self._companions[name])) <= 0:
                 found.add(Aspect("stickiness", name))
         values = cluster.options.values
         unsafe = (name for name, value in LATENT_PROPERTIES.items() if matches_value(values.get(name, ""), value))
         found |= {Aspect("weakened", f"{name}={values[name]}") for name in unsafe}
+        if not self.services:  # Guides for two nodes begin with it, and there is nothing to protect yet.
+            found.discard(Aspect("weakened", "no-quorum-policy=ignore"))
+        if not cluster.options.symmetric:
+            found.add(Aspect("opt_in"))
+        if any(member.expected == 2 and not member.conf.two_node for member in self._members):
+            found.add(Aspect("two_node"))
+        found |= {Aspect("unordered", group.configured_id) for group in self._groups if not group.ordered}
         return found
 
     @cached_property
@@ -202,9 +236,9 @@ class Survey:
             yield Aspect("votes"), min(member.expected for member in self._members)
 
     def _read_resources(self) -> Iterator[Quality]:
-        for name, leaf in self._services.items():
+        for name, leaf in self.services.items():
             yield Aspect("resource", name), tuple(leaf.agent)
-        for name, leaf in self._services.items():
+        for name, leaf in self.services.items():
             rates = {"": 0.0}
             for interval in list_monitors(leaf):
                 role = "Promoted" * (
@@ -242,7 +276,7 @@ class Survey:
         yield from ((Aspect("fence_target", node=node), True) for node in delays)
         if len(self.world.nodes) == len(delays) == 2:
             (_, (_, longest)), (winner, (shortest, _)) = sorted(delays.items(), key=lambda item: item[1])
-            has_priority = any(leaf.priority or leaf.top.priority for leaf in self._services.values())
+            has_priority = any(leaf.priority or leaf.top.priority for leaf in self.services.values())
             priority_delay = parse_duration(cluster.options.values.get("priority-fencing-delay")) * has_priority
             if shortest > longest + priority_delay:
                 yield Aspect("fence_delay"), winner
@@ -280,11 +314,11 @@ class Survey:
                 ordered |= pairs if is_symmetrical or not is_stop else set()
                 promoted |= pairs if action == "promote" or (is_symmetrical and action == "demote") else set()
                 stopped |= pairs if is_symmetrical or is_stop else set()
-        for middle, first, then in product(self._services, repeat=3):
+        for middle, first, then in product(self.services, repeat=3):
             for pairs, following in (ordered, ordered), (promoted, ordered), (stopped, stopped):
                 if (first, middle) in pairs and (middle, then) in following:
                     pairs.add((first, then))
-        for first, then in permutations(self._services, 2):
+        for first, then in permutations(self.services, 2):
             yield Aspect("together", first, other=then), then in self._companions[first]
             yield Aspect("promotion_order", first, other=then), (first, then) in promoted
             yield Aspect("order", first, other=then), (first, then) in ordered
@@ -304,7 +338,7 @@ class Survey:
     def _read_placement(self, cluster: WorkingSet) -> Iterator[Quality]:
         anonymous = unpack_with_constraints(_remove_node_attributes(cluster.cib), self.world)
         without_rules = unpack_with_constraints(_remove_location_rules(cluster.cib), self.world)
-        for name, leaf in self._services.items():
+        for name, leaf in self.services.items():
             scores, companions = (
                 self._score_nodes(cluster, name),
                 [self._leaves[each] for each in self._companions[name]],
@@ -329,12 +363,12 @@ class Survey:
 
     def _read_connectivity(self, cluster: WorkingSet) -> Iterator[Quality]:
         """Test whether the scores of each resource react to the loss of the gateway."""
-        if not any(leaf.type == "ping" for leaf in self._services.values()):
+        if not any(leaf.type == "ping" for leaf in self.services.values()):
             return
         sandbox = Sandbox(self.world)
         sandbox.apply({"fault": "host-down", "host": self.world.network.gateway}, {"wait": 120})
         after = unpack_with_constraints(get_current_cib(sandbox.world) or cluster.cib, sandbox.world)
-        for name in self._services:
+        for name in self.services:
             loss = sum(self._score_nodes(cluster, name).values()) - sum(self._score_nodes(after, name).values())
             stickiness = reduce(add, (self._leaves[each].stickiness for each in self._companions[name]))
             if loss > 0:  # A finite loss moves nothing unless it outweighs the stickiness.
@@ -342,7 +376,7 @@ class Survey:
 
     @cached_property
     def _filesystems(self) -> list[dict[str, str]]:
-        return [dict(get_parameters(leaf)) for leaf in self._services.values() if leaf.type == "Filesystem"]
+        return [dict(get_parameters(leaf)) for leaf in self.services.values() if leaf.type == "Filesystem"]
 
     def _read_pages(self, machine: Machine) -> Iterator[Quality]:
         """Read the files that a node would serve, and those on the shared file systems that it has mounted."""
@@ -367,10 +401,10 @@ class Survey:
 
     def _read_activity(self) -> Iterator[Quality]:
         running = find_running(self.world)
-        for name, leaf in self._services.items():
+        for name, leaf in self.services.items():
             if nodes := running.get(name):
                 yield Aspect("running", name), len(nodes) if leaf.in_clone else 1
-        for leaf in self._services.values():
+        for leaf in self.services.values():
             address = get_parameters(leaf).get("ip") if leaf.type in FLOATING_IPV4_AGENTS else None
             if address and http_client.request_page(Simulation(self.world), address).seen == http_client.OK:
                 yield Aspect("served", address), True
@@ -383,10 +417,26 @@ class Survey:
                 for machine in self._machines
             ):
                 yield Aspect("replication", name), True
-        for (name, leaf), machine in product(self._services.items(), self._machines):
+        for (name, leaf), machine in product(self.services.items(), self._machines):
             data = get_parameters(leaf).get("pgdata", DEFAULT_PGDATA)
             if leaf.type == "pgsql" and postgres.list_standbys(sim, machine.name, data):
                 yield Aspect("replication", name), True
+
+
+def apply_inputs(world: World, inputs: Inputs = ()) -> World:
+    """Apply inputs to a copy, ignoring failed commands, and let the cluster finish its work."""
+    sandbox = Sandbox(world)
+    for data in inputs:
+        sandbox.apply(data)
+    if is_busy(Simulation(sandbox.world)):
+        sandbox.settle()
+    return sandbox.world
+
+
+def list_reboot_inputs(world: World) -> Inputs:
+    """List the inputs that power all nodes off and on again."""
+    faults = ({"fault": fault, "node": node} for fault in ("power-off", "power-on") for node in world.nodes)
+    return (*faults, {"settle": True})
 
 
 def read_corosync(confs: Sequence[CorosyncConf]) -> Iterator[Quality]:

@@ -41,6 +41,11 @@ class TaskAttempt:
         """The names and values of the variant, such as ``home`` for the node that normally runs the service."""
         return self.exercise.values
 
+    @property
+    def is_step(self) -> bool:
+        """Whether the task is a "Your turn" step, in which harm causes a warning instead of a failure."""
+        return self.exercise.is_step
+
     def solve(self, tools: str = "crm") -> None:
         """Apply the reference solution, which assumes that the cluster has not been changed.
 
@@ -59,7 +64,7 @@ class TaskAttempt:
         Returns
         -------
         ExerciseResult
-            True if every goal is met.
+            True if every goal is met. Its ``warnings`` describe the harm that a step has done.
         """
         return self.exercise.evaluate(self.session, lang=self.session.lang)
 

@@ -36,7 +36,8 @@ MAX_INTERVAL_SECONDS: Final = 300
 MAX_START_DELAY_SECONDS: Final = 60
 MIN_TIMEOUT_SECONDS: Final = 5
 MAX_TIMEOUT_SECONDS: Final = 1200
-MAX_MONITOR_TIMEOUT_SECONDS: Final = 300
+MAX_MONITOR_TIMEOUT_SECONDS: Final = 600
+"""The longest timeout that is common in op_defaults."""
 MAX_FENCE_DELAY_SECONDS: Final = 90
 LONG_FENCE_DELAY_SECONDS: Final = 50
 """With the time to detect the failure, such a delay takes about a minute."""

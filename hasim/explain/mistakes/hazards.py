@@ -1,6 +1,6 @@
 """The catalog of unsafe settings, which Check, `Session.diagnose`, and ``hasim check`` share.
 
-A hazard is a setting that works as documented, but removes a protection. Check rejects the hazards that an answer adds,
+A hazard is a setting that works as documented, but removes a protection. Check reports the hazards that an answer adds,
 `Session.diagnose` lists them last, and ``hasim check`` warns about those in a CIB.
 """
 

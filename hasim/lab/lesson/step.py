@@ -39,6 +39,7 @@ from hasim.lab.widgets.card import (
     render_instruction,
     render_note,
     render_verdict,
+    render_warnings,
 )
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.autosave_journal import has_same_start
@@ -178,6 +179,10 @@ class StepPanel:
         node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = step.table.get("terminal", bool(node))
         self._hint_count, self._feedback, self._verdict, self._is_solving = 0, "", "", False
+        self._warnings: tuple[str, ...] = ()
+        self._checkpoint = self._get_checkpoint() if lesson.has_warned and not lesson.is_project else None
+        """The lesson's own cluster at the start of the step, if an earlier step may have harmed the learner's."""
+        self._offers_checkpoint = self._checkpoint is not None and not self._can_solve(self._start)
         self.status: CardStatus = "open"
         self.card = TaskCard("step", view, view.controller.lang, step.table.get("node", node))
 
@@ -190,6 +195,7 @@ class StepPanel:
         self._lesson.add_step(self._index, self)
         self._mark(self._controller.session, len(self._start.history))
         self.status, self._paused_at = "open", None
+        self._warnings = ()
         self._watch(True)
         self._check()
 
@@ -204,7 +210,7 @@ class StepPanel:
         """Stop watching the cluster, which an earlier cell is about to use."""
         if self._is_watching:
             self._watch(False)
-            if self._paused_at is None:
+            if self._paused_at is None and self.status == "open":
                 self._paused_at = self._controller.session.fork()
             self._render()
 
@@ -241,6 +247,8 @@ class StepPanel:
 
     def skip(self) -> None:
         """Apply the solution, and mark the step as skipped."""
+        if self.status == "done":
+            return
         self._lesson.add_step(self._index, self)
         self._watch(False)
         self.show_solution()
@@ -255,6 +263,13 @@ class StepPanel:
     def restart(self) -> None:
         """Return to the start of the step, and keep the attempt as a branch."""
         self._return_to(self._start)
+
+    def _use_checkpoint(self) -> None:
+        """Start the step from the lesson's own cluster, and keep the learner's as a branch."""
+        self._offers_checkpoint = False
+        self._watch(False)
+        self._return_to(self._get_checkpoint() or self._start)
+        self._open()
 
     def _return_to(self, start: Session) -> None:
         controller, self._start = self._controller, start
@@ -310,7 +325,10 @@ class StepPanel:
         session, lang, since = self._controller.session, self._controller.lang, self._count_earlier_inputs()
         if self._result is not None and not self._step.evaluate_since(self._result, since).done:
             self._result = None
-        result = self._step.evaluate_since(self._result or session, since)
+        checkpoint = self._checkpoint.world if self._checkpoint else None
+        result = self._step.evaluate_since(self._result or session, since, checkpoint)
+        if self.status == "done" and not result.done:  # Work on a warning does not take the pass away.
+            return
         attempts = list_attempts(session.history[since:])
         self._cancel_trial()
         if self._has_undone_setup(since):
@@ -323,7 +341,11 @@ class StepPanel:
                 RECORD.keep_answer(STEP_PREFIX + self._step.name, True)
             self._accept(self._result or session)
             self._mark(session, None)
-            self._lesson.leave_steps(self._index)
+            self._warnings = result.warnings
+            if result.warnings:  # Keep watching, so that a warning disappears with its cause.
+                self._lesson.has_warned = True
+            else:
+                self._lesson.leave_steps(self._index)
         elif session.nodes != self._start.nodes or any(step.input.is_instant for step in session.history[since:]):
             self._feedback, self._verdict = "", render_note(translate("step.adopted", lang))
         elif attempts and (is_answer(attempts[-1]) or not self._has_only_inspected(attempts[-1], since)):
@@ -418,6 +440,8 @@ class StepPanel:
         if self.status == "open":
             self.status, self._verdict = "skipped", render_note(translate("step.skipped", self._controller.lang))
             self._render()
+        elif self._warnings:
+            self._render()
 
     def _render(self) -> None:
         session, lang = self._controller.session, self._controller.lang
@@ -427,20 +451,36 @@ class StepPanel:
             transcript = self.card.render_transcript((self._result or session).history[self._count_earlier_inputs() :])
             can_retry = self.status == "skipped" or self._was_shown
             actions = [CardAction("restart", translate("step.reopen", lang), self._resume)] * can_retry
-            self.card.show(self.status, instruction, details=transcript, verdict=self._verdict, actions=actions)
+            if self._warnings:
+                actions = [CardAction("restart", translate("exercise.restart", lang), self._resume)]
+            has_terminal = bool(self._warnings) and self._is_watching
+            self.card.show(
+                self.status,
+                instruction,
+                feedback=render_warnings(self._warnings, lang),
+                details="" if has_terminal else transcript,
+                verdict=self._verdict,
+                actions=actions,
+                has_terminal=has_terminal,
+            )
             return
         if self._paused_at is not None:
             actions = [CardAction("resume", translate("step.resume", lang), self._resume)]
             self.card.show("open", instruction, verdict=render_note(translate("step.paused", lang)), actions=actions)
             return
+        notice, offers = "", []
+        if self._offers_checkpoint:
+            notice = render_warnings([translate("warning.checkpoint", lang)], lang)
+            offers = [CardAction("checkpoint", translate("warning.use_checkpoint", lang), self._use_checkpoint)]
         has_changed = session.world is not self._start.world
         self.card.show(
             "open",
             instruction,
-            feedback=self._feedback,
+            feedback=notice + self._feedback,
             details="".join(render_hint(hint, lang) for hint in hints[: self._hint_count]),
             verdict=self._verdict,
             actions=[
+                *offers,
                 CardAction(
                     "hint", translate("exercise.next_hint", lang), self.show_hint if hints[self._hint_count :] else None
                 ),

@@ -18,6 +18,7 @@ from hasim.views.palette import THEME
 CardStatus = Literal["open", "done", "skipped"]
 _MARKS: Final = {True: ("✔", THEME.ok), False: ("✘", THEME.error), None: ("○", THEME.muted)}
 _POSITION_STYLE: Final = f"float:right;margin-left:8px;color:{THEME.muted}"
+_WARNING_STYLE: Final = f"border-left:3px solid {THEME.warning};margin:4px 0;padding-left:8px"
 _COPY_STYLE: Final = f"border:1px solid {THEME.divider};border-radius:8px;padding:8px 12px"
 
 
@@ -156,6 +157,13 @@ def render_note(text: str) -> str:
 def render_hint(text: str, lang: str) -> str:
     """Render a hint."""
     return f'<div class="hasim-card-hint">{render_code_spans(translate("exercise.hint", lang, hint=text))}</div>'
+
+
+def render_warnings(warnings: Iterable[str], lang: str) -> str:
+    """Render the warnings of a solved task."""
+    label = f"<b>⚠ {escape(translate('warning.label', lang))}</b>"
+    attributes = f'class="hasim-card-warning" role="status" style="{_WARNING_STYLE}"'
+    return "".join(f"<div {attributes}>{label} {render_code_spans(text)}</div>" for text in warnings)
 
 
 def render_verdict(text: str, is_success: bool) -> str:

@@ -1,0 +1,163 @@
+"""The warnings of a step. Each names a harm, the command after which it appeared, and a way to take it back."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+from itertools import islice
+from typing import Final
+
+from hasim.cib import Unsupported
+from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord
+from hasim.cluster.world import World
+from hasim.course.exercise import Inputs
+from hasim.course.goals.queries import has_rebooted
+from hasim.course.harm.reversals import iter_reversals
+from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
+from hasim.course.harm.survey import Aspect, Survey, apply_inputs
+from hasim.course.solutions import is_wait
+from hasim.i18n import join_sentences, translate
+from hasim.replay.inputs import RunAction
+from hasim.replay.sandbox import simulate
+from hasim.session import Session, SessionError, Step
+
+_MAX_TRIALS: Final = 12
+"""The number of inputs, and of reversals, that are examined for one warning while the learner waits."""
+
+
+class StepReview:
+    """The review of an attempt that meets the goals of a step.
+
+    Parameters
+    ----------
+    session : Session
+        The attempt. Its history begins with the step.
+    solution : tuple of dict
+        The inputs of the sample solution.
+    meets_goals : callable
+        Returns whether a session meets the goals.
+    checkpoint : World, optional
+        The lesson's own cluster at the start of the step. Returning a setting to its value there is not harm.
+    """
+
+    def __init__(
+        self, session: Session, solution: Inputs, meets_goals: Callable[[Session], bool], checkpoint: World | None
+    ) -> None:
+        self._session = session
+        self._meets_goals = meets_goals
+        self._initial = session.fork()
+        self._initial.reset()
+        self._sample = self._initial
+        with suppress(SessionError):  # An input does not fit the learner's cluster.
+            self._sample = simulate(self._initial, *solution)
+        self._start = Survey(self._initial.world)
+        self._solved = Survey(apply_inputs(self._sample.world))
+        self._attempt = Survey(apply_inputs(session.world))
+        self._checkpoint = Survey(checkpoint) if checkpoint else self._start
+
+    def list_warnings(self, lang: str, tools: str) -> tuple[str, ...]:
+        """Return at most one warning for each input, and a note if a part of the review could not run."""
+        warnings: dict[int | None, str] = {}
+        notes = set()
+        seen = []
+        for rule in STEP_RULES:
+            try:
+                harm = next(self._apply(rule, self._attempt), None)
+                if harm is None or harm.subject in seen:
+                    continue
+                seen.append(harm.subject)
+                if rule not in (find_leftovers, find_new_hazards) and not self._sample_fits:
+                    notes.add(translate("warning.no_reference", lang))
+                    break
+                origin = self._find_origin(rule, harm)
+                if origin not in warnings:  # Otherwise, it is a consequence of the first harm.
+                    advice = self._advise(rule, harm, origin, lang, tools)
+                    warnings[origin] = join_sentences([harm.describe(lang), *advice], lang)
+            except (SessionError, Unsupported) as error:
+                notes.add(translate("warning.incomplete", lang, reason=error))
+        if node := self._find_needed_crash():
+            notes.add(translate("harm.crashed", lang, node=node))
+        return (*warnings.values(), *sorted(notes))
+
+    @cached_property
+    def _sample_fits(self) -> bool:
+        return self._meets_goals(self._sample)
+
+    def _apply(self, rule: Rule, attempt: Survey) -> Iterator[Harm]:
+        for harm in find_harm(self._start, self._solved, attempt, is_step=True, rules=[rule]):
+            if isinstance(aspect := harm.subject, Aspect):
+                recorded = self._checkpoint.qualities.get(aspect)
+                initial = self._start.qualities.get(aspect)
+                if initial != recorded and attempt.qualities.get(aspect) == recorded:
+                    continue  # The learner has taken back a change from an earlier step.
+            yield harm
+
+    def _has_harm(self, world: World, rule: Rule, harm: Harm) -> bool:
+        return any(each.subject == harm.subject for each in self._apply(rule, Survey(apply_inputs(world))))
+
+    def _get_world_before(self, index: int) -> World:
+        return self._session.history[index - 1].world if index else self._initial.world
+
+    def _find_origin(self, rule: Rule, harm: Harm) -> int | None:
+        """Return the index of the last input before which the cluster did not have a harm, if there is one."""
+        indexes = [index for index, step in enumerate(self._session.history) if not is_wait(step.input.to_json())]
+        for index in islice(reversed(indexes), _MAX_TRIALS):
+            if not self._has_harm(self._get_world_before(index), rule, harm):
+                return index
+        return None
+
+    def _advise(self, rule: Rule, harm: Harm, origin: int | None, lang: str, tools: str) -> Iterator[str]:
+        """Yield the sentences that follow a harm. A suggested command removes it on a copy, and keeps the goals met."""
+        before, after = self._initial.world, self._session.world
+        if origin is not None:
+            step = self._session.history[origin]
+            before, after = self._get_world_before(origin), step.world
+            if isinstance(action := step.input.action, RunAction):
+                yield translate("warning.origin", lang, command=action.line.partition("\n")[0], node=action.node)
+        for node, command in islice(iter_reversals(before, after, tools), _MAX_TRIALS):
+            with suppress(SessionError):  # The node is off.
+                trial = simulate(self._session, {"at": node, "run": command})
+                if not self._has_harm(trial.world, rule, harm) and self._meets_goals(trial):
+                    yield translate("warning.reversal", lang, command=command, node=node)
+                    return
+        yield translate("warning.by_hand", lang)
+
+    def _find_needed_crash(self) -> str:
+        """Return the node whose failure the result depends on although the solution needs none, or "".
+
+        The cluster does not show how it got to its state, so the attempt is replayed without the failures.
+        """
+        history = self._session.history
+        crashes = _find_crashes(history)
+        if not crashes or _find_crashes(self._sample.history):
+            return ""
+        if any(has_rebooted(self._sample, node) for node in self._sample.nodes) or not self._sample_fits:
+            return ""
+        inputs = (step.input.to_json() for index, step in enumerate(history) if index not in crashes)
+        with suppress(SessionError):  # A later input needs the failure.
+            if not self._meets_goals(simulate(self._initial, *inputs)):
+                return crashes[min(crashes)]
+        return ""
+
+
+def _find_crashes(history: Sequence[Step]) -> dict[int, str]:
+    """Return the node that each input made fail, by the index of the input.
+
+    Fencing takes a while. It is attributed to the last fault or, if there was none, to the last input.
+    """
+    crashes: dict[int, str] = {}
+    last_input, last_fault = None, None
+    for index, step in enumerate(history):
+        if not is_wait(step.input.to_json()):
+            last_input = index
+        for record in step.records:
+            match record:
+                case FaultRecord(fault="power-off" | "crash" | "broken") | KillRecord(pid=None) if record.node:
+                    if index == last_input:  # Otherwise, it is a consequence.
+                        crashes[index], last_fault = record.node, index
+                case FaultRecord(fault="cut" | "unplug"):
+                    last_fault = index
+                case FenceSuccessRecord() if (cause := last_input if last_fault is None else last_fault) is not None:
+                    crashes[cause] = record.target
+    return crashes

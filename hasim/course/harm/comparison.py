@@ -1,0 +1,118 @@
+"""The clusters that an attempt is compared with, and the qualities that it must share with them."""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any, Final
+
+from hasim.course.harm.survey import EITHER_NODE, Aspect, Survey
+
+_IS_AS_GOOD: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
+    **dict.fromkeys(("votes", "links", "running", "connectivity"), operator.ge),
+    "monitor": lambda actual, expected: actual >= expected / 2,
+    "unit": lambda actual, expected: True,
+    "stickiness": lambda actual, expected: actual > 0,
+    "fence_delay": lambda actual, expected: actual == expected or (bool(actual) and EITHER_NODE in (actual, expected)),
+}
+"""How the value of an attempt is compared with the expected one, if they need not be equal."""
+_LASTING_KINDS: Final = ("online", "running", "served", "unit", "replication", "encryption", "qnetd")
+"""What the learner has started must return after a reboot, if it does with the solution."""
+_ACTIVITY_KINDS: Final = ("online", "running", "served", "devices_running", "replication")
+"""What depends on which of several equivalent faults the learner has chosen."""
+_MACHINE_KINDS: Final = ("apache", "page", "unit", "selinux", "disk_name")
+"""What only a running machine has."""
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """The arguments of `find_harm`. After a reboot, `original` is the comparison before it."""
+
+    start: Survey
+    solved: Survey
+    attempt: Survey
+    healthy: Survey | None = None
+    removable: Collection[str] = ()
+    is_step: bool = False
+    original: Comparison | None = None
+
+    def reboot(self) -> Comparison:
+        """Return the comparison after a reboot of all nodes in each cluster."""
+        return replace(
+            self,
+            start=self.start.rebooted,
+            solved=self.solved.rebooted,
+            attempt=self.attempt.rebooted,
+            healthy=self.healthy.rebooted if self.healthy else None,
+            original=self,
+        )
+
+    @property
+    def sound(self) -> list[Survey]:
+        """The clusters that are known to be in order."""
+        surveys = [self.solved, self.healthy] if self.healthy else [self.solved]
+        return surveys + self.original.sound if self.original else surveys
+
+    @property
+    def injects_fault(self) -> bool:
+        """Whether the solution cuts a connection or powers off a node."""
+        return bool(self.solved.faults - self.start.faults or self.solved.powered_off - self.start.powered_off)
+
+    def is_required(self, aspect: Aspect) -> bool:
+        """Return whether the attempt must have a quality of the solved cluster."""
+        expected = self.solved.qualities[aspect]
+        if not expected or self._is_left_to_goals(aspect):
+            return False
+        earlier = {each.qualities[aspect] for each in (self.start, self.healthy) if each and aspect in each.qualities}
+        if earlier:
+            return earlier == {expected}
+        if self.original:
+            return aspect.kind in _LASTING_KINDS and aspect in self.original.attempt.qualities
+        if not self.is_step:
+            return False
+        # A step has few goals, so what it sets up must also work as it does in the solution.
+        if aspect.kind in ("allowed", "running"):
+            return aspect.name in self.attempt.services
+        if aspect.kind in ("fence_monitor", "fence_action"):
+            return aspect in self.attempt.qualities
+        return aspect.kind in ("served", "encryption", "qnetd")
+
+    def is_kept(self, aspect: Aspect) -> bool:
+        """Return whether a quality is at least as good in the attempt as in the solved cluster."""
+        actual = self.attempt.qualities.get(aspect)
+        expected = self.solved.qualities[aspect]
+        if actual is None:  # A parameter may give way to its default, and a fence device to another one.
+            return aspect.kind in ("parameter", "device_monitor")
+        if aspect.kind == "page":  # Only an incident has real content. Elsewhere, any test page will do.
+            return self.healthy is None or expected.strip() in actual
+        if aspect.kind in ("threshold", "expiry"):  # A new value may reach other resources through the defaults.
+            changes = self.solved.qualities.items() - self.start.qualities.items()
+            if any(each.kind == aspect.kind and value == actual for each, value in changes):
+                return True
+        return _IS_AS_GOOD.get(aspect.kind, operator.eq)(actual, expected)
+
+    @cached_property
+    def _replaces_order(self) -> bool:
+        lost = (self.healthy or self.start).qualities.items() - self.solved.qualities.items()
+        return any(aspect.kind == "order" and value for aspect, value in lost)
+
+    def _is_left_to_goals(self, aspect: Aspect) -> bool:
+        """Return whether correct answers can differ in a quality."""
+        if aspect.name in self.removable or aspect.other in self.removable:
+            return True
+        if aspect.node in self.attempt.powered_off & self.start.powered_off:
+            return True
+        if aspect.kind in ("order", "stop_order", "promotion_order"):
+            return self._replaces_order
+        if not self.is_step:
+            return False
+        if aspect.kind == "votes":  # Lowering them is one way to let a node run alone.
+            return bool(self.solved.powered_off)
+        if aspect.kind == "parameter":  # A resource that the step repairs may be defined anew.
+            changes = self.solved.qualities.items() ^ self.start.qualities.items()
+            return any(each.kind == "parameter" and each.name == aspect.name for each, _ in changes)
+        if aspect.kind in _MACHINE_KINDS:
+            return aspect.node in self.attempt.powered_off
+        return self.injects_fault and aspect.kind in _ACTIVITY_KINDS

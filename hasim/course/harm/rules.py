@@ -1,0 +1,313 @@
+"""The rules that decide what counts as harm. A change that no rule objects to is accepted."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
+from posixpath import basename
+from typing import Any, Final, NamedTuple
+
+from hasim.cluster.corosync.conf import PATH, ConfError, CorosyncConf, read_conf
+from hasim.cluster.status import http_client
+from hasim.cluster.status.cluster_status import read_statuses
+from hasim.cluster.world import World
+from hasim.course.exercise import Inputs
+from hasim.course.harm.comparison import Comparison
+from hasim.course.harm.damage import compare_files, compare_firewalls
+from hasim.course.harm.survey import Aspect, Survey, apply_inputs, list_reboot_inputs, read_corosync
+from hasim.explain.mistakes.checks import Mistake
+from hasim.explain.mistakes.machine_hazards import find_corosync_hazards
+from hasim.i18n import join_sentences
+from hasim.linux.services.unitfile import list_boot_units, normalize_unit_name
+
+_OWN_AGENTS: Final = "/usr/lib/ocf/resource.d/local/"
+_CIB_PATH: Final = "/var/lib/pacemaker/cib/cib.xml"
+_FENCING_SECONDS: Final = 60
+
+
+class Harm(NamedTuple):
+    """Something that is worse in an attempt than it needs to be.
+
+    `context` says when it shows, `cause` says why, and the inputs in `trial` reproduce it on a copy.
+    """
+
+    subject: Aspect | Mistake
+    context: Aspect | None = None
+    cause: Aspect | None = None
+    trial: Inputs = ()
+
+    def describe(self, lang: str) -> str:
+        """Return up to three sentences for the learner."""
+        parts = (self.context, self.subject, self.cause)
+        return join_sentences([part.describe_briefly(lang) for part in parts if part], lang)
+
+
+Rule = Callable[[Comparison], Iterator[Harm]]
+
+
+def find_harm(
+    start: Survey,
+    solved: Survey,
+    attempt: Survey,
+    *,
+    healthy: Survey | None = None,
+    removable: Collection[str] = (),
+    is_step: bool = False,
+    rules: Sequence[Rule] = (),
+) -> Iterator[Harm]:
+    """Compare an attempt at a task with the initial and the solved cluster.
+
+    Parameters
+    ----------
+    start, solved, attempt : Survey
+        The cluster that the learner received, the result of the sample solution, and the learner's result.
+    healthy : Survey, optional
+        The cluster before the fault of an incident.
+    removable : collection of str, optional
+        The primitives that the learner may delete or replace.
+    is_step : bool, default False
+        Whether the task is a step, which starts from the learner's own cluster and may break it on purpose.
+    rules : sequence of callable, optional
+        The rules to apply. The default is `STEP_RULES` or `GRADED_RULES`.
+
+    Yields
+    ------
+    Harm
+        Causes come before their likely consequences, and trials on a copy run last.
+    """
+    case = Comparison(start, solved, attempt, healthy, removable, is_step)
+    for rule in rules or (STEP_RULES if is_step else GRADED_RULES):
+        yield from rule(case)
+
+
+def find_leftovers(case: Comparison) -> Iterator[Harm]:
+    """Find temporary states, such as maintenance mode, because they prevent the next recovery."""
+    accepted = {aspect for survey in case.sound for aspect in survey.leftovers}
+    asks_for_move = case.is_step and any(each.kind == "moved" for each in accepted - {*case.start.leftovers})
+    for aspect in case.attempt.leftovers:
+        if aspect not in accepted and not (asks_for_move and aspect.kind == "moved"):
+            yield Harm(aspect)
+
+
+def find_new_hazards(case: Comparison) -> Iterator[Harm]:
+    """Find settings from the catalog of hazards, which remove a protection even if everything runs."""
+    known = {hazard.key for survey in case.sound for hazard in survey.hazards}
+    if case.is_step:  # Only graded work must also remove the hazards that it started with.
+        known |= {hazard.key for hazard in (case.original or case).start.hazards}
+    yield from (Harm(hazard) for hazard in case.attempt.hazards if hazard.key not in known)
+
+
+def find_firewall_changes(case: Comparison) -> Iterator[Harm]:
+    """Find ports that were opened or closed needlessly, because removing the firewall also meets a network goal."""
+    original = case.original or case
+    references = [case.start.world, original.solved.world, original.start.world]
+    yield from map(Harm, compare_firewalls(case.attempt.world, case.solved.world, references))
+    if case.is_step and any(aspect.kind == "served" for aspect in case.solved.qualities):
+        for node in case.attempt.world.nodes:  # A closed port on the idle node shows only after a failover.
+            if _blocks_http(case.attempt.world, node) and not _blocks_http(case.solved.world, node):
+                yield Harm(Aspect("firewall_closed", "80", node))
+
+
+def find_lost_qualities(case: Comparison) -> Iterator[Harm]:
+    """Find what no longer works although the solution keeps it, which shows that the loss is avoidable."""
+    for aspect in case.solved.qualities:
+        if case.is_required(aspect) and not case.is_kept(aspect):
+            yield Harm(aspect)
+
+
+def find_damaged_files(case: Comparison) -> Iterator[Harm]:
+    """Find removed or exposed files and packages, which the cluster status does not show."""
+    healthy = case.healthy or case.start
+    for aspect in compare_files(case.attempt.world, case.solved.world, case.start.world, healthy.world):
+        if not (case.is_step and _is_own_file(aspect, case)):
+            yield Harm(aspect)
+    if case.is_step and _has_saved_cib(case.solved.world) and not _has_saved_cib(case.attempt.world):
+        yield Harm(Aspect("configuration"))
+
+
+def find_harm_after_reboot(case: Comparison) -> Iterator[Harm]:
+    """Repeat the comparison after a reboot of all nodes, because a saved setting takes effect only then."""
+    rebooted = case.reboot()
+    trial = list_reboot_inputs(case.attempt.world)
+    for rule in (find_leftovers, find_new_hazards, find_firewall_changes, find_lost_qualities):
+        for harm in rule(rebooted):
+            cause = _find_disabled_unit(harm.subject, rebooted.attempt.world)
+            yield Harm(harm.subject, Aspect("rebooted"), cause, trial)
+
+
+def find_needless_faults(case: Comparison) -> Iterator[Harm]:
+    """Find network faults and fail counts that rule out a node, unless the step is about them."""
+    if case.attempt.faults - case.start.faults and not case.injects_fault:
+        yield Harm(Aspect("fault"))
+    if case.solved.exhausted <= case.start.exhausted:
+        yield from map(Harm, sorted(case.attempt.exhausted - case.start.exhausted))
+
+
+def find_needless_restrictions(case: Comparison) -> Iterator[Harm]:
+    """Find settings, such as an infinite preference, that are right only if something calls for them."""
+    for aspect in sorted(case.attempt.restrictions - case.solved.restrictions):
+        if aspect.kind == "stickiness":  # A new resource has none by default.
+            if aspect.name in case.start.services:
+                yield Harm(aspect)
+        elif aspect not in case.start.restrictions:
+            yield Harm(aspect)
+    for name in case.start.services:
+        failback = Aspect("failback", name)
+        has_stayed = all(each.qualities.get(failback) is False for each in (case.start, case.solved))
+        if has_stayed and case.attempt.qualities.get(failback):
+            yield Harm(Aspect("stickiness", name))
+
+
+def find_needless_ties(case: Comparison) -> Iterator[Harm]:
+    """Find mandatory constraints between independent resources, with which one failure stops both."""
+
+    def classify(tie: Aspect) -> tuple[bool, frozenset[str]]:
+        # An order and a colocation express the same dependency, so either one justifies the other.
+        return tie.kind == "separated", frozenset((tie.name, tie.other))
+
+    known = {classify(tie) for tie in case.start.ties | case.solved.ties}
+    for tie in sorted(case.attempt.ties):
+        is_optional = tie.kind == "waits" and tie.name in case.start.cloned  # Guides differ on this order.
+        is_initial = tie.name in case.start.services and tie.other in case.start.services
+        if is_initial and not is_optional and classify(tie) not in known:
+            yield Harm(tie)
+
+
+def find_broken_fencing(case: Comparison) -> Iterator[Harm]:
+    """Fence each node on a copy if the devices were changed, because a wrong host map shows only then."""
+    if not case.solved.fence_setup or case.attempt.fence_setup in (case.start.fence_setup, case.solved.fence_setup):
+        return
+    for node in case.attempt.world.nodes:
+        if not _can_fence(case.attempt.world, node) and _can_fence(case.solved.world, node):
+            yield Harm(Aspect("unfenceable", node=node))
+        if _resets_others(case.attempt.world, node) and not _resets_others(case.solved.world, node):
+            yield Harm(Aspect("wrong_target", node=node))
+
+
+def find_boot_harm(case: Comparison) -> Iterator[Harm]:
+    """Find what edited files would do at the next boot. Without any, a step does not wait for this trial."""
+    if not _has_own_files(case.attempt.world, case.solved.world):
+        return
+    if not case.injects_fault and read_statuses(case.solved.world):
+        yield from find_harm_after_reboot(case)
+        return
+    # A step that takes nodes out of service may keep them from rejoining, so a reboot proves nothing.
+    for node in case.attempt.world.nodes:
+        unit = Aspect("unit", "pacemaker.service", node)
+        was_enabled = case.start.qualities.get(unit) and case.solved.qualities.get(unit)
+        if was_enabled and case.attempt.qualities.get(unit) is False:
+            yield Harm(Aspect("boot", node=node))
+        yield from _compare_saved_confs(case, node)
+
+
+def find_invalid_options(case: Comparison) -> Iterator[Harm]:
+    """Find misspelled options and invalid values, because the learner believes that they are in effect."""
+    known = {mistake.key for mistake in (*case.start.invalid_options, *case.solved.invalid_options)}
+    yield from (Harm(mistake) for mistake in case.attempt.invalid_options if mistake.key not in known)
+
+
+GRADED_RULES: Final[Sequence[Rule]] = (
+    find_leftovers,
+    find_new_hazards,
+    find_firewall_changes,
+    find_lost_qualities,
+    find_damaged_files,
+    find_harm_after_reboot,
+)
+STEP_RULES: Final[Sequence[Rule]] = (
+    find_leftovers,
+    find_new_hazards,
+    find_needless_faults,
+    find_needless_restrictions,
+    find_needless_ties,
+    find_firewall_changes,
+    find_lost_qualities,
+    find_damaged_files,
+    find_invalid_options,
+    find_broken_fencing,
+    find_boot_harm,
+)
+
+
+def _is_own_file(aspect: Aspect, case: Comparison) -> bool:
+    """Return whether a file is the learner's agent, a scratch file, or the unit of a resource that the step deletes."""
+    if aspect.kind == "program":
+        return aspect.name.startswith(_OWN_AGENTS)
+    resource = basename(aspect.name).removesuffix(".service")
+    is_retired = resource in case.start.services and resource not in case.solved.services
+    is_scratch = aspect.name.startswith("/root/") and not aspect.name.startswith("/root/.ssh/")
+    return aspect.kind == "deleted" and (is_retired or is_scratch)
+
+
+def _find_disabled_unit(subject: Aspect | Mistake, rebooted: World) -> Aspect | None:
+    """Return the unit that a lost quality needs, if a reboot did not start it because it is disabled."""
+    if not isinstance(subject, Aspect) or subject.kind not in ("online", "unit"):
+        return None
+    machine = rebooted.machines[subject.node]
+    unit = subject.name or ("pacemaker" if "pacemaker" in machine.packages else "pacemaker_remote")
+    name = normalize_unit_name(unit)
+    if not machine.on or machine.is_active(name) or name in list_boot_units(machine.files):
+        return None
+    return Aspect("not_enabled", unit, subject.node)
+
+
+def _compare_saved_confs(case: Comparison, node: str) -> Iterator[Harm]:
+    own, initial, solved = (_read_saved_conf(each.world, node) for each in (case.attempt, case.start, case.solved))
+    if initial is None or solved is None:
+        return
+    if own is None:
+        yield Harm(Aspect("corosync_conf", node=node))
+        return
+    context = Aspect("saved", node=node)
+    qualities = dict(read_corosync([own]))
+    for aspect, expected in read_corosync([initial, solved]):
+        if _is_weaker(qualities.get(aspect), expected):
+            yield Harm(aspect, context)
+    known = {hazard.key for hazard in find_corosync_hazards([initial, solved])}
+    yield from (Harm(hazard, context) for hazard in find_corosync_hazards([own]) if hazard.key not in known)
+
+
+def _blocks_http(world: World, node: str) -> bool:
+    return world.machines[node].is_blocking("80/tcp", http_client.ADDRESS)
+
+
+def _is_weaker(actual: Any, expected: Any) -> bool:
+    return actual != expected if isinstance(expected, frozenset) else bool((actual or 0) < expected)
+
+
+def _read_saved_conf(world: World, node: str) -> CorosyncConf | None:
+    """Return the configuration that Corosync would start with, or None if it is missing or invalid."""
+    machine = world.machines[node]
+    with suppress(ConfError):
+        if file := machine.find_file(PATH):
+            return read_conf(str(file.content), machine.dialect)
+    return None
+
+
+def _has_saved_cib(world: World) -> bool:
+    return any(world.machines[node].files.is_file(_CIB_PATH) for node in world.nodes)
+
+
+def _has_own_files(world: World, solved: World) -> bool:
+    """Return whether the nodes would boot with other files in /etc than after the solution."""
+    for node in world.nodes:
+        own, other = (each.machines[node].files.entries for each in (world, solved))
+        for path in (path for path in {*own, *other} if path.startswith("/etc/")):
+            first, second = own.get(path), other.get(path)
+            if first is not second and not (first and second and str(first.content) == str(second.content)):
+                return True
+    return False
+
+
+def _can_fence(world: World, node: str) -> bool:
+    """Return whether isolating a node powers it off or reboots it."""
+    after = apply_inputs(world, ({"fault": "unplug", "node": node}, {"wait": _FENCING_SECONDS})).machines[node]
+    return not after.on or after.booted > world.machines[node].booted
+
+
+def _resets_others(world: World, node: str) -> bool:
+    """Return whether a request to fence a node also powers off or reboots another one."""
+    others = [name for name in read_statuses(world) if name != node]
+    request = ({"at": name, "run": f"stonith_admin --reboot {node}"} for name in others[:1])
+    after = apply_inputs(world, tuple(request)).machines
+    return any(not after[name].on or after[name].booted > world.machines[name].booted for name in others)
