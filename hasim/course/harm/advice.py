@@ -22,6 +22,8 @@ from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError, Step
 
+_DESTROYED_KINDS: Final = ("configuration", "deleted", "resource", "volume")
+"""The kinds of harm whose own message says how to recover."""
 _MAX_TRIALS: Final = 12
 """The number of inputs, and of reversals, that are examined for one warning while the learner waits."""
 
@@ -121,7 +123,8 @@ class StepReview:
                 if not self._has_harm(trial.world, rule, harm) and self._meets_goals(trial):
                     yield translate("warning.reversal", lang, command=command, node=node)
                     return
-        yield translate("warning.by_hand", lang)
+        if not (isinstance(harm.subject, Aspect) and harm.subject.kind in _DESTROYED_KINDS):
+            yield translate("warning.by_hand", lang)
 
     def _find_needed_crash(self) -> str:
         """Return the node whose failure the result depends on although the solution needs none, or "".

@@ -168,7 +168,8 @@ def find_needless_ties(case: Comparison) -> Iterator[Harm]:
     known = {classify(tie) for tie in case.start.ties | case.solved.ties}
     for tie in sorted(case.attempt.ties):
         is_optional = tie.kind == "waits" and tie.name in case.start.cloned  # Guides differ on this order.
-        is_initial = tie.name in case.start.services and tie.other in case.start.services
+        # A new resource may depend on an initial one, but must not hold it up.
+        is_initial = tie.other in case.start.services and (tie.name in case.start.services or tie.kind == "waits")
         if is_initial and not is_optional and classify(tie) not in known:
             yield Harm(tie)
 

@@ -33,6 +33,7 @@ from hasim.lab.widgets.card import (
     render_instruction,
     render_note,
     render_verdict,
+    render_warnings,
 )
 from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
 from hasim.replay.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
@@ -498,7 +499,9 @@ class ExercisePanel:
         if self.result is not None and self.feedback and (is_permanent or not self._is_outdated):
             # Without a Check button, the learner has not claimed to be done, so an unmet goal is neutral.
             goals = [(text, (is_met or None) if self._is_live else is_met) for text, is_met in self.result.goals]
-            return render_checklist(goals, self._observations, self.lang)
+            return render_checklist(goals, self._observations, self.lang) + render_warnings(
+                self.result.warnings, self.lang
+            )
         if not (is_permanent and isinstance(self.exercise, Task)):
             return ""
         return render_checklist([(goal.text.render(self.lang), None) for goal in self.exercise.goals], (), self.lang)

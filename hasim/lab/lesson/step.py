@@ -268,7 +268,11 @@ class StepPanel:
         """Start the step from the lesson's own cluster, and keep the learner's as a branch."""
         self._offers_checkpoint = False
         self._watch(False)
-        self._return_to(self._get_checkpoint() or self._start)
+        DOCK.activate(self._view)
+        keep_experiment(self._controller)
+        self._start = self._get_checkpoint() or self._start
+        self._view.animator.forget()
+        self._controller.restore(self._start)
         self._open()
 
     def _return_to(self, start: Session) -> None:

@@ -57,6 +57,8 @@ ATTEMPTS = [
     ("storage/write", "ssh node2 'echo Open > /srv/web/news'", False),
     ("storage/write", "ssh node2 'echo Open > /srv/web/news'; rm /srv/web/news", True),
     ("watchdog/prepare", "ssh node3 'modprobe softdog; systemctl enable sbd; systemctl stop corosync'", False),
+    ("remote/votes", "cat /etc/corosync/corosync.conf", True),
+    ("watchdog/timeout", "crm configure property stonith-watchdog-timeout=-1", True),
     ("watchdog/timeout", "crm configure property stonith-enabled=false", False),
     ("watchdog/timeout", "crm configure property stonith-watchdog-timeout=10", False),
     ("watchdog/timeout", "crm_attribute -n stonith-watchdog-timeout -v 5", False),

@@ -1,4 +1,4 @@
-"""Tests that a step rejects answers that harm something else, and that its hints name only observed causes."""
+"""Tests that a step warns about answers that harm something else, and that its hints name only observed causes."""
 
 import re
 import tomllib
@@ -10,16 +10,12 @@ import pytest
 
 from hasim.course import ExerciseResult, load_task
 from hasim.course.goals.conditions import is_met
-from hasim.course.harm.regressions import Trials, find_regression
-from hasim.course.harm.step_harm import StepBaseline
 from hasim.i18n import has_message, translate
 from hasim.replay.sandbox import simulate
 
 pytestmark = pytest.mark.slow
 
 ANSWERS = tomllib.loads(Path(__file__).with_name("step_answers.toml").read_text(encoding="utf-8"))
-
-LOCAL_ONLY = "<Directory /var/www/html>\nRequire local\n</Directory>"
 
 open_task = cache(load_task)
 
@@ -43,7 +39,7 @@ def test_step_is_loaded_on_the_cluster_of_its_lesson() -> None:
 
 @pytest.mark.exhaustive
 def test_suffix_selects_the_step_that_shares_its_id_with_an_exercise() -> None:
-    assert [load_task(name).exercise.is_step for name in ("quorum/device", "quorum/device#step")] == [False, True]
+    assert [load_task(name).is_step for name in ("quorum/device", "quorum/device#step")] == [False, True]
 
 
 @pytest.mark.exhaustive(sample=4)
@@ -51,64 +47,56 @@ def test_suffix_selects_the_step_that_shares_its_id_with_an_exercise() -> None:
 def test_answer_gets_its_verdict(name: str, key: str) -> None:
     case = ANSWERS[name][key]
     result = evaluate(name, case["steps"])
-    if "change" in case:
-        goal, message_key = "nothing else was changed", f"side_effect.{case['change']}"
-    elif "harm" in case:
-        goal = "nothing else was harmed"
-        message_key = next(filter(has_message, (f"{prefix}.{case['harm']}" for prefix in ("harm", "hazard"))))
-    else:
-        assert result, result.hint
+    assert result, result.hint
+    if "harm" not in case:
+        assert not result.warnings
         return
+    message_key = next(filter(has_message, (f"{prefix}.{case['harm']}" for prefix in ("harm", "hazard"))))
     message = translate(message_key, "en", name="@", node="@", nodes="@", other="@")
-    assert re.search(re.escape(message).replace("@", ".+"), result.hint), result.hint
-    assert (result.done, result.goals[-1]) == (False, (goal, False))
+    assert re.search(re.escape(message).replace("@", ".+"), " ".join(result.warnings)), result.warnings
 
 
-def test_unknown_change_is_accepted_only_if_the_goals_need_it() -> None:
-    command = "crm configure property stop-all-resources=true"
-    assert evaluate("building/stop-all", [command])
-    standby = ["crm node standby node2", "crm node standby node1"]
-    assert "stop-all-resources=true was set" in evaluate("building/stop-all", [*standby, command]).hint
-
-
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
-    ("command", "is_harmless"), [("crm node standby node2", True), ("systemctl enable httpd", False)]
-)
-def test_only_hazards_count_if_the_solution_does_not_fit(command: str, is_harmless: bool) -> None:
-    start = open_task("failover/kill").session
-    attempt = simulate(start, {"at": "node1", "run": command})
-    assert StepBaseline(start.world, start.world, lambda: False).examine(attempt.world, "en").met == is_harmless
-    assert not StepBaseline(start.world, start.world, lambda: True).examine(attempt.world, "en").met
-
-
-def test_changes_count_if_the_solution_does_not_fit() -> None:
-    attempt = open_task("screens/standby")
-    ban = {"at": "node1", "run": "crm configure location stay web -inf: node2"}
-    start = simulate(attempt.session, ban)
-    repair = [{"at": "node1", "run": line} for line in ("crm configure delete stay", "crm node standby node1")]
-    extra = {"at": "node1", "run": "crm configure property batch-limit=1"}
-    right, wrong = (
-        attempt.exercise.evaluate_since(simulate(start, *inputs), len(start.history))
-        for inputs in (repair, [*repair, extra])
-    )
-    assert right, right.hint
-    assert "batch-limit=1 was set" in wrong.hint
-
-
-@pytest.mark.parametrize(
-    ("command", "observation"),
+    "change",
     [
-        ("crm configure set httpd.monitor.interval 30s", ""),
-        ("crm configure set httpd.monitor.interval 200s", "web was down for"),
-        ("ssh node2 sed -i 1iBroken /etc/httpd/conf/httpd.conf", "web stayed down."),
-        (f"echo '{LOCAL_ONLY}' | ssh node2 tee -a /etc/httpd/conf/httpd.conf", "client does not get the page"),
+        "crm resource meta httpd set failure_timeout 1h",
+        "crm configure rsc_defaults migration-threshold=100",
+        "crm configure location never web -inf: node1",
+        "systemctl enable httpd",
     ],
 )
-def test_trials_report_what_the_solution_does_not_suffer(command: str, observation: str) -> None:
-    start = open_task("failover/kill").session
-    found = find_regression(Trials(simulate(start, {"at": "node1", "run": command}).world), Trials(start.world), "en")
-    assert (found.met, bool(found.trial)) == (not observation, bool(observation))
-    assert observation in found.text
+def test_suggested_command_removes_the_harm_and_keeps_the_fix(change: str) -> None:
+    line = f"{change}; crm node standby node1"
+    (warning,) = evaluate("screens/standby", ["date", line, "crm_mon -1"]).warnings
+    origin, reversal = re.findall("`(.*?)`", warning)
+    result = evaluate("screens/standby", [line, reversal])
+    assert (origin, result.done, result.warnings) == (line, True, ())
+
+
+def evaluate_after(earlier: str, line: str, *, has_checkpoint: bool = False) -> ExerciseResult:
+    attempt = open_task("screens/standby")
+    start = simulate(attempt.session, {"at": "node1", "run": earlier})
+    session = simulate(start, {"at": "node1", "run": f"{line}; crm node standby node1"})
+    return attempt.exercise.evaluate_since(
+        session, len(start.history), attempt.session.world if has_checkpoint else None
+    )
+
+
+def test_own_folder_can_be_removed() -> None:
+    result = evaluate_after("mkdir -p /root/old /etc/old; date > /root/old/note", "rm -r /root/old /etc/old")
+    assert (result.done, result.warnings) == (True, ())
+
+
+def test_check_says_if_the_solution_does_not_fit() -> None:
+    result = evaluate_after("crm configure location stay web -inf: node2", "crm configure delete stay")
+    assert (result.done, result.warnings) == (True, (translate("warning.no_reference", "en"),))
+
+
+def test_taking_back_an_earlier_change_is_not_harm() -> None:
+    lines = "crm configure location never web -inf: node1", "crm configure delete never"
+    result = evaluate_after(*lines, has_checkpoint=True)
+    assert (result.done, result.warnings) == (True, ())
 
 
 @pytest.mark.parametrize(("last", "is_chain"), [("inf", True), ("0", False)])

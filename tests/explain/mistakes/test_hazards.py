@@ -3,7 +3,8 @@
 import pytest
 
 from hasim import Session
-from hasim.course.harm.graded import Baseline
+from hasim.course.harm.rules import find_harm
+from hasim.course.harm.survey import Survey
 from hasim.importers import parse_config
 
 pytestmark = pytest.mark.slow
@@ -48,7 +49,8 @@ def test_unsafe_setting_is_reported_everywhere(healthy: Session, command: str, w
     (finding,) = session.diagnose()
     assert (finding.situation, words in finding.cause) == ("hazard", True)
     assert f"warning: {finding.cause}" in parse_config(session.cib().text()).list_assumptions()
-    assert words in Baseline(healthy.world, ()).examine(session.world, "en").text
+    start = Survey(healthy.world)
+    assert words in next(find_harm(start, start, Survey(session.world))).describe("en")
 
 
 def test_hazard_on_both_nodes_is_one_finding_after_the_others(healthy: Session) -> None:

@@ -95,6 +95,35 @@ def test_correct_solution_is_kept_if_lesson_works_on_it(
 
 
 @pytest.mark.slow
+def test_warning_disappears_with_its_cause(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    type_commands(lesson.board, "node1", "systemctl enable httpd", "pkill -9 httpd")
+    assert (panel.status, "httpd is enabled" in panel.card.html) == ("done", True)
+    type_commands(lesson.board, "node1", "systemctl disable httpd")
+    assert (panel.status, "Warning" in panel.card.html) == ("done", False)
+
+
+@pytest.mark.slow
+def test_step_with_warning_can_be_started_over(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-2")
+    type_commands(lesson.board, "node1", "systemctl enable httpd", "pkill -9 httpd")
+    panel.card.click("restart")
+    assert (panel.status, "enable httpd" in lesson.session.dumps()) == ("open", False)
+
+
+@pytest.mark.slow
+def test_checkpoint_is_offered_if_harm_blocks_the_next_step(lesson: LessonKernel) -> None:
+    first, _ = open_step(lesson, "trap-1")
+    type_commands(lesson.board, "node1", "crm resource meta httpd set migration-threshold 2", "pkill -9 httpd")
+    second, _ = open_step(lesson, "trap-2")
+    assert (first.status, "Warning" in first.card.html) == ("done", True)
+    assert "checkpoint" in second.card.actions
+    second.card.click("checkpoint")
+    type_commands(lesson.board, "node1", "pkill -9 httpd")
+    assert (second.status, len(lesson.board.controller.branches.names)) == ("done", 2)
+
+
+@pytest.mark.slow
 def test_cluster_is_switched_before_question_is_asked(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-2")
     type_commands(
