@@ -191,6 +191,9 @@ class Survey:
         found |= {Aspect("weakened", f"{name}={values[name]}") for name in unsafe}
         if not self.services:  # Guides for two nodes begin with it, and there is nothing to protect yet.
             found.discard(Aspect("weakened", "no-quorum-policy=ignore"))
+        for machine in self._machines:  # Writing SBD_DEVICE with ">" instead of ">>" loses the other settings.
+            if set(read_sysconfig(machine.files)) == {"SBD_DEVICE"}:
+                found.add(Aspect("sbd_defaults", node=machine.name))
         if not cluster.options.symmetric:
             found.add(Aspect("opt_in"))
         if any(member.expected == 2 and not member.conf.two_node for member in self._members):
