@@ -30,7 +30,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.course.exercise import Inputs
 from hasim.course.goals.conditions import iter_ordered_pairs, matches_value, unpack_with_constraints
 from hasim.explain.mistakes.checks import Mistake
-from hasim.explain.mistakes.cib_hazards import list_monitors, read_fence_delays
+from hasim.explain.mistakes.cib_hazards import MAX_MONITOR_TIMEOUT_SECONDS, list_monitors, read_fence_delays
 from hasim.explain.mistakes.hazards import find_hazards
 from hasim.explain.mistakes.machine_hazards import KEY_FILES, read_apache
 from hasim.explain.mistakes.options import check_options
@@ -366,10 +366,15 @@ class Survey:
 
     def _read_connectivity(self, cluster: WorkingSet) -> Iterator[Quality]:
         """Test whether the scores of each resource react to the loss of the gateway."""
-        if not any(leaf.type == "ping" for leaf in self.services.values()):
+        pings = [leaf for leaf in self.services.values() if leaf.type == "ping"]
+        if not pings:
             return
+        # The agent waits for a reply for almost as long as its monitor may take.
+        monitors = [read_op_options(leaf, "monitor", interval) for leaf in pings for interval in list_monitors(leaf)]
+        timeout_seconds = max((parse_duration(each.get("timeout")) // 1000 for each in monitors), default=0)
+        wait_seconds = 60 + min(max(timeout_seconds, 60), MAX_MONITOR_TIMEOUT_SECONDS)
         sandbox = Sandbox(self.world)
-        sandbox.apply({"fault": "host-down", "host": self.world.network.gateway}, {"wait": 120})
+        sandbox.apply({"fault": "host-down", "host": self.world.network.gateway}, {"wait": wait_seconds})
         after = unpack_with_constraints(get_current_cib(sandbox.world) or cluster.cib, sandbox.world)
         for name in self.services:
             loss = sum(self._score_nodes(cluster, name).values()) - sum(self._score_nodes(after, name).values())
