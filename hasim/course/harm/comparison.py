@@ -91,7 +91,9 @@ class Comparison:
             changes = self.solved.qualities.items() - self.start.qualities.items()
             if any(each.kind == aspect.kind and value == actual for each, value in changes):
                 return True
-        return _IS_AS_GOOD.get(aspect.kind, operator.eq)(actual, expected)
+        if is_as_good := _IS_AS_GOOD.get(aspect.kind):
+            return is_as_good(actual, expected)
+        return bool(actual == expected)
 
     @cached_property
     def _replaces_order(self) -> bool:
