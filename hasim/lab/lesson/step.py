@@ -335,6 +335,8 @@ class StepPanel:
             return
         attempts = list_attempts(session.history[since:])
         self._cancel_trial()
+        if self._offers_checkpoint and attempts and not result.done:  # The learner may have taken the change back.
+            self._offers_checkpoint = not self._can_solve(session)
         if self._has_undone_setup(since):
             self._feedback, self._verdict = "", render_note(translate("step.undone", lang))
         elif result.done:
