@@ -3,7 +3,7 @@
 import pytest
 
 from hasim import Session
-from hasim.course.goals import queries as predicates
+from hasim.course.goals import queries
 from hasim.course.questions.measurements import measure_outage
 from hasim.replay.state_sampling import StateSampler
 from hasim.views.animation import build_animation, build_headline
@@ -27,7 +27,7 @@ def test_downtime_is_the_same_everywhere(command: str) -> None:
     summary = animate(session, *run_and_settle(command)).summary
     seconds = measure_downtime(list_service_spans(session))
     assert f"({format_seconds(seconds)} s of downtime)" in summary
-    others = measure_outage(session, None), predicates.measure_downtime(session), session.downtime("web").seconds.sum()
+    others = measure_outage(session, None), queries.measure_downtime(session), session.downtime("web").seconds.sum()
     assert others == pytest.approx((seconds,) * 3)
 
 

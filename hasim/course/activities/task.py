@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any, Final
 from hasim.cluster.world import World
 from hasim.course.activities.incidents import Incident
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
-from hasim.course.goals.availability import run_trial
 from hasim.course.goals.conditions import ConditionChecker, Finding
 from hasim.course.goals.log_answers import format_command
+from hasim.course.goals.queries import run_trial
 from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
 from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate

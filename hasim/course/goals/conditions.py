@@ -32,10 +32,9 @@ from hasim.core.scheduler.unpack.location import unpack_location
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import Inputs, NoClusterError
-from hasim.course.goals import log_answers
-from hasim.course.goals import queries as predicates
-from hasim.course.goals.availability import run_trial
+from hasim.course.goals import log_answers, queries
 from hasim.course.goals.named_conditions import CHECKS
+from hasim.course.goals.queries import run_trial
 from hasim.course.solutions import parse_solution
 from hasim.course.variants import Table
 from hasim.data import load_toml
@@ -192,7 +191,7 @@ class ConditionChecker:
 
     @cached_property
     def _cluster(self) -> WorkingSet:
-        return unpack_with_constraints(predicates.get_cib(self._session), self._session.world)
+        return unpack_with_constraints(queries.get_cib(self._session), self._session.world)
 
     def _list_resources(self, name: str = "") -> list[Resource]:
         found = (resource for top in self._cluster.resources for resource in top.walk() if not resource.removed)
@@ -212,7 +211,7 @@ class ConditionChecker:
 
     def _locate(self, name: str, role: str = "") -> set[str]:
         nodes = set(self._session.running().get(name, ()))
-        roles = predicates.get_view(self._session).resources.get(name, {})
+        roles = queries.get_view(self._session).resources.get(name, {})
         return {node for node in nodes if not role or matches_value(roles.get(node, ""), role)}
 
     # Logic
@@ -318,7 +317,7 @@ class ConditionChecker:
         """Check the fail count of each primitive of a resource on each node."""
         for name in self._list_primitives(resource):
             for node in self._list_nodes(on):
-                actual = format_score(predicates.get_fail_count(self._session, name, node))
+                actual = format_score(queries.get_fail_count(self._session, name, node))
                 yield self._report(matches_value(actual, count), "fail_count", resource=name, node=node, actual=actual)
 
     # Constraints and options
@@ -424,7 +423,7 @@ class ConditionChecker:
         """Count the constraints of a type that mention all `ids` and have the attributes, possibly in a rule."""
         names = [
             constraint.id
-            for constraint in predicates.list_constraints(self._session, f"rsc_{type}", *ids)
+            for constraint in queries.list_constraints(self._session, f"rsc_{type}", *ids)
             if any(_combine(self._compare(part.attributes, attributes)).met for part in constraint.walk())
         ]
         met = names if count is None else matches_value(str(len(names)), count)
@@ -433,7 +432,7 @@ class ConditionChecker:
     def check_cli_constraint(self, kind: str, /) -> Iterator[Finding]:
         """Check that a move has left a constraint of the kind "ban", "prefer", or "any"."""
         prefix = {"any": "cli-", "ban": "cli-ban-", "prefer": "cli-prefer-"}[kind]
-        names = [name for name in predicates.list_cli_constraints(self._session) if name.startswith(prefix)]
+        names = [name for name in queries.list_cli_constraints(self._session) if name.startswith(prefix)]
         yield self._report(names, "constraint" if names else "no_constraint", name=names[0] if names else prefix)
 
     def check_property(self, /, **values: Any) -> Iterator[Finding]:
@@ -458,7 +457,7 @@ class ConditionChecker:
         """Check the state, the permanent or transient attributes, and the capacity of nodes."""
         for node in self._list_nodes(name):
             if state is not None:
-                actual = predicates.get_node_state(self._session, node)
+                actual = queries.get_node_state(self._session, node)
                 own = self._session.view(node) if actual in ("offline", "unclean") else None
                 key = "node_apart" if own and own.nodes.get(node) == "online" else "node_state"
                 yield self._report(matches_value(actual, state), key, node=node, state=actual)
@@ -523,13 +522,13 @@ class ConditionChecker:
 
     def check_served(self, address: str = VIRTUAL_ADDRESS, by: Nodes = "all", client: str = "") -> Iterator[Finding]:
         """Check that a client gets the web page at an address from one of the nodes."""
-        node = predicates.get_serving_node(self._session, address, client)
+        node = queries.get_serving_node(self._session, address, client)
         yield self._report(node in self._list_nodes(by), "served" if node else "not_served", address=address, node=node)
 
     def check_can_be_fenced(self, on: Nodes, /) -> Iterator[Finding]:
         """Check on a copy that isolating each node gets it fenced."""
         for node in self._list_nodes(on):
-            met = predicates.can_be_fenced(self._session, node)
+            met = queries.can_be_fenced(self._session, node)
             seconds = 0 if met else find_long_fence_delay(self._session.world, node)
             key = "fenceable" if met else "fenced_late" if seconds else "not_fenceable"
             yield self._report(met, key, node=node, seconds=seconds)._replace(is_from_copy=True)
@@ -587,18 +586,18 @@ class ConditionChecker:
     def check_fenced(self, on: Nodes, /) -> Iterator[Finding]:
         """Check that the cluster has fenced nodes."""
         for node in self._list_nodes(on):
-            met = predicates.has_event(self._session, FenceSuccessRecord, target=node)
+            met = queries.has_event(self._session, FenceSuccessRecord, target=node)
             yield self._report(met, "fenced" if met else "not_fenced", node=node)
 
     def check_rebooted(self, on: Nodes, /) -> Iterator[Finding]:
         """Check that machines have booted again."""
         for node in self._list_nodes(on):
-            met = predicates.has_rebooted(self._session, node)
+            met = queries.has_rebooted(self._session, node)
             yield self._report(met, "rebooted" if met else "not_rebooted", node=node)
 
     def check_duplicated(self, resource: str) -> Iterator[Finding]:
         """Check that a primitive was active on several nodes at once after any input."""
-        met = predicates.was_multiple_active(self._session, resource)
+        met = queries.was_multiple_active(self._session, resource)
         yield self._report(met, "duplicated" if met else "not_duplicated", resource=resource)
 
     def check_interrupted(self, resources: list[str], /) -> Iterator[Finding]:
@@ -613,5 +612,5 @@ class ConditionChecker:
 
     def check_downtime(self, max: float) -> Iterator[Finding]:
         """Check that the website was down for at most `max` seconds."""
-        seconds = predicates.measure_downtime(self._session)
+        seconds = queries.measure_downtime(self._session)
         yield self._report(float(format_seconds(seconds)) <= max, "downtime", seconds=format_seconds(seconds))

@@ -5,6 +5,8 @@ They inspect the simulated state rather than the commands typed, so any valid so
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING, Any, Final
+
 from hasim.cib import Cib, Element
 from hasim.cluster.status.cluster_status import ClusterStatus, find_running
 from hasim.cluster.status.http_client import ADDRESS, OK, request_page
@@ -15,6 +17,13 @@ from hasim.linux.time_formats import get_timezone
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
+
+if TYPE_CHECKING:
+    from hasim.analysis.failover_trial import TrialError
+
+_MAX_CACHED_TRIALS: Final = 16
+_trials: dict[tuple[int, str], tuple[object, TrialError | None]] = {}
+"""Recent results by world id and options. Each entry keeps its world, so that the id is not reused."""
 
 
 def get_view(session: Session) -> ClusterStatus:
@@ -49,11 +58,6 @@ def find_tied_nodes(session: Session, resource: str, since: float) -> frozenset[
 
     records = [record for record in session.records() if record.time >= since * 1000]
     return find_tied_nodes(records, resource, session.world.start, get_timezone(session.world.timezone))
-
-
-def get_roles(session: Session, resource: str) -> dict[str, str]:
-    """Return the resource's role on each node, according to the cluster status."""
-    return dict(get_view(session).resources[resource])
 
 
 def get_fail_count(session: Session, resource: str, node: str) -> int:
@@ -135,3 +139,15 @@ def has_rebooted(session: Session, node: str) -> bool:
     """Return whether the machine is on and has booted since the session began."""
     machine = session.world.machines[node]
     return machine.on and machine.booted > session.initial_world.machines[node].booted
+
+
+def run_trial(session: Session, **options: Any) -> TrialError | None:
+    """Return the first problem of a trial with the options of `FailoverTrial`, or None. It is cached."""
+    from hasim.analysis.failover_trial import FailoverTrial  # Not needed for the first cluster view.
+
+    key = id(session.world), repr(sorted(options.items()))
+    if key not in _trials:
+        if len(_trials) >= _MAX_CACHED_TRIALS:
+            del _trials[next(iter(_trials))]
+        _trials[key] = session.world, FailoverTrial(**options).run(session.world)
+    return _trials[key][1]

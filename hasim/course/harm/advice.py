@@ -12,12 +12,13 @@ from hasim.cib import Unsupported
 from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord
 from hasim.cluster.world import World
 from hasim.course.exercise import Inputs
-from hasim.course.goals.queries import has_rebooted
+from hasim.course.goals.queries import get_serving_node, has_rebooted, measure_downtime
 from hasim.course.harm.reversals import iter_reversals
 from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs
 from hasim.course.solutions import is_wait
 from hasim.i18n import join_sentences, translate
+from hasim.i18n.display import format_seconds
 from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError, Step
@@ -80,6 +81,8 @@ class StepReview:
                 notes.add(translate("warning.incomplete", lang, reason=error))
         if node := self._find_needed_crash():
             notes.add(translate("harm.crashed", lang, node=node))
+        if not (warnings or notes) and (seconds := self._measure_needless_downtime()):
+            notes.add(translate("warning.downtime", lang, seconds=format_seconds(seconds)))
         return (*warnings.values(), *sorted(notes))
 
     @cached_property
@@ -125,6 +128,13 @@ class StepReview:
                     return
         if not (isinstance(harm.subject, Aspect) and harm.subject.kind in _DESTROYED_KINDS):
             yield translate("warning.by_hand", lang)
+
+    def _measure_needless_downtime(self) -> float:
+        """Return the website's downtime in seconds if the solution has none. The final state does not show it."""
+        if not get_serving_node(self._initial):
+            return 0
+        seconds = measure_downtime(self._session)
+        return seconds if seconds and not measure_downtime(self._sample) and self._sample_fits else 0
 
     def _find_needed_crash(self) -> str:
         """Return the node whose failure the result depends on although the solution needs none, or "".

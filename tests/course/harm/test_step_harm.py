@@ -49,7 +49,7 @@ def test_answer_gets_its_verdict(name: str, key: str) -> None:
     result = evaluate(name, case["steps"])
     assert result, result.hint
     if "harm" not in case:
-        assert not result.warnings
+        assert all("without any downtime" in warning for warning in result.warnings)  # Some answers try a failover.
         return
     message_key = next(filter(has_message, (f"{prefix}.{case['harm']}" for prefix in ("harm", "hazard"))))
     message = translate(message_key, "en", name="@", node="@", nodes="@", other="@")
@@ -135,3 +135,11 @@ def test_hint_names_only_an_observed_cause(name: str, steps: list[str], said: st
     hint = evaluate(name, steps).hint
     assert said in hint
     assert unsaid not in hint
+
+
+@pytest.mark.parametrize(("stopped", "count"), [("mailer", 0), ("vip", 1)])
+def test_avoidable_downtime_causes_a_warning(stopped: str, count: int) -> None:
+    lines = [f"crm resource stop {stopped}", "crm configure delete mailer", "crm resource start vip"]
+    result = evaluate("resources/delete", lines)
+    assert result
+    assert ["website was down" in warning for warning in result.warnings] == [True] * count
