@@ -12,22 +12,12 @@ from typing import TYPE_CHECKING
 
 from hasim.cluster import World
 from hasim.i18n import translate
-from hasim.i18n.display import format_seconds
 from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step
 from hasim.replay.timeline import ServiceSpan, find_service_spans
 
 if TYPE_CHECKING:
     from hasim.replay.replay import Replay
-
-__all__ = [
-    "ServiceSpan",
-    "format_seconds",
-    "get_service_name",
-    "list_service_spans",
-    "measure_downtime",
-    "measure_step_downtime",
-]
 
 
 def list_service_spans(session: Replay) -> tuple[ServiceSpan, ...]:

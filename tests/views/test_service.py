@@ -5,12 +5,13 @@ import pytest
 from hasim import Session
 from hasim.course.goals import queries
 from hasim.course.questions.measurements import measure_outage
+from hasim.i18n.display import format_seconds
 from hasim.replay.state_sampling import StateSampler
 from hasim.views.animation import build_animation, build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.score_overlay import build_score_overlay
 from hasim.views.diagram.serialize import describe_outage
-from hasim.views.service import format_seconds, get_service_name, list_service_spans, measure_downtime
+from hasim.views.service import get_service_name, list_service_spans, measure_downtime
 from tests.support.caption_oracle import check_narration
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import create_session

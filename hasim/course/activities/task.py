@@ -245,12 +245,10 @@ class Task:
         if all(met for _, met in goals):
             if not self.has_solution:
                 return ExerciseResult(True, goals, warnings=(translate("warning.no_solution", lang),))
-            if self.is_step:
-                return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
-            if harm := self._find_first_harm(session):
+            if not self.is_step and (harm := self._find_first_harm(session)):
                 goals = (*goals, (translate("harm.goal", lang), False))
                 return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
-            return ExerciseResult(True, goals)
+            return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
         unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
         trial: Inputs = next(filter(None, (goal.examine(session, lang).trial for goal in unmet)), ())
         for mistake in self.misconceptions:
@@ -276,7 +274,7 @@ class Task:
         return next(found, None)
 
     def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:
-        from hasim.course.harm.advice import StepReview  # Not needed for the first cluster view.
+        from hasim.course.harm.advice import StepReview, describe_detours  # Not needed for the first cluster view.
 
         tools = session.tools if session.tools in TOOLS else self.text.tools
         solution = tuple(self.list_inputs(session, tools))
@@ -286,6 +284,8 @@ class Task:
             a.items() >= b.items() for a, b in zip(applied, commands, strict=False)
         ):
             return ()  # The attempt is the solution.
+        if not self.is_step:
+            return describe_detours(session, solution, lang)
         return StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
 
     def _meets_goals(self, session: Session) -> bool:

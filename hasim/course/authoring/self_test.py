@@ -239,7 +239,7 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
         _require_pass(task, path, _apply_answer(task, start, path, answer, tools))
     for name, answer in task.variant.get("wrong", {}).items():
         result = task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools))
-        if result and not result.warnings:
+        if result and not (task.is_step and result.warnings):
             raise TableError(("wrong", name), "this answer meets every goal")
     for mistake in task.misconceptions:
         if "example" in mistake.table:

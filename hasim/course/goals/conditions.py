@@ -528,7 +528,7 @@ class ConditionChecker:
     def check_can_be_fenced(self, on: Nodes, /) -> Iterator[Finding]:
         """Check on a copy that isolating each node gets it fenced."""
         for node in self._list_nodes(on):
-            met = queries.can_be_fenced(self._session, node)
+            met = queries.can_be_fenced(self._session.world, node)
             seconds = 0 if met else find_long_fence_delay(self._session.world, node)
             key = "fenceable" if met else "fenced_late" if seconds else "not_fenceable"
             yield self._report(met, key, node=node, seconds=seconds)._replace(is_from_copy=True)

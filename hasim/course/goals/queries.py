@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Any, Final
 from hasim.cib import Cib, Element
 from hasim.cluster.status.cluster_status import ClusterStatus, find_running
 from hasim.cluster.status.http_client import ADDRESS, OK, request_page
-from hasim.cluster.world import Simulation
+from hasim.cluster.world import Simulation, World
 from hasim.course.exercise import NoClusterError
 from hasim.engine import EventRecord
 from hasim.linux.time_formats import get_timezone
-from hasim.replay.sandbox import simulate
+from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 
@@ -128,10 +128,12 @@ def has_event(session: Session, kind: type[EventRecord], *, since: int = 0, **de
     )
 
 
-def can_be_fenced(session: Session, node: str) -> bool:
+def can_be_fenced(world: World, node: str) -> bool:
     """Return whether isolating the node actually powers it off, whatever the fence agent reports."""
-    branch = simulate(session, {"fault": "unplug", "node": node}, {"wait": 60}, settle=False)
-    before, after = (state.world.machines[node] for state in (session, branch))
+    sandbox = Sandbox(world)
+    sandbox.apply({"fault": "unplug", "node": node})
+    sandbox.apply({"wait": 60})
+    before, after = world.machines[node], sandbox.world.machines[node]
     return not after.on or after.booted > before.booted
 
 

@@ -1,18 +1,18 @@
-"""The warnings of a step. Each names a harm, the command after which it appeared, and a way to take it back."""
+"""Warnings. Those of a step name a harm, the command after which it appeared, and a way to take it back."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cached_property
-from itertools import islice
+from itertools import islice, pairwise
 from typing import Final
 
 from hasim.cib import Unsupported
+from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
 from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord
 from hasim.cluster.world import World
 from hasim.course.exercise import Inputs
-from hasim.course.goals.queries import get_serving_node, has_rebooted, measure_downtime
 from hasim.course.harm.reversals import iter_reversals
 from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs
@@ -21,7 +21,8 @@ from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import format_seconds
 from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import simulate
-from hasim.session import Session, SessionError, Step
+from hasim.session import Session, SessionError
+from hasim.views.service import list_service_spans, measure_downtime
 
 _DESTROYED_KINDS: Final = ("configuration", "deleted", "resource", "volume")
 """The kinds of harm whose own message says how to recover."""
@@ -48,13 +49,10 @@ class StepReview:
         self, session: Session, solution: Inputs, meets_goals: Callable[[Session], bool], checkpoint: World | None
     ) -> None:
         self._session = session
+        self._solution = solution
         self._meets_goals = meets_goals
-        self._initial = session.fork()
-        self._initial.reset()
-        self._sample = self._initial
-        with suppress(SessionError):  # An input does not fit the learner's cluster.
-            self._sample = simulate(self._initial, *solution)
-        self._start = Survey(self._initial.world)
+        self._sample = _apply_solution(session, solution)
+        self._start = Survey(self._session.initial_world)
         self._solved = Survey(apply_inputs(self._sample.world))
         self._attempt = Survey(apply_inputs(session.world))
         self._checkpoint = Survey(checkpoint) if checkpoint else self._start
@@ -79,10 +77,8 @@ class StepReview:
                     warnings[origin] = join_sentences([harm.describe(lang), *advice], lang)
             except (SessionError, Unsupported) as error:
                 notes.add(translate("warning.incomplete", lang, reason=error))
-        if node := self._find_needed_crash():
-            notes.add(translate("harm.crashed", lang, node=node))
-        if not (warnings or notes) and (seconds := self._measure_needless_downtime()):
-            notes.add(translate("warning.downtime", lang, seconds=format_seconds(seconds)))
+        if not (warnings or notes) and (detours := describe_detours(self._session, self._solution, lang)):
+            return detours if self._sample_fits else ()
         return (*warnings.values(), *sorted(notes))
 
     @cached_property
@@ -102,7 +98,7 @@ class StepReview:
         return any(each.subject == harm.subject for each in self._apply(rule, Survey(apply_inputs(world))))
 
     def _get_world_before(self, index: int) -> World:
-        return self._session.history[index - 1].world if index else self._initial.world
+        return self._session.history[index - 1].world if index else self._session.initial_world
 
     def _find_origin(self, rule: Rule, harm: Harm) -> int | None:
         """Return the index of the last input before which the cluster did not have a harm, if there is one."""
@@ -114,7 +110,7 @@ class StepReview:
 
     def _advise(self, rule: Rule, harm: Harm, origin: int | None, lang: str, tools: str) -> Iterator[str]:
         """Yield the sentences that follow a harm. A suggested command removes it on a copy, and keeps the goals met."""
-        before, after = self._initial.world, self._session.world
+        before, after = self._session.initial_world, self._session.world
         if origin is not None:
             step = self._session.history[origin]
             before, after = self._get_world_before(origin), step.world
@@ -129,48 +125,37 @@ class StepReview:
         if not (isinstance(harm.subject, Aspect) and harm.subject.kind in _DESTROYED_KINDS):
             yield translate("warning.by_hand", lang)
 
-    def _measure_needless_downtime(self) -> float:
-        """Return the website's downtime in seconds if the solution has none. The final state does not show it."""
-        if not get_serving_node(self._initial):
-            return 0
-        seconds = measure_downtime(self._session)
-        return seconds if seconds and not measure_downtime(self._sample) and self._sample_fits else 0
 
-    def _find_needed_crash(self) -> str:
-        """Return the node whose failure the result depends on although the solution needs none, or "".
-
-        The cluster does not show how it got to its state, so the attempt is replayed without the failures.
-        """
-        history = self._session.history
-        crashes = _find_crashes(history)
-        if not crashes or _find_crashes(self._sample.history):
-            return ""
-        if any(has_rebooted(self._sample, node) for node in self._sample.nodes) or not self._sample_fits:
-            return ""
-        inputs = (step.input.to_json() for index, step in enumerate(history) if index not in crashes)
-        with suppress(SessionError):  # A later input needs the failure.
-            if not self._meets_goals(simulate(self._initial, *inputs)):
-                return crashes[min(crashes)]
-        return ""
+def describe_detours(attempt: Session, solution: Inputs, lang: str) -> tuple[str, ...]:
+    """Return a warning about harm that has passed, such as downtime, unless the solution also does it."""
+    found = dict(_find_detours(attempt))
+    expected = dict(_find_detours(_apply_solution(attempt, solution))) if found else {}
+    return tuple(translate(key, lang, name=name) for key, name in found.items() if key not in expected)[:1]
 
 
-def _find_crashes(history: Sequence[Step]) -> dict[int, str]:
-    """Return the node that each input made fail, by the index of the input.
+def _apply_solution(attempt: Session, solution: Inputs) -> Session:
+    initial = attempt.fork()
+    initial.reset()
+    with suppress(SessionError):  # An input does not fit the learner's cluster.
+        return simulate(initial, *solution)
+    return initial
 
-    Fencing takes a while. It is attributed to the last fault or, if there was none, to the last input.
-    """
-    crashes: dict[int, str] = {}
-    last_input, last_fault = None, None
-    for index, step in enumerate(history):
-        if not is_wait(step.input.to_json()):
-            last_input = index
-        for record in step.records:
-            match record:
-                case FaultRecord(fault="power-off" | "crash" | "broken") | KillRecord(pid=None) if record.node:
-                    if index == last_input:  # Otherwise, it is a consequence.
-                        crashes[index], last_fault = record.node, index
-                case FaultRecord(fault="cut" | "unplug"):
-                    last_fault = index
-                case FenceSuccessRecord() if (cause := last_input if last_fault is None else last_fault) is not None:
-                    crashes[cause] = record.target
-    return crashes
+
+def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
+    """Yield a message key and a value for each harm that only the history shows, the most serious first."""
+    if not all("pacemaker" in session.initial_world.machines[node].packages for node in session.nodes):
+        return  # Building a cluster includes testing it.
+    worlds = (session.initial_world, *(step.world for step in session.history))
+    clusters = (unpack_cached(cib, int(each.now), each.timezone) for each in worlds if (cib := get_current_cib(each)))
+    fencing = [cluster.options.fencing_enabled for cluster in clusters]
+    if (True, False) in pairwise(fencing):
+        yield "harm.fencing_paused", ""
+    for record in (record for step in session.history for record in step.records):
+        match record:
+            case FaultRecord(fault="power-off" | "crash" | "broken") | KillRecord(pid=None) if record.node:
+                yield "harm.crashed", record.node
+            case FenceSuccessRecord():
+                yield "harm.crashed", record.target
+    seconds = measure_downtime(list_service_spans(session), session.initial_world.time)
+    if seconds >= 1:  # A stub moves in less time, and a learner does not notice it.
+        yield "harm.downtime", format_seconds(seconds)

@@ -12,6 +12,7 @@ from hasim.cluster.status import http_client
 from hasim.cluster.status.cluster_status import read_statuses
 from hasim.cluster.world import World
 from hasim.course.exercise import Inputs
+from hasim.course.goals.queries import can_be_fenced
 from hasim.course.harm.comparison import Comparison
 from hasim.course.harm.damage import compare_files, compare_firewalls
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs, list_reboot_inputs, read_corosync
@@ -22,7 +23,6 @@ from hasim.linux.services.unitfile import list_boot_units, normalize_unit_name
 
 _OWN_AGENTS: Final = "/usr/lib/ocf/resource.d/local/"
 _CIB_PATH: Final = "/var/lib/pacemaker/cib/cib.xml"
-_FENCING_SECONDS: Final = 60
 
 
 class Harm(NamedTuple):
@@ -179,7 +179,7 @@ def find_broken_fencing(case: Comparison) -> Iterator[Harm]:
     if not case.solved.fence_setup or case.attempt.fence_setup in (case.start.fence_setup, case.solved.fence_setup):
         return
     for node in case.attempt.world.nodes:
-        if not _can_fence(case.attempt.world, node) and _can_fence(case.solved.world, node):
+        if not can_be_fenced(case.attempt.world, node) and can_be_fenced(case.solved.world, node):
             yield Harm(Aspect("unfenceable", node=node))
         if _resets_others(case.attempt.world, node) and not _resets_others(case.solved.world, node):
             yield Harm(Aspect("wrong_target", node=node))
@@ -298,12 +298,6 @@ def _has_own_files(world: World, solved: World) -> bool:
             if first is not second and not (first and second and str(first.content) == str(second.content)):
                 return True
     return False
-
-
-def _can_fence(world: World, node: str) -> bool:
-    """Return whether isolating a node powers it off or reboots it."""
-    after = apply_inputs(world, ({"fault": "unplug", "node": node}, {"wait": _FENCING_SECONDS})).machines[node]
-    return not after.on or after.booted > world.machines[node].booted
 
 
 def _resets_others(world: World, node: str) -> bool:

@@ -14,11 +14,12 @@ from typing import Final
 from hasim.cluster import Simulation, World
 from hasim.cluster.corosync.totem import count_links, is_link_up
 from hasim.cluster.status.cluster_status import read_statuses
+from hasim.i18n.display import format_seconds
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.event_captions import caption_misplaced_server
 from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
-from hasim.views.service import format_seconds, measure_step_downtime
+from hasim.views.service import measure_step_downtime
 
 PROBLEM_KEYS: Final = (
     "result.split_brain",

@@ -49,7 +49,7 @@ def test_answer_gets_its_verdict(name: str, key: str) -> None:
     result = evaluate(name, case["steps"])
     assert result, result.hint
     if "harm" not in case:
-        assert all("without any downtime" in warning for warning in result.warnings)  # Some answers try a failover.
+        assert all("fine in a test" in warning for warning in result.warnings)  # Some answers try a failover.
         return
     message_key = next(filter(has_message, (f"{prefix}.{case['harm']}" for prefix in ("harm", "hazard"))))
     message = translate(message_key, "en", name="@", node="@", nodes="@", other="@")
@@ -142,4 +142,13 @@ def test_avoidable_downtime_causes_a_warning(stopped: str, count: int) -> None:
     lines = [f"crm resource stop {stopped}", "crm configure delete mailer", "crm resource start vip"]
     result = evaluate("resources/delete", lines)
     assert result
-    assert ["website was down" in warning for warning in result.warnings] == [True] * count
+    assert ["service was down" in warning for warning in result.warnings] == [True] * count
+
+
+def test_graded_work_passes_with_a_warning_about_a_period_without_fencing() -> None:
+    attempt = load_task("no-failover")
+    for value in ("false", "true"):
+        attempt.session.run(attempt.session.nodes[0], f"crm configure property stonith-enabled={value}")
+    attempt.solve()
+    result = attempt.check()
+    assert (result.done, result.warnings) == (True, (translate("harm.fencing_paused", "en"),))
