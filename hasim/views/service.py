@@ -11,7 +11,6 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from hasim.cluster import World
-from hasim.i18n import translate
 from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step
 from hasim.replay.timeline import ServiceSpan, find_service_spans
@@ -23,14 +22,6 @@ if TYPE_CHECKING:
 def list_service_spans(session: Replay) -> tuple[ServiceSpan, ...]:
     """Return the periods of the main service in chronological order. They are cached with the session's timeline."""
     return session.timeline().service_spans
-
-
-def get_service_name(session: Replay, lang: str | None = None) -> str:
-    """Return the localized word for the website, the ID of the main resource, or "" if there is no service."""
-    timeline = session.timeline()
-    return timeline.main_resource or (
-        translate("service.website", lang or session.lang) if timeline.service_spans else ""
-    )
 
 
 def measure_downtime(spans: Iterable[ServiceSpan], start_ms: float = 0, end_ms: float = inf) -> float:

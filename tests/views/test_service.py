@@ -11,7 +11,7 @@ from hasim.views.animation import build_animation, build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.score_overlay import build_score_overlay
 from hasim.views.diagram.serialize import describe_outage
-from hasim.views.service import get_service_name, list_service_spans, measure_downtime
+from hasim.views.service import list_service_spans, measure_downtime
 from tests.support.caption_oracle import check_narration
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import create_session
@@ -34,7 +34,7 @@ def test_downtime_is_the_same_everywhere(command: str) -> None:
 
 def test_website_is_down_if_address_and_server_are_apart() -> None:
     session = Session("two-servers", configure=ADDRESS_ONLY)
-    assert (build_cluster_view(session).client, get_service_name(session)) == (None, "vip")
+    assert (build_cluster_view(session).client, session.timeline().main_resource) == (None, "vip")
     summary = animate(session, *run_and_settle("crm configure primitive httpd apache"), {"wait": 60}).summary
     reason = "The website is down because its address is on node1 and httpd is on node2."
     assert summary.endswith(reason)

@@ -274,7 +274,7 @@ class Task:
         return next(found, None)
 
     def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:
-        from hasim.course.harm.advice import StepReview, describe_detours  # Not needed for the first cluster view.
+        from hasim.course.harm import advice  # Not needed for the first cluster view.
 
         tools = session.tools if session.tools in TOOLS else self.text.tools
         solution = tuple(self.list_inputs(session, tools))
@@ -285,8 +285,8 @@ class Task:
         ):
             return ()  # The attempt is the solution.
         if not self.is_step:
-            return describe_detours(session, solution, lang)
-        return StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
+            return advice.describe_detours(session, lambda: advice.apply_solution(session, solution), lang)
+        return advice.StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
 
     def _meets_goals(self, session: Session) -> bool:
         # The copies leave the attempt's results cached.

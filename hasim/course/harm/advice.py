@@ -10,9 +10,10 @@ from typing import Final
 
 from hasim.cib import Unsupported
 from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
-from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord
+from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord, OperationStartRecord
 from hasim.cluster.world import World
 from hasim.course.exercise import Inputs
+from hasim.course.goals.queries import has_event
 from hasim.course.harm.reversals import iter_reversals
 from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs
@@ -22,7 +23,7 @@ from hasim.i18n.display import format_seconds
 from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
-from hasim.views.service import list_service_spans, measure_downtime
+from hasim.views.service import measure_step_downtime
 
 _DESTROYED_KINDS: Final = ("configuration", "deleted", "resource", "volume")
 """The kinds of harm whose own message says how to recover."""
@@ -49,9 +50,8 @@ class StepReview:
         self, session: Session, solution: Inputs, meets_goals: Callable[[Session], bool], checkpoint: World | None
     ) -> None:
         self._session = session
-        self._solution = solution
         self._meets_goals = meets_goals
-        self._sample = _apply_solution(session, solution)
+        self._sample = apply_solution(session, solution)
         self._start = Survey(self._session.initial_world)
         self._solved = Survey(apply_inputs(self._sample.world))
         self._attempt = Survey(apply_inputs(session.world))
@@ -77,7 +77,7 @@ class StepReview:
                     warnings[origin] = join_sentences([harm.describe(lang), *advice], lang)
             except (SessionError, Unsupported) as error:
                 notes.add(translate("warning.incomplete", lang, reason=error))
-        if not (warnings or notes) and (detours := describe_detours(self._session, self._solution, lang)):
+        if not (warnings or notes) and (detours := describe_detours(self._session, lambda: self._sample, lang)):
             return detours if self._sample_fits else ()
         return (*warnings.values(), *sorted(notes))
 
@@ -126,14 +126,15 @@ class StepReview:
             yield translate("warning.by_hand", lang)
 
 
-def describe_detours(attempt: Session, solution: Inputs, lang: str) -> tuple[str, ...]:
-    """Return a warning about harm that has passed, such as downtime, unless the solution also does it."""
+def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
+    """Return a warning about harm that has passed, such as downtime, unless the result of `solve` also does it."""
     found = dict(_find_detours(attempt))
-    expected = dict(_find_detours(_apply_solution(attempt, solution))) if found else {}
+    expected = dict(_find_detours(solve())) if found else {}
     return tuple(translate(key, lang, name=name) for key, name in found.items() if key not in expected)[:1]
 
 
-def _apply_solution(attempt: Session, solution: Inputs) -> Session:
+def apply_solution(attempt: Session, solution: Inputs) -> Session:
+    """Return a session that starts like an attempt, and has the inputs of a solution instead."""
     initial = attempt.fork()
     initial.reset()
     with suppress(SessionError):  # An input does not fit the learner's cluster.
@@ -156,6 +157,7 @@ def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
                 yield "harm.crashed", record.node
             case FenceSuccessRecord():
                 yield "harm.crashed", record.target
-    seconds = measure_downtime(list_service_spans(session), session.initial_world.time)
-    if seconds >= 1:  # A stub moves in less time, and a learner does not notice it.
+    # Measuring replays the inputs, so it is done only if the cluster has stopped something.
+    has_stopped = has_event(session, OperationStartRecord, operation="stop")
+    if has_stopped and (seconds := measure_step_downtime(session.initial_world, session.history)):
         yield "harm.downtime", format_seconds(seconds)
