@@ -129,14 +129,14 @@ def test_fresh_environment_copies_and_serves_lessons(wheel: Path, tmp_path: Path
     with (tmp_path / "log").open("w") as log:
         server = subprocess.Popen(command, env=clean | home, cwd=tmp_path, stdout=log, stderr=log)
     try:
-        address = f"http://127.0.0.1:{port}/api/contents/ja/11-centos7-walkthrough.ipynb?token={token}"
+        address = f"http://127.0.0.1:{port}/api/contents/ja/22-centos7-walkthrough.ipynb?token={token}"
         served = poll_server(address, server, tmp_path / "log")
     finally:
         server.terminate()
         server.wait(30)
-    source = json.loads((ROOT / "notebooks" / "ja" / "11-centos7-walkthrough.ipynb").read_text(encoding="utf-8"))
+    source = json.loads((ROOT / "notebooks" / "ja" / "22-centos7-walkthrough.ipynb").read_text(encoding="utf-8"))
     assert "".join(source["cells"][0]["source"]) == "".join(served["content"]["cells"][0]["source"])
-    assert (tmp_path / "hasim-lessons" / "en" / "11-centos7-walkthrough.ipynb").exists()
+    assert (tmp_path / "hasim-lessons" / "en" / "22-centos7-walkthrough.ipynb").exists()
 
 
 def poll_server(address: str, server: subprocess.Popen[bytes], log: Path) -> dict[str, dict[str, list[dict[str, str]]]]:

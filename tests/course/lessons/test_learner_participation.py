@@ -22,7 +22,7 @@ LESSONS_WITH_STEPS = {
     "08-fencing",
     "09-maintenance",
     "10-final-project",
-    "22-real-machines",
+    "11-real-machines",
 }
 """The core lessons that have "Your turn" steps so far."""
 MIN_STEP_COUNT = 4

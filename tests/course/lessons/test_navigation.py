@@ -85,8 +85,8 @@ def test_next_lesson_link_follows_core_path() -> None:
     path = ["01-failover"]
     while "Next on the core path" in (last := read_cells("en", path[-1], "markdown")[-1]):
         path.append(LINK.findall(last)[0])
-    assert [int(name[:2]) for name in path] == [*range(1, 11), 22]
-    assert LINK.findall(last)[0] == "11-centos7-walkthrough"
+    assert [int(name[:2]) for name in path] == list(range(1, 12))
+    assert LINK.findall(last)[0] == "12-clones"
 
 
 def test_prerequisites_are_ordered_and_core_is_self_contained() -> None:
@@ -101,7 +101,7 @@ def test_progress_suggests_the_core_path_before_optional_lessons() -> None:
     assert "1 of 11 core lessons and 1 of" in text
     assert LINK.findall(text) == ["01-failover", "19-remote", "02-status-and-logs"]
     core = solve(*(f"{topic}/" for lesson in LESSONS if lesson.is_core for topic in lesson.topics))
-    assert LINK.findall(format_progress(load_exercises(), core, {}, "en"))[-1] == "11-centos7-walkthrough"
+    assert LINK.findall(format_progress(load_exercises(), core, {}, "en"))[-1] == "12-clones"
     assert "Continue" not in format_progress(load_exercises(), solve(""), {}, "en")
 
 
@@ -117,7 +117,7 @@ def test_an_unsolved_exercise_in_an_earlier_lesson_does_not_hold_the_learner_bac
     assert LINK.findall(format_progress(load_exercises(), attempts, {}, "en"))[-1] == "04-resources-and-groups"
 
 
-@pytest.mark.parametrize(("count", "expected"), [(1, "02-status-and-logs"), (11, "11-centos7-walkthrough")])
+@pytest.mark.parametrize(("count", "expected"), [(1, "02-status-and-logs"), (11, "12-clones")])
 def test_learner_who_has_done_the_steps_continues_with_the_next_lesson(count: int, expected: str) -> None:
     lessons, records = [lesson for lesson in LESSONS if lesson.is_core][:count], {}
     for lesson in lessons:

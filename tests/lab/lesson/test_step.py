@@ -371,7 +371,7 @@ def test_fencing_lesson_keeps_own_configuration_and_scrollback() -> None:
 
 @pytest.mark.slow
 def test_cluster_with_own_ssh_key_is_kept() -> None:
-    with open_kernel(read_code_cells("en", "22-real-machines")) as lesson:
+    with open_kernel(read_code_cells("en", "11-real-machines")) as lesson:
         lesson.run("start")
         panel, _ = open_step(lesson, "both")
         key = "/root/.ssh/fence_key"

@@ -1,4 +1,4 @@
-"""Tests that the cell outputs of lesson 11 match its text."""
+"""Tests that the cell outputs of lesson 22 match its text."""
 
 import re
 
@@ -8,7 +8,7 @@ from hasim import Session
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from tests.support.lesson_runner import LessonRunner, get_cell_output, get_check_output
 
-LESSON = "11-centos7-walkthrough.ipynb"
+LESSON = "22-centos7-walkthrough.ipynb"
 STATES = {
     "configure": ("Started node1", "Started node1", {}),
     "kill-once": ("Started node1", "Started node1", {"node1": "1"}),

@@ -1,4 +1,4 @@
-"""Tests that the results in the text of lesson 22 match the cell outputs."""
+"""Tests that the results in the text of lesson 11 match the cell outputs."""
 
 import pytest
 
@@ -8,7 +8,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.exhaustive(sample=1), pytest.mark.pa
 
 
 def test_script_domains_and_frozen_node(lessons: LessonRunner, edition: str) -> None:
-    notebook = lessons.run(edition, "22-real-machines.ipynb")
+    notebook = lessons.run(edition, "11-real-machines.ipynb")
     script = get_check_output(notebook, "export")
     assert ("pcs cluster setup" in script) == ("crm configure" not in script) == (edition == "en-pcs")
     assert "vm-a,\nvm-b," in get_cell_output(notebook, "list-domains")
