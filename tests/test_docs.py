@@ -30,7 +30,7 @@ from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
-MAX_PAGES = 37
+MAX_PAGES = 40
 PUBLIC_MODULES = (
     "session",
     "lab",
@@ -161,10 +161,12 @@ def test_coverage_page_includes_entire_suite() -> None:
 @pytest.mark.parametrize("name", ["README.md", "README.ja.md", "CHANGELOG.md", "docs/index.md", "docs/index-ja.md"])
 def test_summaries_quote_current_figures(name: str) -> None:
     accuracy = (DOCS / "explanation" / "accuracy.md").read_text(encoding="utf-8")
+    results = (DOCS / "reference" / "real-nodes.md").read_text(encoding="utf-8")
+    verified = re.findall(r"(?m)^\| `([\w-]+)` \| Verified.* \| Verified", results)
     figures = [
         (min(len(names) for names in conformance.load_baseline().values()), len(coverage.cases())),
-        (len(re.findall(r"(?m)^\| `\d\d-[\w-]+` \| Verified.* \| Verified", accuracy)), len(LESSONS)),
-        (int(re.findall(r"incidents, (\d+) have been replayed", accuracy)[0]), len(list_incident_ids())),
+        (sum(lesson.name in verified for lesson in LESSONS), len(LESSONS)),
+        (int(re.findall(r"incidents, (\d+) have been replayed", results)[0]), len(list_incident_ids())),
     ]
     assert "| {} of {} cases,".format(*figures[0]) in accuracy
     text = (ROOT / name).read_text(encoding="utf-8")

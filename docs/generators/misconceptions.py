@@ -1,4 +1,4 @@
-"""Update the tables of lessons, course plans, exam topics and misconceptions in the instructor's guide.
+"""Update the tables of lessons, course plans, exam topics and misconceptions for instructors.
 
 Run ``python -m docs.generators.misconceptions``, or ``python -m docs.update`` to update all pages.
 """
@@ -15,6 +15,7 @@ from hasim.i18n import translate
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 GUIDES = {"en": DOCS / "how-to/teach.md", "ja": DOCS / "how-to/teach-ja.md"}
+REFERENCES = {"en": DOCS / "reference/misconceptions.md", "ja": DOCS / "reference/misconceptions-ja.md"}
 HEADERS = {
     "lessons": {
         "en": "Lesson | Title | Type | Duration | Prerequisite",
@@ -110,5 +111,5 @@ def render_guide(text: str, lang: str) -> str:
 
 
 if __name__ == "__main__":
-    for lang, path in GUIDES.items():
+    for lang, path in (*GUIDES.items(), *REFERENCES.items()):
         path.write_text(render_guide(path.read_text(encoding="utf-8"), lang), encoding="utf-8")

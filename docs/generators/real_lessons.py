@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from pathlib import Path
 
-from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS
 from hasim.course.lessons.selections import list_incident_ids
 from scripts.real_nodes.compare import RESULT_KINDS, count_matches, read_recording
 from scripts.real_nodes.course import (
@@ -70,7 +70,7 @@ def render_lessons() -> Iterator[str]:
     """Yield the lines of the table, which omits the lessons that have no fixed commands."""
     recordings = index_recordings()
     yield from ("", "| Lesson | crmsh edition | pcs edition |", "|---|---|---|")
-    for lesson in LESSONS:
+    for lesson in GUIDED_NOTEBOOKS:
         editions = [read_sections(lesson, tools) for tools in EDITIONS]
         if any(editions):
             yield f"| `{lesson.name}` | {' | '.join(describe_edition(one, recordings) for one in editions)} |"

@@ -16,7 +16,7 @@ from hasim.course import Task, load_exercises
 from hasim.course.activities.factory import build_task
 from hasim.course.activities.incidents import INCIDENT_PREFIX
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons.compiled import LESSONS, Lesson
+from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, Lesson
 from hasim.course.lessons.project import build_sample_project
 from hasim.course.lessons.registry import get_table, require_id
 from hasim.course.variants import select_variant
@@ -53,7 +53,7 @@ def find_lessons(name: str) -> list[Lesson]:
     """Return the lessons for a number, a name with or without its number, "core", or "all"."""
     found = [
         lesson
-        for lesson in LESSONS
+        for lesson in GUIDED_NOTEBOOKS
         if name in ("all", lesson.name, lesson.name.partition("-")[2], str(lesson.number), f"{lesson.number:02}")
         or (name == "core" and lesson.is_core)
     ]

@@ -10,6 +10,7 @@ from docs.generators.misconceptions import (
     EXAM_PREFIXES,
     GUIDES,
     PLANS,
+    REFERENCES,
     TOPICS,
     WORKSHOP_MINUTES,
     CoursePlan,
@@ -26,8 +27,9 @@ LANGUAGES = pytest.mark.parametrize("lang", GUIDES)
 @LANGUAGES
 def test_tables_are_up_to_date(lang: str) -> None:
     """If this test fails, regenerate the tables with ``python -m docs.update``."""
-    text = GUIDES[lang].read_text(encoding="utf-8")
-    assert render_guide(text, lang) == text
+    for page in (GUIDES[lang], REFERENCES[lang]):
+        text = page.read_text(encoding="utf-8")
+        assert render_guide(text, lang) == text
 
 
 @LANGUAGES
