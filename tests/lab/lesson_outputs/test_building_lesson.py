@@ -61,6 +61,19 @@ def test_states_match_article(tools: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
+def test_cells_print_fail_counts_and_stopped_resources(edition: str, lessons: LessonRunner) -> None:
+    notebook = lessons.run(edition, LESSON)
+    for cell, cause in [
+        ("status-once", "kill-once"),
+        ("status-failed-over", "fail-over"),
+        ("status-stopped", "kill-node2"),
+        ("status-banned", "kill-again"),
+    ]:
+        assert parse_status(get_cell_output(notebook, cell)) == STATES[cause]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 def test_forced_move_leaves_two_constraints(edition: str, lessons: LessonRunner) -> None:
     notebook = lessons.run(edition, LESSON)
     assert "last node in the cluster" in get_cell_output(notebook, "move-force")
