@@ -1,14 +1,15 @@
-"""The ``man`` command, which describes the cluster tools and the installed agents."""
+"""The ``man`` command, which describes the cluster tools, Corosync's configuration, and the installed agents."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from textwrap import fill
+from textwrap import fill, indent
 
 from hasim.cib import Unsupported
 from hasim.cluster.agents import is_stub
 from hasim.cluster.support.agent_notices import describe_stub
 from hasim.cluster.support.unsupported import get_agent_path
+from hasim.data import load_toml
 from hasim.i18n.notices import format_notice
 from hasim.linux.machine import Machine
 from hasim.linux.programs.machine_context import MachineContext
@@ -34,6 +35,10 @@ def man(context: MachineContext, arguments: list[str]) -> int:
         fencer = AgentMetadata("stonith:", {name: AgentParameter(name) for name in FENCING_PARAMETERS}, ())
         summary = "parameters that Pacemaker accepts for every fence device"
         context.out(_format_page({"NAME": _indent(f"{page} - {summary}"), "PARAMETERS": _format_parameters(fencer)}))
+    elif sections := load_toml("manuals").get(page):
+        if not context.machine.files.is_file("/usr/sbin/corosync"):
+            return context.fail(f"No manual entry for {page}", _NOT_FOUND)
+        context.out(_format_page({title: _format_section(content) for title, content in sections.items()}))
     elif page.startswith(("ocf_", "ocf:", "fence_")):
         if (name := _find_agent(context.machine, page)) is None:
             return context.fail(f"No manual entry for {page}", _NOT_FOUND)
@@ -60,6 +65,10 @@ def _indent(text: str, width: int = 7) -> str:
 
 def _format_entries(entries: Iterable[tuple[str, str]]) -> str:
     return "\n".join(_indent(name) + (f"\n{_indent(text, 11)}" if text else "") for name, text in entries)
+
+
+def _format_section(content: str | Mapping[str, str]) -> str:
+    return indent(content, " " * 7) if isinstance(content, str) else _format_entries(content.items())
 
 
 def _format_parameters(metadata: AgentMetadata) -> str:

@@ -40,7 +40,7 @@ from tests.support.machines import create_simulation, in_folder, run_shell
         ("env -i true", "env -i"),
         ("awk --posix 1", "awk --posix (or the option is mistyped)"),
         ("grep -P x /etc/hosts", "grep -P"),
-        ("man corosync.conf", "the manual page corosync.conf"),
+        ("man fstab", "the manual page fstab"),
         ("find / -mtime 1 | xargs echo", "find '-mtime'"),
         ("cat /dev/urandom | head -c 8", "reading all of /dev/urandom; use dd with count= or head -c"),
         ("dd if=/dev/zero of=f seek=1 count=1", "dd seek=1"),
