@@ -9,7 +9,7 @@ import { isLive, isOriginal, type LessonFlow, readProgress } from "./lesson_flow
 import { createCloseSignal } from "./notebooks";
 
 const RUN_COMMAND = "notebook:run-cell-and-select-next"; // bound to Shift+Enter and the toolbar's run button
-const TEXT_INPUT = "textarea, select, input, [contenteditable=true], .cm-editor";
+const TEXT_INPUT = ".hasim-editor, textarea, select, input, [contenteditable=true], .cm-editor";
 const TERMINAL_INPUT = ".hasim-terminal-input";
 
 export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flow: LessonFlow): void {

@@ -389,6 +389,15 @@ export interface TerminalLabels {
   save: string;
   cancel: string;
   editor_keys: string;
+  editor_confirm: string;
+  editor_filename: string;
+  editor_written: string;
+  editor_deferred: string;
+  editor_position: string;
+  editor_undo: string;
+  editor_ime: string;
+  editor_unknown_key: string;
+  editor_blocked: string;
   editor_normal: string;
   editor_insert: string;
   editor_command: string;
@@ -443,11 +452,13 @@ export interface TerminalState {
   text?: string;
   error?: string;
   is_modal?: boolean;
+  saved_text?: string;
+  is_deferred?: boolean;
   key?: string;
 }
 
 export interface TerminalTextRequest {
-  type: "submit" | "save";
+  type: "submit" | "save" | "write";
   text: string;
 }
 

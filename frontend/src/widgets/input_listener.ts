@@ -10,7 +10,7 @@ const SELECTABLE = "[data-hasim-selection]";
 const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
 const LINK = "[data-hasim-link]"; // opens the panel that explains it
 const TEXT_INPUT =
-  "textarea, select, [contenteditable=true], .cm-editor, input:not([type=checkbox]):not([type=button])";
+  "textarea, select, [contenteditable=true], .cm-editor, .hasim-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
 const TERMINAL_KEY = "m";
 const WAITING = "data-hasim-waiting";

@@ -131,6 +131,8 @@ class TerminalPane(FrontendWidget):
             case {"type": "save", "text": str(text)}:
                 run(lambda: terminal.save(text))
                 self._forget_closed_editor()
+            case {"type": "write", "text": str(text)}:
+                run(lambda: terminal.write(text))
             case {"type": "cancel"}:
                 run(terminal.cancel)
                 self._forget_closed_editor()

@@ -13,6 +13,15 @@ class TerminalLabels(TypedDict):
     save: str
     cancel: str
     editor_keys: str
+    editor_confirm: str
+    editor_filename: str
+    editor_written: str
+    editor_deferred: str
+    editor_position: str
+    editor_undo: str
+    editor_ime: str
+    editor_unknown_key: str
+    editor_blocked: str
     editor_normal: str
     editor_insert: str
     editor_command: str
@@ -34,6 +43,8 @@ class TerminalState(TypedDict):
     text: NotRequired[str]
     error: NotRequired[str]
     is_modal: NotRequired[bool]
+    saved_text: NotRequired[str]
+    is_deferred: NotRequired[bool]
     key: NotRequired[str]
     """The key under which the browser keeps the unsaved text of the open editor."""
 
@@ -45,9 +56,9 @@ class TerminalSimpleRequest(TypedDict):
 
 
 class TerminalTextRequest(TypedDict):
-    """A request to run command lines, or to save the text of the editor."""
+    """A request to run command lines, or to save the text of the editor. ``write`` leaves the editor open."""
 
-    type: Literal["submit", "save"]
+    type: Literal["submit", "save", "write"]
     text: str
 
 

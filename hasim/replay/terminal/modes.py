@@ -29,6 +29,10 @@ class EditorMode:
     text: str
     error: str = ""
     is_modal: bool = True
+    saved_text: str = ""
+    """The text that remains if the editor is closed without saving again."""
+    is_deferred: bool = False
+    """Whether `saved_text` takes effect only when the editor is closed."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -34,6 +34,8 @@ class ForegroundJob:
     wait: TerminalWait | None = None
     is_resumed: bool = False
     """Whether `line` was restored from a checkpoint, in which case it is recorded only if it has side effects."""
+    deferred_text: str | None = None
+    """The text that the open editor has written, which the job receives when the editor is closed."""
     passwords: tuple[str, ...] = ()
 
     @property

@@ -54,7 +54,7 @@ if TYPE_CHECKING:
 
 MAX_OUTPUT_LENGTH = 20_000
 """The number of characters above which the middle of a command's output is omitted."""
-_PLAIN_EDIT = re.compile(r"\s*(sudo\s+)?(vim?|nano)\s+[\w./~@:+-]+\s*")
+_PLAIN_EDIT = re.compile(r"\s*(sudo\s+)?(vim?|nano)(\s+[\w./~@:+-]+)?\s*")
 
 
 class Terminal:
@@ -138,8 +138,10 @@ class Terminal:
         match state.job and state.job.wait and state.job.wait.request:
             case LineRequest(prompt, echo):
                 return PromptMode(to_plain_text(prompt).replace("\n", ""), echo)
-            case EditRequest(title, _, text, error, _, is_modal):
-                return EditorMode(title, text, error, is_modal)
+            case EditRequest(title, original, text, error, _, is_modal):
+                if state.job and state.job.deferred_text is not None:
+                    return EditorMode(title, text, error, is_modal, state.job.deferred_text, is_deferred=True)
+                return EditorMode(title, text, error, is_modal, original)
             case FollowRequest(_, full_screen):
                 return RunningMode(self._live[2] if full_screen and self._live else None)
         prompt = "> " if state.unfinished else format_prompt(self.session.world, self.host)
@@ -234,14 +236,38 @@ class Terminal:
         self.sync()
         job = self._state.job
         if job and job.wait and isinstance(job.wait.request, EditRequest):
-            text += "\n" if text and not text.endswith("\n") else ""
-            self._reply({"original": job.wait.request.original, "text": text})
+            self._reply(_to_reply(job.wait.request, text))
             self._read_typeahead()
 
-    def cancel(self) -> None:
-        """Close the editor without saving."""
+    def write(self, text: str) -> None:
+        """Save and keep the editor open.
+
+        ``vi FILE`` and ``nano FILE`` write the file at once. Any other command line, such as ``crm configure edit``,
+        receives the text when the editor is closed.
+
+        Parameters
+        ----------
+        text : str
+            The content of the editor.
+        """
         self.sync()
-        if isinstance(self.mode, EditorMode):
+        job = self._state.job
+        if not (job and job.wait and isinstance(job.wait.request, EditRequest)):
+            return
+        if not _PLAIN_EDIT.fullmatch(job.line):
+            self._update(replace(self._state, job=replace(job, deferred_text=text)))
+            return
+        self._reply(_to_reply(job.wait.request, text))
+        if isinstance(self.mode, PromptMode):
+            self._run(ForegroundJob(job.login, job.line))
+
+    def cancel(self) -> None:
+        """Close the editor, and discard the changes since the last `write`."""
+        self.sync()
+        mode = self.mode
+        if isinstance(mode, EditorMode) and mode.is_deferred:
+            self.save(mode.saved_text)
+        elif isinstance(mode, EditorMode):
             self._reply(CTRL_D)
             self._read_typeahead()
 
@@ -328,7 +354,7 @@ class Terminal:
 
     def _reply(self, reply: Reply) -> None:
         if job := self._state.job:
-            self._run(replace(job, replies=(*job.replies, reply)))
+            self._run(replace(job, replies=(*job.replies, reply), deferred_text=None))
 
     def _run(self, job: ForegroundJob) -> None:
         """Run a job on a copy of the world, and record it unless it waits for more replies."""
@@ -401,6 +427,12 @@ class Terminal:
         half = MAX_OUTPUT_LENGTH // 2
         left_out = translate("panel.terminal.omitted", self.lang, count=len(text) - 2 * half)
         return f"{text[:half]}\n{left_out}\n{text[-half:]}"
+
+
+def _to_reply(request: EditRequest, text: str) -> Reply:
+    """Convert an editor's text to a reply, ending its last line as vi and nano do."""
+    text += "\n" if text and not text.endswith("\n") else ""
+    return {"original": request.original, "text": text}
 
 
 def _to_action(job: ForegroundJob, tty: Tty) -> Action:

@@ -101,7 +101,7 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
     page.keyboard.type("/stickiness\nx")
     assert "resource-tickiness" in pane.root.evaluate(READ_EDITOR)
     page.keyboard.type("uGononsense")
-    press(page, "Control+s")
+    pane.type_editor_command(":wq")
     pane.root.locator(".hasim-editor-error", has_text="nonsense").wait_for()
     pane.type_editor_command(":q")
     pane.root.locator(".hasim-editor-hint", has_text="未保存").wait_for()
@@ -155,6 +155,73 @@ def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page.keyboard.type("crm node standby node1\n")
     right.wait_for_text("Started node2")
     left.wait_for_text("NODE2")
+
+
+def compose(page: Any, text: str) -> None:
+    """Type and confirm text with an input method."""
+    devtools = page.context.new_cdp_session(page)
+    devtools.send("Input.imeSetComposition", {"text": text, "selectionStart": len(text), "selectionEnd": len(text)})
+    devtools.send("Input.insertText", {"text": text})
+
+
+def check_nano_keys(lab_page: LabPage, pane: PaneDriver) -> None:
+    page = lab_page.page
+    pane.run("nano /root/f")
+    pane.root.locator(".cm-content:focus").wait_for()
+    page.keyboard.type("one\ntwo")
+    for key in ("Control+b", "Control+d", "Control+y", "Alt+u", "Control+Enter"):
+        press(page, key)
+        pane.root.get_by_text(key.replace("Control", "Ctrl") + ": not simulated").wait_for()
+    press(page, "Shift+Delete", "Control+x", "q", "Control+c", "Control+o", "Enter")
+    pane.root.get_by_text("Saved.").wait_for()
+    assert pane.root.evaluate(READ_EDITOR) == "one\ntwo"
+    press(page, "z", "Control+x", "n")
+    pane.wait_for_mode("prompt")
+    pane.run("nano /root/f")
+    pane.wait_for_mode("editor")
+    press(page, "Control+k", "ArrowDown", "Control+u", "Tab")
+    compose(page, "あ")
+    press(page, "Control+x", "y")
+    lab_page.save_screenshot("terminal-nano")
+    press(page, "Enter")
+    pane.wait_for_mode("prompt")
+
+
+@pytest.mark.exhaustive
+def test_editors_save_exit_and_reject_other_keys(lab_page: LabPage) -> None:
+    page, pane = lab_page.page, PaneDriver(lab_page.page)
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lab()
+    lab_page.wait_for_board()
+    lab_page.open_tab("terminal")
+    check_nano_keys(lab_page, pane)
+    pane.run("vi /root/f")
+    pane.wait_for_mode("editor")
+    compose(page, "い")
+    pane.root.get_by_text("Turn off the input method").wait_for()
+    press(page, "Control+x", "Escape")
+    page.keyboard.type("cwnode2")
+    pane.root.get_by_text("c: not simulated").wait_for()
+    assert pane.root.evaluate(READ_EDITOR) == "two\none\n\tあ\n"
+    press(page, "Escape")
+    page.evaluate(HOLD_REQUESTS)
+    page.keyboard.type("Gdd:w\ndd:w\nxZQ")
+    page.evaluate("releaseRequests()")
+    pane.wait_for_mode("prompt")
+    pane.run('echo "<$(cat /root/f)>"')
+    pane.wait_for_text("<two>")
+    pane.run("crm configure edit")
+    pane.wait_for_mode("editor")
+    page.keyboard.type("Goprimitive extra Dummy")
+    pane.type_editor_command(":w")
+    pane.root.get_by_text("takes effect when you exit").wait_for()
+    page.keyboard.type(":")
+    compose(page, "ｑ")
+    press(page, "Enter")
+    pane.wait_for_mode("prompt")
+    pane.run("crm configure show extra")
+    pane.wait_for_text("primitive extra Dummy")
+    assert page.locator(".jp-Cell").count() == 1
 
 
 def check_local_echo(page: Any, pane: PaneDriver) -> None:

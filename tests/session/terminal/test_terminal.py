@@ -503,3 +503,27 @@ def test_replay_reproduces_world_and_undo_restores_terminal(events: list[tuple[i
         assert terminal.host == terminal.node
         # A command that has not been recorded yet remains in progress.
         assert isinstance(terminal.mode, PromptMode | EditorMode)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("line", "while_open"), [("vi /root/f", "a\n"), ("echo b > /root/f; vi /root/f", "")])
+def test_written_text_survives_cancel(session: Session, terminal: Terminal, line: str, while_open: str) -> None:
+    terminal.submit(line)
+    terminal.write("a\n")
+    assert get_editor(terminal).saved_text == "a\n"
+    assert peek(session, "cat /root/f") == while_open
+    terminal.cancel()
+    assert (terminal.mode, peek(session, "cat /root/f")) == (SHELL, "a\n")
+
+
+@pytest.mark.slow
+def test_rejected_write_keeps_the_editor_open(terminal: Terminal) -> None:
+    terminal.submit("vi /no/f\ncrm configure edit")
+    terminal.write("a")
+    assert "E212" in get_editor(terminal).error
+    terminal.cancel()
+    terminal.write("nonsense")
+    terminal.cancel()
+    assert "nonsense" in get_editor(terminal).error
+    terminal.cancel()
+    assert terminal.mode == SHELL

@@ -268,8 +268,8 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     const canSkip = isPlaying() && !isResultShown; // an animation that stays incomplete must not swallow all input
     if (event instanceof KeyboardEvent) {
       if (event.key !== "Escape" || !(canSkip || (currentEvent && path.includes(root)))) return;
-      // This Escape must not close anything else, but it is the way out of a terminal.
-      if (!(path[0] as Element).matches(".hasim-terminal-input")) event.stopImmediatePropagation();
+      // This Escape must not close anything else, but a terminal and its editor need it.
+      if (!(path[0] as Element).closest(".hasim-terminal")) event.stopImmediatePropagation();
     } else {
       if (!canSkip || !path.includes(viewport)) return;
       event.stopPropagation();

@@ -7,9 +7,22 @@ import { stripControls } from "./text";
 import type { CreateTextField, EditedText, TextField } from "./text_field";
 import { findMatch, runViCommand, VI_ALIASES, VI_PATTERN, VI_PREFIXES } from "./vi";
 
-type Mode = "normal" | "insert" | "command";
+type Mode = "normal" | "insert" | "command" | "blocked" | "confirm" | "filename";
 
-/** A text field with buttons. If it is modal, it has vi's normal mode, insert mode and command line. */
+const MODIFIER_KEYS = ["Shift", "Control", "Alt", "Meta", "AltGraph", "CapsLock"];
+const ESCAPE_KEYS = ["Escape", "Ctrl+c", "Ctrl+["];
+/** Shortcuts that keep their usual meaning: pasting, zooming, moving the cursor, and switching the input method. */
+const BROWSER_KEYS = /^(Ctrl|Meta)\+(Shift\+)?[-+=0v ]$|^Meta\+[ac]$|\+(Arrow\w+|Home|End|Insert)$/;
+const UNDO_KEYS = /^(Ctrl|Meta)\+(Shift\+)?z$/;
+
+const endLastLine = (text: string): string => (text && !text.endsWith("\n") ? `${text}\n` : text);
+
+/** Return whether a key is a command. AltGr, which is reported as Ctrl+Alt, and a Mac's Option key type symbols. */
+function isShortcut({ metaKey, ctrlKey, altKey, key }: KeyboardEvent): boolean {
+  return metaKey || (altKey ? /^[a-z\d]+$/i.test(key) && key !== "Dead" : ctrlKey);
+}
+
+/** A text field with buttons. It has the keys of vi if it is modal, and otherwise those of nano. */
 export class Editor {
   /** The state of the terminal when the editor was opened. */
   readonly initial: Partial<TerminalState>;
@@ -27,6 +40,13 @@ export class Editor {
   private mode: Mode = "normal";
   private pendingKeys = "";
   private register: string[] = [];
+  private lastKey = "";
+  private cutText = "";
+  /** Whether nano exits after its question for the file name. */
+  private isExiting = false;
+  private isWriting = false;
+  /** The text to restore after an input method has typed outside insert mode, which cannot be prevented. */
+  private beforeComposition: EditedText | null = null;
   private lastSearch = { pattern: "", isForward: true };
 
   constructor(
@@ -40,6 +60,7 @@ export class Editor {
     this.text = getDraft(key) ?? this.initial.text ?? "";
     this.error.setAttribute("role", "alert");
     this.hint.setAttribute("role", "status");
+    this.hint.tabIndex = -1;
     this.command.setAttribute("aria-label", labels.editor_command ?? "");
     const save = createButton("hasim-editor-save", labels.save ?? "", () => this.save());
     const cancel = createButton("hasim-editor-cancel", labels.cancel ?? "", () => this.cancel());
@@ -48,13 +69,56 @@ export class Editor {
     this.field = this.addField(createField);
     this.body.addEventListener("focusin", () => {
       if (this.mode === "command") this.setMode("normal");
+      else if (this.isAsking) this.setMode("insert");
     });
+    this.guardText();
     this.root.addEventListener("keydown", (event) => this.onKey(event), { capture: true });
     this.setMode(this.initial.is_modal ? "normal" : "insert");
   }
 
+  private get isAsking(): boolean {
+    return this.mode === "confirm" || this.mode === "filename";
+  }
+
+  /** The text of the last write that the kernel has not answered. */
+  private get pendingText(): string | undefined {
+    return this.input.requests.pending.flatMap((request) => (request.type === "write" ? [request.text] : [])).at(-1);
+  }
+
+  private get isModified(): boolean {
+    return endLastLine(this.text) !== endLastLine(this.pendingText ?? this.input.state.saved_text ?? "");
+  }
+
+  /** Handle the changes that do not arrive as keys. */
+  private guardText(): void {
+    const listen = (type: string, listener: (event: Event) => void) => this.body.addEventListener(type, listener, true);
+    listen("cut", (event) => {
+      if (!this.field.hasSelection()) consume(event); // CodeMirror would cut the line
+    });
+    listen("paste", () => {
+      if (this.mode !== "insert") this.undoStack.push(this.field.read());
+    });
+    listen("beforeinput", (event) => {
+      if (this.mode === "insert" || (event as InputEvent).inputType !== "insertText") return;
+      consume(event);
+      this.setMode(this.mode, this.labels.editor_ime);
+    });
+    listen("compositionstart", () => {
+      if (this.mode === "insert") return;
+      this.beforeComposition ??= this.field.read();
+      this.setMode(this.mode, this.labels.editor_ime);
+    });
+    listen("compositionend", () => setTimeout(() => this.discardComposition()));
+  }
+
+  private discardComposition(): void {
+    if (this.beforeComposition) this.field.write(this.beforeComposition);
+    this.beforeComposition = null;
+  }
+
   private addField(createField: CreateTextField): TextField {
     return createField(this.body, this.text, this.initial.title ?? "", (text) => {
+      if (this.beforeComposition) return;
       this.text = text;
       setDraft(this.key, text);
       this.input.flush();
@@ -75,36 +139,129 @@ export class Editor {
   draw(): void {
     const error = stripControls(this.input.state.error ?? "").trimEnd();
     if (this.error.textContent !== error) Object.assign(this.error, { textContent: error, hidden: !error });
+    if (this.isWriting && this.pendingText === undefined) {
+      this.isWriting = false;
+      const outcome = this.labels[this.input.state.is_deferred ? "editor_deferred" : "editor_written"];
+      if (!this.isModified) this.hint.textContent = `${outcome} ${this.getHint()}`;
+    }
     const text = getDraft(this.key) ?? this.text;
     if (text !== this.text) this.field.write({ text, cursor: Math.min(this.field.read().cursor, text.length) });
+  }
+
+  private getHint(): string {
+    if (this.mode === "filename") return `${this.labels.editor_filename} ${this.initial.title}`;
+    return this.labels[`editor_${this.initial.is_modal || this.isAsking ? this.mode : "keys"}`] ?? "";
   }
 
   private setMode(mode: Mode, hint?: string): void {
     this.mode = this.root.dataset.mode = mode;
     this.pendingKeys = "";
-    this.hint.textContent = hint ?? this.labels[`editor_${this.initial.is_modal ? mode : "keys"}`] ?? "";
-    if (mode !== "command" && document.activeElement === this.command) this.focus();
+    const text = hint ?? this.getHint();
+    if (this.hint.textContent !== text) this.hint.textContent = text;
+    // An input method is inactive while the focus is not in a field, so Y and N arrive as keys.
+    if (this.isAsking) this.hint.focus({ preventScroll: true });
+    else if (mode !== "command" && [this.command, this.hint].some((each) => each.matches(":focus"))) this.focus();
     Object.assign(this.command, { hidden: mode !== "command", value: "" });
     if (mode === "command") this.command.focus({ preventScroll: true });
   }
 
   private onKey(event: KeyboardEvent): void {
-    if (event.isComposing || ["Shift", "Control", "Alt", "Meta", "AltGraph", "CapsLock"].includes(event.key)) return;
+    if (event.isComposing || event.keyCode === 229 || MODIFIER_KEYS.includes(event.key)) return;
+    this.discardComposition();
     const key = getKeyName(event);
-    const viKey = VI_ALIASES[event.key] ?? event.key;
-    const isInText = event.composedPath().includes(this.body);
-    const isShortcut = event.metaKey || (event.ctrlKey && !event.altKey); // AltGr is reported as Ctrl+Alt
-    if (["Ctrl+s", "Meta+s", "Ctrl+o"].includes(key)) this.save();
-    else if (key === "Escape") this.escape();
-    else if (event.target === this.command && key === "Enter") this.runCommand(this.command.value);
-    else if (isInText && this.mode === "normal" && viKey.length === 1 && !isShortcut) this.pressNormalKey(viKey);
-    else return;
-    consume(event);
+    if (this.handleKey(key, event)) consume(event);
+    this.lastKey = key;
+  }
+
+  /** Apply a key. Return false to leave it to the field or the browser. */
+  private handleKey(key: string, event: KeyboardEvent): boolean {
+    if (event.target instanceof HTMLButtonElement && ["Enter", " ", "Tab"].includes(key)) return false;
+    if (this.isAsking) return this.answer(key);
+    if (["Ctrl+c", "Meta+x"].includes(key) && this.field.hasSelection()) return false;
+    if (key === "Ctrl+s" || key === "Meta+s") this.write();
+    else if (this.initial.is_modal && ESCAPE_KEYS.includes(key)) this.escape();
+    else if (this.mode === "command") {
+      if (key !== "Enter") return false;
+      this.runCommand(this.command.value);
+    } else if (!this.initial.is_modal && this.pressNanoKey(key)) return true;
+    else if (isShortcut(event)) return this.filterShortcut(key);
+    else if (this.mode === "insert") {
+      this.setMode("insert");
+      if (key !== "Tab") return false;
+      this.insert("\t");
+    } else {
+      const viKey = VI_ALIASES[event.key] ?? event.key;
+      if (viKey.length !== 1) return false;
+      if (this.mode === "normal" || viKey === ":") this.pressNormalKey(viKey);
+    }
+    return true;
+  }
+
+  /** Reject a shortcut unless it is known to be safe. Return whether it was rejected. */
+  private filterShortcut(key: string): boolean {
+    if (BROWSER_KEYS.test(key) || key === "Ctrl+a") return false;
+    if (this.mode === "insert" && /\+(Backspace|Delete)$/.test(key)) return false;
+    if (UNDO_KEYS.test(key)) {
+      this.setMode(this.mode, this.labels.editor_undo);
+      return false;
+    }
+    this.reject(key.replace(/\+.$/, (letter) => letter.toUpperCase()));
+    return true;
+  }
+
+  /** Report unsupported keys. vi then waits for Escape, because the rest of "cwnode2" would run as other commands. */
+  private reject(keys: string): void {
+    if (this.initial.is_modal) this.setMode("blocked");
+    this.hint.textContent = `${keys}: ${this.labels.editor_unknown_key} ${this.getHint()}`;
+  }
+
+  private insert(added: string): void {
+    const { text, cursor } = this.field.read();
+    this.field.write({ text: text.slice(0, cursor) + added + text.slice(cursor), cursor: cursor + added.length });
+  }
+
+  /** Apply one of nano's shortcuts. Return false for any other key. */
+  private pressNanoKey(key: string): boolean {
+    const { text, cursor } = this.field.read();
+    const start = text.slice(0, cursor).lastIndexOf("\n") + 1;
+    const end = `${text}\n`.indexOf("\n", cursor);
+    if (key === "Ctrl+x" || key === "F2") {
+      this.isExiting = true;
+      if (this.isModified) this.setMode("confirm");
+      else this.cancel();
+    } else if (key === "Ctrl+o" || key === "F3") {
+      this.isExiting = false;
+      this.setMode("filename");
+    } else if (key === "Ctrl+c") {
+      const row = text.slice(0, cursor).split("\n").length;
+      this.setMode("insert", `${this.labels.editor_position} ${row}, ${cursor - start + 1} (${this.getHint()})`);
+    } else if (key === "Ctrl+k" && !this.field.hasSelection()) {
+      this.cutText = (this.lastKey === key ? this.cutText : "") + endLastLine(text.slice(start, end + 1));
+      this.field.write({ text: text.slice(0, start) + text.slice(end + 1), cursor: start });
+    } else if (key === "Ctrl+u") this.insert(this.cutText);
+    else if (key === "Ctrl+a") this.field.write({ text, cursor: start });
+    else if (key === "Ctrl+e") this.field.write({ text, cursor: end });
+    else if (key === "Escape") this.reject("Esc");
+    else return false;
+    return true;
+  }
+
+  /** Answer nano's question. Return false for the keys that move the focus. */
+  private answer(key: string): boolean {
+    const answer = key.replace("Shift+", "");
+    if (ESCAPE_KEYS.includes(key)) this.setMode("insert");
+    else if (this.mode === "confirm" && answer === "y") this.setMode("filename");
+    else if (this.mode === "confirm" && answer === "n") this.cancel();
+    else if (this.mode === "filename" && answer === "Enter") {
+      this.setMode("insert");
+      if (this.isExiting) this.save();
+      else this.write();
+    }
+    return answer !== "Tab";
   }
 
   /** Return to normal mode. As in vi, leaving insert mode puts the cursor on the last inserted character. */
   private escape(): void {
-    if (!this.initial.is_modal) return;
     const { text, cursor } = this.field.read();
     if (this.mode === "insert" && cursor && text[cursor - 1] !== "\n") this.field.write({ text, cursor: cursor - 1 });
     this.setMode("normal");
@@ -118,6 +275,7 @@ export class Editor {
     else if (keys === "n" || keys === "N") this.search(keys === "N");
     else if (VI_PREFIXES.test(keys)) this.pendingKeys = keys;
     else if (keys === "ZZ") this.save();
+    else if (keys === "ZQ") this.cancel();
     else if (keys === "u") this.field.write(this.undoStack.pop() ?? before);
     else this.applyViCommand(keys, before);
   }
@@ -125,7 +283,7 @@ export class Editor {
   private applyViCommand(keys: string, before: EditedText): void {
     const result = runViCommand(keys, { ...before, register: this.register });
     if (!result) {
-      this.setMode("normal", this.labels.editor_unknown);
+      this.reject(keys);
       return;
     }
     const after = { ...before, register: this.register, ...result };
@@ -145,24 +303,38 @@ export class Editor {
   }
 
   private runCommand(line: string): void {
-    const command = line.trim();
+    const command = line.normalize("NFKC").trim(); // an input method types full-width letters
     this.setMode("normal");
     if (/^[/?]/.test(line)) {
       this.lastSearch = { pattern: line.slice(1) || this.lastSearch.pattern, isForward: line[0] === "/" };
       this.search(false);
-    } else if (/^:(wq?|x)!?$/.test(command)) this.save();
-    else if (command === ":q!" || (command === ":q" && this.text === this.initial.text)) this.cancel();
-    else if (/^:[1-9]\d*$/.test(command)) this.applyViCommand(`${command.slice(1)}G`, this.field.read());
-    else if (command.length > 1)
-      this.setMode("normal", command === ":q" ? this.labels.editor_unsaved : this.labels.editor_unknown);
+    } else if (/^:(w|write|wa|wall)!?$/.test(command)) this.write();
+    else if (/^:(wq|x)(a|all)?!?$/.test(command)) this.save();
+    else if (/^:(q|quit|qa|qall)!?$/.test(command)) {
+      if (this.isModified && !command.endsWith("!")) this.setMode("normal", this.labels.editor_unsaved);
+      else this.cancel();
+    } else if (/^:[1-9]\d*$/.test(command)) this.applyViCommand(`${command.slice(1)}G`, this.field.read());
+    else if (command.length > 1) this.setMode("normal", this.labels.editor_unknown);
+  }
+
+  private send(type: "save" | "write", text: string): void {
+    this.input.requests.remove((request) => request.type === "write"); // it would run after this newer request
+    this.input.enqueue({ type, text }, { first: true });
+  }
+
+  private write(): void {
+    this.isWriting = true;
+    this.send("write", this.text);
   }
 
   private save(): void {
-    this.input.enqueue({ type: "save", text: this.text }, { first: true });
+    this.send("save", this.text);
   }
 
+  /** Close the editor. An unanswered write may still fail, and then the editor must stay open. */
   private cancel(): void {
-    this.input.enqueue({ type: "cancel" }, { first: true });
+    if (this.pendingText !== undefined) this.send("save", this.pendingText);
+    else this.input.enqueue({ type: "cancel" }, { first: true });
   }
 
   focus(): void {

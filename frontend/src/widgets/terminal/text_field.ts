@@ -11,6 +11,7 @@ export interface TextField {
   read(): EditedText;
   /** Replace the text and move the cursor. */
   write(edited: EditedText): void;
+  hasSelection(): boolean;
   focus(): void;
   dispose(): void;
 }
@@ -40,6 +41,7 @@ export const createTextArea: CreateTextField = (parent, value, label, onChange) 
       const top = lineHeight * (text.slice(0, cursor).split("\n").length - 1);
       area.scrollTop = Math.min(top, Math.max(area.scrollTop, top + lineHeight - area.clientHeight));
     },
+    hasSelection: () => area.selectionStart !== area.selectionEnd,
     focus: () => area.focus({ preventScroll: true }),
     dispose: () => area.remove(),
   };
@@ -49,13 +51,19 @@ export const createTextArea: CreateTextField = (parent, value, label, onChange) 
 export async function loadCodeMirror(): Promise<CreateTextField | null> {
   const modules = await Promise.all([import("@codemirror/view"), import("@codemirror/commands")]).catch(() => null);
   if (!modules) return null;
-  const [{ EditorView, keymap, lineNumbers }, { history, historyKeymap, standardKeymap, insertNewline }] = modules;
+  const [{ EditorView, keymap, lineNumbers }, { history, historyKeymap, standardKeymap, insertNewline, redo }] =
+    modules;
   return (parent, doc, label, onChange) => {
     const extensions = [
       lineNumbers(),
       history(),
       EditorView.lineWrapping,
-      keymap.of([{ key: "Enter", run: insertNewline }, ...standardKeymap, ...historyKeymap]),
+      keymap.of([
+        { key: "Enter", run: insertNewline },
+        { key: "Mod-Shift-z", run: redo },
+        ...standardKeymap,
+        ...historyKeymap,
+      ]),
       EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
       EditorView.updateListener.of((update) => {
         if (update.docChanged) onChange(update.state.doc.toString());
@@ -71,6 +79,7 @@ export async function loadCodeMirror(): Promise<CreateTextField | null> {
           selection: { anchor: cursor },
           scrollIntoView: true,
         }),
+      hasSelection: () => !view.state.selection.main.empty,
       focus: () => view.focus(),
       dispose: () => view.destroy(),
     };

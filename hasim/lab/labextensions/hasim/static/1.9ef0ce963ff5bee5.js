@@ -756,6 +756,9 @@
 .hasim-editor-footer { gap: 4px; line-height: 1.2; }
 .hasim-editor-command { width: 5ch; padding: 1px 2px; font-size: inherit; color: inherit; background: var(--hasim-background); border: 1px solid var(--hasim-accent); }
 .hasim-editor[data-mode="normal"] .hasim-editor-text { caret-shape: block; }
+.hasim-editor:is([data-mode="blocked"], [data-mode="confirm"], [data-mode="filename"]) .hasim-editor-hint {
+  padding: 2px 4px; font-weight: 600; color: inherit; background: var(--hasim-accent-surface); overflow-wrap: anywhere;
+}
 .hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
 `,""]),i.d(a,{},{A:s})},29(e,a,i){var r=i(18),t=i.n(r),o=i(19),s=(i.n(o))()(t());s.push([e.id,`/* The What if panel, which covers the diagram and the plots. */
 .hasim-controls.hasim-what-if-open > .hasim-pictures {
