@@ -3,7 +3,7 @@
     python -m scripts.real_nodes play --seeds 1-60 --jobs 4 FOLDER       record random sessions (as root, 2 min each)
     python -m scripts.real_nodes play FOLDER --files FILE...             record existing session files
     python -m scripts.real_nodes play FOLDER --lessons 1 quorum          record lessons, or "core" or "all" of them
-    python -m scripts.real_nodes play FOLDER --tasks fencing/build       record the solutions of tasks, or "core"
+    python -m scripts.real_nodes play FOLDER --tasks moving/preview      record the solutions of tasks, or "core"
     python -m scripts.real_nodes play FOLDER --incidents no-failover     record incidents and their repairs
     python -m scripts.real_nodes play FOLDER --script virsh project      record the exported script, and a drill
     python -m scripts.real_nodes play FOLDER --slips 1-40                record mistakes in the core lessons

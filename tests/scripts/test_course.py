@@ -130,7 +130,7 @@ def test_unknown_name_is_rejected(tmp_path: Path, option: str) -> None:
 
 
 def test_task_solution_with_drill_is_playable() -> None:
-    header, *inputs = course.add_drill(course.read_task("fencing/build"))
+    header, *inputs = course.add_drill(course.read_task("moving/preview"))
     check_playable(header, inputs)
     assert list(dict.fromkeys(line["cell"] for line in inputs))[-2:] == ["solution", "drill"]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.course import get_exercise
+from hasim.course.lessons.registry import load_step
 from hasim.linux.kernel_modules import has_watchdog
 
 SWITCH = "crm --force configure primitive sw stonith:fence_apc params ip=192.168.0.250 "
@@ -112,12 +112,12 @@ def test_wrong_password_fails_on_command_line() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("password", ["password=abc", ""])
-def test_fencing_exercise_requires_correct_password(password: str) -> None:
+def test_fencing_step_requires_correct_password(password: str) -> None:
     session = Session("tutorial")
     session.run("node1", ADD_FENCE_DEVICE.replace("password=apc", password))
     session.run("node1", "crm configure property stonith-enabled=true no-quorum-policy=stop")
     session.settle()
-    assert not get_exercise("fencing/build").evaluate(session).done
+    assert not load_step("fencing/device").evaluate(session).done
 
 
 def test_pcs_reports_directory_in_place_of_corosync_conf() -> None:

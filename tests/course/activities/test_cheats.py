@@ -44,7 +44,6 @@ CHEATS: Mapping[str, tuple[str, ...]] = {
         "crm resource stop st-beta",
     ),
     "failover/bring-back": SITE_OF_DUMMIES,
-    "maintenance/reboot": (*SITE_OF_DUMMIES, "reboot"),
 }
 
 

@@ -128,7 +128,6 @@ INITIAL_PLACEMENTS = {
     "fencing/unreachable": {"vip": ["node1"]},
     "maintenance/software": {"httpd": ["node1"]},
     "clones/returns": {"vip": ["node1"]},
-    "moving/weekend": {"httpd": ["node1"]},
     "own/backup": {"vip": ["alpha"], "backup": ["beta"]},
 }
 """The initial placement that each quiz's text describes."""

@@ -54,3 +54,10 @@ def test_unquoted_host_map_is_explained() -> None:
     session = replay_until("device").fork()
     session.run("node1", DEVICE.format("password=apc pcmk_host_map=node1:1;node2:2"))
     assert "quotes around the host map" in load_step("fencing/device").evaluate(session).hint
+
+
+@pytest.mark.slow
+def test_node2_wins_the_race_by_less_than_a_second() -> None:
+    race = replay_until("delay").events().query("kind in ['fencing', 'fenced']").tail(3)
+    assert list(race["node"] + " " + race["kind"]) == ["node1 fencing", "node2 fencing", "node1 fenced"]
+    assert race["time"].iloc[1] - race["time"].iloc[0] < 1

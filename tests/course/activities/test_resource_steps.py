@@ -55,6 +55,8 @@ ATTEMPTS = [
     ("constraints/colocation", "crm configure colocation near 1000: app db", False),
     ("constraints/order-mail", "crm configure order db-first Optional: db mail", False),
     ("failures/policy", "pcs resource meta httpd migration-threshold=2 failure-timeout=P2D", True),
+    ("failures/policy", "pcs resource meta httpd migration-threshold=2 failure-timeout=1439min", False),
+    ("failures/policy", "pcs resource meta httpd migration-threshold=2 failure-timeout=1440min", True),
     ("failures/stray-copy", "pkill httpd", False),
     ("failures/on-fail", "crm node online node1; crm resource meta httpd set on-fail standby", False),
     ("failures/return-node", "crm node online node2", False),

@@ -177,14 +177,11 @@ def test_incident_rejects_sabotages(name: str) -> None:
 @pytest.mark.parametrize(
     ("name", "command", "is_accepted"),
     [
-        ("failures/forgive", "crm resource meta httpd set failure-timeout 35min", False),
-        ("failures/forgive", "crm resource meta httpd set failure-timeout 70min", False),
-        ("failures/forgive", "crm resource meta httpd set failure-timeout 3600s", True),
         ("remote/key", "crm resource ban web1 node2", False),
         ("links/told", "crm configure delete tell", False),
-        ("fencing/build", "crm configure property stonith-enabled=yes", True),
+        ("machines/handover", "crm configure property stonith-enabled=yes", True),
         ("storage/order", "crm_attribute -n stonith-enabled -D", True),
-        ("maintenance/unseen", "crm_attribute -n maintenance-mode -v off", True),
+        ("moving/preview", "crm_attribute -n maintenance-mode -v off", True),
     ],
 )
 def test_values_are_compared_by_meaning(name: str, command: str, is_accepted: bool) -> None:

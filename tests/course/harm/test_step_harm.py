@@ -37,11 +37,6 @@ def test_step_is_loaded_on_the_cluster_of_its_lesson() -> None:
     assert attempt.check()
 
 
-@pytest.mark.exhaustive
-def test_suffix_selects_the_step_that_shares_its_id_with_an_exercise() -> None:
-    assert [load_task(name).is_step for name in ("quorum/device", "quorum/device#step")] == [False, True]
-
-
 @pytest.mark.exhaustive(sample=4)
 @pytest.mark.parametrize(("name", "key"), [(name, key) for name, answers in ANSWERS.items() for key in answers])
 def test_answer_gets_its_verdict(name: str, key: str) -> None:
@@ -113,7 +108,6 @@ def test_mandatory_chain_meets_order_and_colocation_goals(last: str, is_chain: b
 
 
 DEVICE = "crm configure primitive switch stonith:fence_apc op monitor interval=60s params ip=192.168.0.250 username=apc"
-FENCING = "crm configure property stonith-enabled=true no-quorum-policy=stop"
 SLOW_DEVICE = f"{DEVICE} password=apc pcmk_host_map='node1:1;node2:2' pcmk_delay_base=900s"
 POLICY = "crm resource meta httpd set migration-threshold 2; crm resource meta httpd set failure-timeout"
 
@@ -124,7 +118,7 @@ POLICY = "crm resource meta httpd set migration-threshold 2; crm resource meta h
     [
         ("failures/policy", [f"{POLICY} 12h"], "is 12h", "unit"),
         ("failures/policy", [f"{POLICY} 2d"], "d is not a valid unit", "is 12h"),
-        ("fencing/build", [SLOW_DEVICE, FENCING], "900 seconds", "login"),
+        ("fencing/device", [SLOW_DEVICE], "900 seconds", "login"),
         ("fencing/device", [SLOW_DEVICE], "900 seconds", "pcmk_host_map"),
         ("fencing/device", [f"{DEVICE} password=apc pcmk_host_map=node1:1"], "pcmk_host_map", "seconds"),
         ("fencing/device", [f"{DEVICE} password=no pcmk_host_map='node1:1;node2:2'"], "log in", "seconds"),

@@ -156,12 +156,12 @@ def test_progress_counts_only_solved_exercises(
 
     monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
     assert "Start with [Lesson 1" in read_progress()
-    panel = exercise("quorum/promise", lang="en")
+    panel = exercise("tuning/threshold", lang="en")
     panel.check()
-    assert "(07-quorum.ipynb) | 0 / 4 |" in read_progress()
-    panel.session.run("node1", "crm configure property no-quorum-policy=stop")
+    assert "(20-tuning.ipynb) | 0 / 3 |" in read_progress()
+    panel.session.run("node1", "crm resource meta httpd set migration-threshold 2")
     assert panel.check().done
-    assert "(07-quorum.ipynb) | 1 / 4 |" in read_progress()
+    assert "(20-tuning.ipynb) | 1 / 3 |" in read_progress()
 
 
 def test_start_lesson_rejects_invalid_number() -> None:

@@ -344,7 +344,6 @@ OWN_FENCING = {
     "pcmk_host_map='node1:1;node2:2' op monitor interval=30s",
     "enable": "crm configure property no-quorum-policy=stop stonith-enabled=yes",
     "delay": "crm resource param switch set pcmk_delay_base node1:15s",
-    "repair": "journalctl | grep fenced; crm configure set slow.stop.timeout 60s; crm node online node2",
 }
 
 
@@ -358,7 +357,6 @@ def test_fencing_lesson_keeps_own_configuration_and_scrollback() -> None:
             panel, output = open_step(lesson, cell_id)
             if cell_id == "delay":
                 lesson.board.fault("heal", between=["node1", "node2"])
-            if cell_id == "repair":
                 assert OWN_FENCING["device"] in panel.card.text
                 assert panel.card.earlier_lines == panel.card.text.count("\n")
             if cell_id in OWN_FENCING:

@@ -21,6 +21,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert [] == [
         cell for cell, truth in expected.items() if not get_cell_output(notebook, cell).rstrip().endswith(truth)
     ]
+    assert "cli-prefer-web" in get_cell_output(notebook, "constraints")
     assert "last node in the cluster" in get_cell_output(notebook, "ban")
     status = get_cell_output(notebook, "maintenance-screen")
     assert "httpd\t(ocf:heartbeat:apache):\t Started node1 (unmanaged)" in status

@@ -12,7 +12,6 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     notebook = lessons.run("en", "07-quorum.ipynb")
     expected = {
         "cut": "vip runs on node1 and node2",
-        "merge": "vip runs on node2",
         "unplug": "node1 and node2 have quorum",
         "pair-cut": "node1 and node2 have quorum",
         "alone": "only node2 has quorum",
