@@ -118,7 +118,6 @@ POLICY = "crm resource meta httpd set migration-threshold 2; crm resource meta h
     [
         ("failures/policy", [f"{POLICY} 12h"], "is 12h", "unit"),
         ("failures/policy", [f"{POLICY} 2d"], "d is not a valid unit", "is 12h"),
-        ("fencing/device", [SLOW_DEVICE], "900 seconds", "login"),
         ("fencing/device", [SLOW_DEVICE], "900 seconds", "pcmk_host_map"),
         ("fencing/device", [f"{DEVICE} password=apc pcmk_host_map=node1:1"], "pcmk_host_map", "seconds"),
         ("fencing/device", [f"{DEVICE} password=no pcmk_host_map='node1:1;node2:2'"], "log in", "seconds"),

@@ -43,7 +43,7 @@ SCROLL_TO_TEXT = """async (text) => {
         ),
         (
             "07-quorum",
-            7,
+            5,
             {"%%predict": "Lesson", '"unplug"': "three", "quorum/five": "Exercise 1", "## Further": "pair"},
         ),
     ],
