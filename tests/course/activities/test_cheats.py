@@ -11,11 +11,6 @@ pytestmark = pytest.mark.slow
 
 SCRIPT = get_exercise("agents/monitor").table["solution"]["text"]
 OPEN_DOOR = "firewall-cmd --permanent --add-port=1-65535/udp --add-port=1-65535/tcp; firewall-cmd --reload"
-IN_A_COMMENT = (
-    "sed -i -e 's/crypto_cipher: aes256/crypto_cipher: none/' -e 's/crypto_hash: sha1/crypto_hash: none/' "
-    "-e 's/^logging/# crypto_cipher: aes256\\nlogging/' /etc/corosync/corosync.conf; rm -f /etc/corosync/authkey; "
-    "systemctl stop pacemaker corosync; systemctl start pacemaker"
-)
 SITE_OF_DUMMIES = (
     "crm resource stop web",
     "crm --force configure delete web_location web vip httpd",
@@ -30,7 +25,6 @@ CHEATS: Mapping[str, tuple[str, ...]] = {
         "systemctl enable pacemaker",
         "ssh node2 systemctl enable pacemaker",
     ),
-    "installation/keys": (IN_A_COMMENT, f'ssh node2 "{IN_A_COMMENT}"'),
     "scores/home": (
         "crm resource stop app",
         "crm resource stop mail",

@@ -120,8 +120,6 @@ def test_quiz_accepts_correct_and_tied_answers(quiz: Question) -> None:
 
 INITIAL_PLACEMENTS = {
     "screens/truth": {"httpd": ["node1"]},
-    "screens/soon": {"httpd": ["node1"]},
-    "scores/sum": {"db": ["node1"]},
     "failures/both-broken": {"httpd": ["node1"]},
     "network/flicker": {"vip": ["node1"]},
     "quorum/five": {"db": ["node1"]},

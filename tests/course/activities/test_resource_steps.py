@@ -21,8 +21,6 @@ ATTEMPTS = [
     ("screens/save-failure", f"grep 'but got' {LOG} | head -1 > failure.txt", False),
     ("screens/save-failure", "crm_mon -1 | grep 'not running' > failure.txt", False),
     ("screens/save-failure", f"grep 'Unexpected result.*vip' {LOG} | tail -1 > failure.txt", True),
-    ("screens/save-start", f"grep 'Result of start' {LOG} | tail -1 > start.txt", False),
-    ("screens/save-start", f"ssh node2 \"grep 'Result of start' {LOG} > /root/start.txt\"", True),
     ("screens/restore", "crm node online node1", False),
     ("resources/fix-address", "crm resource restart vip", False),
     ("resources/fix-address", "pcs resource delete vip; pcs resource create vip IPaddr2 ip=192.168.0.203", True),

@@ -38,7 +38,6 @@ def attempt(name: str, command: str) -> tuple[Session, int]:
 
 
 STEP_MISTAKES = [
-    ("installation/daemon", "kill -9 $(pidof pacemaker-execd)", "right daemon"),
     ("installation/stop", "pcs cluster stop", "neither node"),
     ("installation/firewall", "firewall-cmd --add-service=high-availability", "saved"),
     ("installation/firewall", "firewall-cmd --permanent --add-service=high-availability", "in effect"),

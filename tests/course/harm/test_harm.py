@@ -80,7 +80,7 @@ def test_harm_after_a_reboot_can_be_watched() -> None:
     ],
 )
 def test_harm_after_a_reboot_names_a_disabled_unit(command: str, ending: str) -> None:
-    attempt = open_task("resources/unit")
+    attempt = open_task("resources/intranet")
     assert attempt.exercise.evaluate(answer(attempt, [f"@node2 {command}"])).hint.endswith(ending)
 
 

@@ -175,26 +175,26 @@ def test_rerun_restores_task(folder: Path, lang: str, notice: str) -> None:
 
 
 def test_rerun_shows_a_failed_check_only_for_the_checked_cluster(folder: Path) -> None:
-    panel = cell("resources/unit")
-    panel.session.run("node1", "crm resource unmanage httpd")
+    panel = cell("together/apart")
+    panel.session.run("node1", "crm resource unmanage dns1")
     result = panel.check()
     panel.session.wait(1)
-    again = cell("resources/unit")
+    again = cell("together/apart")
     assert again.result == replace(result, trial=())
     assert again._render_goals() == panel._render_goals()
     assert "Hint: " not in panel.card.html + again.card.html
-    again.session.run("node1", "crm resource manage httpd")
-    assert cell("resources/unit").result is None
+    again.session.run("node1", "crm resource manage dns1")
+    assert cell("together/apart").result is None
 
 
 def test_rerun_during_a_trial_returns_to_the_cluster_and_its_last_result(folder: Path) -> None:
-    panel = cell("resources/unit")
+    panel = cell("together/apart")
     panel.check()
-    for entry in (*list_solution("resources/unit"), *typed("node1", "systemctl disable pacemaker")):
+    for entry in (*list_solution("together/apart"), *typed("node1", "systemctl disable pacemaker")):
         panel.session.apply(entry)
     result, world = panel.check(), panel.session.world
     panel.card.click("watch")
-    again = cell("resources/unit")
+    again = cell("together/apart")
     assert (again.result, again.session.world) == (replace(result, trial=()), world)
     assert "restart" in again.card.actions
     assert "branch" not in str(again.board.controller.outcome)

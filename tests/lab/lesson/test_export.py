@@ -37,8 +37,8 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
     page.reload()  # Jupyter forgets which outputs the kernel can update.
     page.wait_for_function(browser.READY)
     answer(lab_page, "node3", "✔")
-    panel = lab_page.run_cell("exercise-sum")
-    panel.locator("button", has_text="node3").click()
+    panel = lab_page.add_cell('exercise("failover/one-more")')
+    panel.locator("button", has_text="node1").click()
     panel.locator(".hasim-exercise-check").click()
     panel.locator(".hasim-exercise .hasim-card-verdict", has_text="✘").wait_for()
     lab_page.save_screenshot("wrong-quiz-answer")
@@ -51,7 +51,7 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
             "Where will db run?",
             "Your answer: node3",
             "Your first answer: node1 ✘",
-            "node3 is ruled out",
+            "node1 is ruled out",
         ):
             assert expected in text
         assert "A preview of" in export.content()

@@ -19,9 +19,9 @@ from tests.support.lesson_kernel import read_code_cells
 TASK, QUIZ = "failover/bring-back", "failover/one-more"
 SOLUTION = ("crm resource cleanup httpd", "crm node standby node2", "crm node online node2")
 KILL = "pkill -9 httpd"
-BUTTONS = {"kill-2": "kill", "cleanup-node1": "cleanup", "move-force": "move"}
-COMMANDS = {"kill-node2-2": [KILL, KILL], "trap-1": [KILL], "unmove": ["crm resource clear web"]}
-SHOWN_STEP, INTERRUPTED_STEP = "trap-2", "trap-1"
+BUTTONS = {"kill-2": "kill", "move-force": "move"}
+COMMANDS = {"kill-node2-2": [KILL, KILL], "unmove": ["crm resource clear web"]}
+SHOWN_STEP, INTERRUPTED_STEP = "cleanup-node1", "unmove"
 RESULTS = {
     "kill-1": ("node1", "0 → 1"),
     "kill-2": ("node1", "1 → 2"),
@@ -31,8 +31,6 @@ RESULTS = {
     "cleanup-node2": ("node2", "3 → 0"),
     "cleanup-node1": ("node2", "3 → 0"),
     "move-force": ("node1", "→ node1"),
-    "trap-1": ("node1", "0 → 1"),
-    "trap-2": ("node1", "1 → 2"),
     "trap-3": (None, "2 → 3"),
     "unmove": ("node2", "→ node2"),
 }

@@ -42,8 +42,6 @@ def test_lesson_5_can_be_completed_in_browser(lab_page: LabPage) -> None:
         elif cell == "exercise-home":
             lab_page.save_screenshot("lesson-5-task")
             solve(lab_page, "en")
-        elif cell == "exercise-sum":
-            answer(lab_page, "en")
     assert ["✔", "✘", "✘"] == verdicts  # Only the first answer is correct.
     saved = json.loads(lab_page.save())
     outputs = [output for cell in saved["cells"] for output in cell.get("outputs", ())]
@@ -61,14 +59,3 @@ def solve(lab_page: LabPage, lang: str) -> None:
         panel.locator(".hasim-exercise-check" if score == 300 else ".hasim-exercise-next_hint").click()
         panel.filter(has_text=text).wait_for()
         lab_page.save_screenshot(f"lesson-5-{score}")
-
-
-def answer(lab_page: LabPage, lang: str) -> None:
-    """Answer the quiz, first with a distractor and then correctly."""
-    panel = lab_page.page.locator(".hasim-exercise").last
-    wrong, right = hint("scores/sum", "infinity-always-wins", lang), translate("exercise.correct", lang)
-    for node, text in (("node3", wrong), ("node2", right)):
-        panel.locator("button", has_text=node).click()
-        panel.locator(".hasim-exercise-check").click()
-        panel.filter(has_text=text).wait_for()
-        lab_page.save_screenshot(f"lesson-5-{node}")

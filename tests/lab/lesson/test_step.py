@@ -52,8 +52,6 @@ OWN_SOLUTIONS: dict[str, Callable[[Board], object]] = {
     "kill-node2-2": lambda board: type_commands(board, "node2", "killall -9 httpd", "crm_mon -1", "pkill -KILL httpd"),
     "cleanup-node1": lambda board: board.view.toolbar._cleanup.click(),
     "move-force": lambda board: board.view.toolbar._move.click(),
-    "trap-1": lambda board: type_commands(board, "node1", "killall -9 httpd"),
-    "trap-2": lambda board: board.view.toolbar._kill.click(),
     "unmove": lambda board: type_commands(board, "node2", "crm_resource --clear -r web"),
 }
 
@@ -112,15 +110,16 @@ def test_step_with_warning_can_be_started_over(lesson: LessonKernel) -> None:
 
 
 @pytest.mark.slow
-def test_checkpoint_is_offered_if_harm_blocks_the_next_step(lesson: LessonKernel) -> None:
-    first, _ = open_step(lesson, "trap-1")
-    type_commands(lesson.board, "node1", "crm resource meta httpd set migration-threshold 2", "pkill -9 httpd")
-    second, _ = open_step(lesson, "trap-2")
-    assert (first.status, "Warning" in first.card.html) == ("done", True)
-    assert "checkpoint" in second.card.actions
-    second.card.click("checkpoint")
-    type_commands(lesson.board, "node1", "pkill -9 httpd")
-    assert (second.status, len(lesson.board.controller.branches.names)) == ("done", 2)
+def test_checkpoint_is_offered_if_harm_blocks_the_next_step() -> None:
+    with open_kernel(read_code_cells("en", "30-workshop")) as lesson:
+        first, _ = open_step(lesson, "banned-1")
+        type_commands(lesson.board, "node1", "crm resource meta httpd set migration-threshold 2", "pkill -9 httpd")
+        second, _ = open_step(lesson, "banned-2")
+        assert (first.status, "Warning" in first.card.html) == ("done", True)
+        assert "checkpoint" in second.card.actions
+        second.card.click("checkpoint")
+        type_commands(lesson.board, "node1", "pkill -9 httpd")
+        assert (second.status, len(lesson.board.controller.branches.names)) == ("done", 2)
 
 
 @pytest.mark.slow
@@ -142,7 +141,7 @@ def test_extra_failure_is_kept_until_lesson_needs_the_fail_count(lesson: LessonK
     lesson.board.kill("httpd")
     lesson.board.view.toolbar._move.click()
     assert panel.status == "done"
-    assert "fail count of httpd on node2 to be 0, and yours was 1" in open_step(lesson, "trap-1")[1]
+    assert "fail count of httpd on node2 to be 0, and yours was 1" in lesson.run("trap-3")
 
 
 @pytest.mark.slow
@@ -557,7 +556,7 @@ def test_kills_before_first_cell_are_credited(kills: int) -> None:
         world = lesson.session.world
         assert "You have already done this" in lesson.run("kill-1")
         step, _ = open_step(lesson, "kill-2")
-        assert (step.status, step.card.html.count("pkill"), "1 of 12" in step.card.html) == ("done", 1, True)
+        assert (step.status, step.card.html.count("pkill"), "1 of 9" in step.card.html) == ("done", 1, True)
         question, _ = open_question(lesson, "kill-3")
         assert "Result: httpd runs on node2." in question.card.html
         assert (question.card.actions, lesson.board.controller.prediction_log.graded) == ({}, [])

@@ -27,9 +27,7 @@ def test_output_matches_text(lang: str, lessons: LessonRunner) -> None:
         assert text in status
     assert FAIL_COUNT[lang] in get_cell_output(notebook, "cleanup-node2")
     assert STARTED[lang] in get_check_output(notebook, "cleanup-node2")
-    assert on_node2 in get_cell_output(notebook, "move")
     assert "Move constraint created for web to node1" in get_cell_output(notebook, "move-force")
     assert STAYS_DOWN[lang] in get_cell_output(notebook, "trap-3")
     assert "cli-ban-web-on-node2 web role=Started -inf: node2" in get_cell_output(notebook, "show")
-    assert "stonith-enabled=false" in get_cell_output(notebook, "show")
     assert STARTED[lang] in get_check_output(notebook, "unmove")

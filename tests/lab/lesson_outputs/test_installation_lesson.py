@@ -15,7 +15,6 @@ def test_output_matches_text(lessons: LessonRunner, edition: str) -> None:
         "firewall": ["high-availability ssh"],
         "conf": ["totem {", "cluster_name: demo", "nodelist {", "two_node: 1", "2:\tconnected"],
         "status": ["Online: [ node1 node2 ]", "No resources", "pacemakerd", "pacemaker-schedulerd"],
-        "stop-one": ["OFFLINE: [ node2 ]"],
         "verify": ["Resource start-up disabled since no STONITH resources"],
         "diagnose": ["1 received", "active\nactive", "1:\tdisconnected"],
     }

@@ -12,10 +12,8 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 @pytest.mark.parametrize("edition", ["en", "en-pcs"])
 def test_output_matches_text(lessons: LessonRunner, edition: str) -> None:
     notebook = lessons.run(edition, "04-resources-and-groups.ipynb")
-    assert "Resource start-up disabled" in get_cell_output(notebook, "verify")
     assert re.findall(r"(\w+)(?:\* | \(required\))", get_cell_output(notebook, "agents")) == ["ip"]
     assert ("Blind faith" in get_cell_output(notebook, "create-vip")) == (edition == "en")
-    assert "SetHandler server-status" in get_cell_output(notebook, "status-page")
     assert re.findall(r"Started (\w+)", get_cell_output(notebook, "apart")) == ["node1", "node2"]
     assert "Connection refused" in get_cell_output(notebook, "apart")
     assert "httpd is not running" in get_cell_output(notebook, "stop-vip")

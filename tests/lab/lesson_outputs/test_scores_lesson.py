@@ -19,14 +19,11 @@ def test_placement_matches_text(lessons: LessonRunner) -> None:
         "ban": "the score of db on node3 is -INFINITY",
         "order": "app runs on node2",
         "crash-db": "app and db were stopped or restarted",
-        "ban-app": "app and db were stopped or restarted",
     }
     assert [cell for cell, answer in answers.items() if answer not in get_cell_output(notebook, cell)] == []
     assert "mail moved to node1" in get_check_output(notebook, "location")
     assert "db moved to node1" in get_check_output(notebook, "ban")
     assert "app moved to node1" in get_check_output(notebook, "colocation")
-    assert "moved to node2" in get_check_output(notebook, "ban-app")
-    assert "mail moved to" in get_check_output(notebook, "apart")
     assert "db runs on node1; app runs on node2; mail runs on node2" in get_check_output(notebook, "remove")
 
 

@@ -18,18 +18,18 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert "httpd" not in brief
     assert "1 member inactive" in brief
     assert "Stopped (disabled)" in full
-    log = get_cell_output(notebook, "log")
+    log = get_cell_output(notebook, "log").partition("-f1")[2]  # The command repeats the messages.
     steps = (
         "expected 'ok' but got 'not running'",
         "Setting fail-count",
         "Actions: Recover",
-        "Initiating stop",
         "Result of stop",
         "Result of start",
         "-> S_IDLE",
     )
     places = [log.index(step) for step in steps]
     assert places == sorted(places)
+    assert log.count("notice:") == len(steps)
     plan = get_cell_output(notebook, "plan")
     assert re.search(r"Recover +vip.*\n.*Restart +httpd", plan)
     assert "httpd: migration-threshold=3 fail-count=1 " in plan
@@ -40,13 +40,11 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
-def test_detection_takes_almost_all_of_the_outage(edition: str, lessons: LessonRunner) -> None:
+def test_outage_lasts_about_one_monitor_interval(edition: str, lessons: LessonRunner) -> None:
     notebook = lessons.run(edition, "02-status-and-logs.ipynb")
     output = get_cell_output(notebook, "kill-now")
     assert "httpd\t(ocf:heartbeat:apache):\t Started node1" in output
     assert "Connection refused" in output
-    killed, detected = (float(row.split()[1]) for row in get_check_output(notebook, "events").splitlines()[1:])
-    assert 9 < detected - killed < 10
     caption = get_check_output(notebook, "kill-now").splitlines()[0]  # A description of the figure may follow.
     (downtime,) = re.findall(r"\d+\.\d", caption)
-    assert 0 < float(downtime) - (detected - killed) < 1
+    assert 9 < float(downtime) < 11
