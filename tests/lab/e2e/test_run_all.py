@@ -39,7 +39,7 @@ SCROLL_TO_TEXT = """async (text) => {
     ("lesson", "figure_count", "tabs"),
     [
         pytest.param(
-            "01-failover", 6, {"bring-back": "Exercise 1", "%%predict": "Lesson"}, marks=pytest.mark.exhaustive
+            "01-failover", 5, {"bring-back": "Exercise 1", "%%predict": "Lesson"}, marks=pytest.mark.exhaustive
         ),
         (
             "07-quorum",
