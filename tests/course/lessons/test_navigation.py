@@ -72,7 +72,8 @@ def test_lesson_has_setup_visualization_and_exercises(lesson: Lesson) -> None:
     assert len(cells[0].splitlines()) == 1
     assert (f"start_lesson({lesson.number})" in cells[0]) == bool(lesson.setups)
     has_comparison = any("**What if?**" in text for text in read_cells("en", lesson.name, "markdown"))
-    assert has_comparison or re.search(r"\.(plot\b|(downtime|failcounts|scores|events|placement)\()", code)
+    has_python_view = re.search(r"\.(plot\b|(downtime|failcounts|scores|events|placement)\()", code)
+    assert has_comparison or has_python_view or (lesson.is_core and "%%predict" in code)  # A result has a figure.
     expected = {name for name in load_exercises() if name.partition("/")[0] in lesson.topics}
     assert expected or lesson.incidents
     assert lesson.incidents == re.findall(r'\bincident\("([^"]+)"', code)
