@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from hasim.analysis.diagnosis import TraceDiagnoser, diagnose_inactive
 from hasim.analysis.fault_injection import InjectionResult, ServiceVerdict, inject_disturbance
@@ -80,6 +80,21 @@ class TrialError(Exception):
         return TraceDiagnoser(trace, (before, result.world), find_services(before), lang).cause
 
 
+class Injection(NamedTuple):
+    """A fault of a trial, with the states before it and after the cluster has reacted."""
+
+    event: Disturbance
+    before: TrialStep
+    after: TrialStep
+
+
+class TrialOutcome(NamedTuple):
+    """The faults of a trial and its first problem, if any. A fault that led to the problem is the last one."""
+
+    injections: list[Injection]
+    error: TrialError | None = None
+
+
 @dataclass(frozen=True, slots=True)
 class FailoverTrial:
     """A test of a service's availability.
@@ -128,19 +143,25 @@ class FailoverTrial:
         if unknown := set(self.faults) - {"kill", *NODE_FAULTS, *EVICTING_FAULTS}:
             raise ValueError(f"unknown fault {min(unknown)!r}; use kill, {', '.join(NODE_FAULTS | EVICTING_FAULTS)}")
 
-    def run(self, world: World) -> TrialError | None:
-        """Run the trial on a copy of the cluster. Return the first problem, or None if the service passes."""
+    def run(self, world: World) -> TrialOutcome:
+        """Run the trial on a copy of the cluster, up to its first problem."""
+        injections: list[Injection] = []
         try:
-            _TrialRun(self, world).run()
+            _TrialRun(self, world, injections).run()
         except TrialError as error:
-            return error
-        return None
+            if events := error.step.events:  # The problem may appear only after the fault has been repaired.
+                while injections[-1].after.events != events[: len(injections[-1].after.events)]:
+                    injections.pop()
+                injections[-1] = injections[-1]._replace(after=error.step)
+            return TrialOutcome(injections, error)
+        return TrialOutcome(injections)
 
 
 class _TrialRun:
     """One run of a trial. Its methods raise `TrialError`."""
 
-    def __init__(self, trial: FailoverTrial, world: World) -> None:
+    def __init__(self, trial: FailoverTrial, world: World, injections: list[Injection]) -> None:
+        self._injections = injections
         self._trial, self._killed_on = trial, set[str]()
         self._start = TrialStep(world)
         names = [*trial.resources, *filter(None, [trial.promoted])]
@@ -252,9 +273,12 @@ class _TrialRun:
         """Inject an event, and check that it took effect and that the service survived."""
         # Without fencing, nothing can prevent a brief overlap while an isolated node stops its resources.
         services = self._exclusive if self._has_fencing else self._services
-        if (result := inject_disturbance(before.world, event, services)) is None:
-            raise TrialError("no-effect", before.advance(before.world, (), event), node=event.node)
-        step, cause = before.advance(result.world, result.inputs, event), (before.world, result)
+        result = inject_disturbance(before.world, event, services)
+        step = before.advance(result.world, result.inputs, event) if result else before.advance(before.world, (), event)
+        self._injections.append(Injection(event, before, step))
+        if result is None:
+            raise TrialError("no-effect", step, node=event.node)
+        cause = before.world, result
         reset = list(_iter_reset_nodes(before.world, result.world))
         for outcome in result.outages:
             if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:

@@ -78,6 +78,7 @@ def render_report(
     *,
     predictions: Sequence[PredictionRow] = (),
     progress: Callable[[int, int], None] | None = None,
+    acceptance_html: str = "",
 ) -> str:
     """Render a session as an HTML page.
 
@@ -94,6 +95,8 @@ def render_report(
         The learner's graded predictions.
     progress : callable, optional
         Called after each step with the number of rendered steps and their total.
+    acceptance_html : str, optional
+        The results of an acceptance test, with which the page then begins. They are inserted without escaping.
 
     Returns
     -------
@@ -128,6 +131,7 @@ def render_report(
         "report.html",
         lang=lang,
         translate=partial(translate, lang=lang),
+        acceptance_html=acceptance_html,
         version=__version__,
         summary=_summarize(session, lang),
         history=history,

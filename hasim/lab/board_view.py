@@ -204,7 +204,8 @@ class BoardView:
         controller, lang = self.controller, self.controller.lang
         note = controller.lecture.note
         if controller.branches.name == translate("exercise.trial_branch", lang):
-            note = {lang: translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))}
+            warning = translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))
+            note = {lang: controller.trial_note or warning}
         if self._lecture_rows.children or note or controller.lecture.scenes or controller.hidden or controller.large:
             update_traits(self._note, value=render_lecture_note(note))
             self._lecture_rows.children = (self._note, self._lecture_bar.widget)

@@ -16,6 +16,8 @@ from typing import Any, Final
 
 from hasim.course.variants import Table
 
+GOAL_TEXT_KEYS: Final = {"text", "hint", "hint_if", "trial_names"}
+"""The keys of a goal that affect only what the learner reads."""
 _UNGRADED_KEYS: Final = {
     *("title", "text", "question", "hint", "hints", "notes", "labels", "misconceptions", "live", "points"),
     *("solution", "alternatives", "wrong", "symptom", "evidence", "level", "topic", "kind", "lesson", "causes"),
@@ -36,7 +38,7 @@ def _select_graded_parts(table: Table) -> Table:
     parts = {key: value for key, value in table.items() if key not in _UNGRADED_KEYS}
     if goals := parts.get("goals"):
         goals = goals if isinstance(goals, list) else [goals]
-        parts["goals"] = [{key: goal[key] for key in goal.keys() - {"text", "hint", "hint_if"}} for goal in goals]
+        parts["goals"] = [{key: goal[key] for key in goal.keys() - GOAL_TEXT_KEYS} for goal in goals]
     if "base" in parts:
         parts["base"] = _select_graded_parts(parts["base"])
     if "one_of" in parts:

@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cluster.world import World
 from hasim.course.activities.incidents import Incident
+from hasim.course.activities.revisions import GOAL_TEXT_KEYS
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
-from hasim.course.goals.conditions import ConditionChecker, Finding
+from hasim.course.goals.conditions import ConditionChecker, FaultTrial, Finding
 from hasim.course.goals.log_answers import format_command
 from hasim.course.goals.queries import run_trial
 from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
@@ -41,26 +42,38 @@ class Goal:
     is_opaque: bool = False
     hint_if: Table = field(default_factory=dict)
     """The conditions that show the cause that `hint` names."""
+    trial_names: tuple[Text, ...] = ()
+    """The name of each ``after`` trial in an acceptance test."""
+    _trials: Sequence[FaultTrial] = field(default=(), init=False, repr=False, compare=False)
     _last: tuple[World, tuple[str, int], Finding] | None = field(default=None, init=False, repr=False, compare=False)
 
     @classmethod
     def from_table(cls, table: Table, tools: str = "crm") -> Goal:
-        """Return the goal for a table with conditions and optionally ``text``, ``hint``, and ``hint_if``."""
-        condition = {key: value for key, value in table.items() if key not in ("text", "hint", "hint_if")}
+        """Return the goal for a table with conditions and optionally the `GOAL_TEXT_KEYS`."""
+        condition = {key: value for key, value in table.items() if key not in GOAL_TEXT_KEYS}
         text, hint = (Text(table.get(key, ""), tools) for key in ("text", "hint"))
-        return cls(text, condition, hint, hint_if=table.get("hint_if", {}))
+        names = tuple(Text(name, tools) for name in table.get("trial_names", ()))
+        return cls(text, condition, hint, hint_if=table.get("hint_if", {}), trial_names=names)
 
     def examine(self, session: Session, lang: str) -> Finding:
         """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
         # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
         key = lang, len(session.history)
         if self._last is None or self._last[0] is not session.world or self._last[1] != key:
+            checker = ConditionChecker(session, lang)
+            self._trials = checker.trials
             try:
-                finding = ConditionChecker(session, lang).evaluate(self.condition)
+                finding = checker.evaluate(self.condition)
             except _LEARNER_ERRORS:
                 finding = Finding(False)
             self._last = session.world, key, Finding(finding.met) if self.is_opaque else finding
         return self._last[2]
+
+    def list_trials(self, session: Session, lang: str) -> list[FaultTrial]:
+        """List the trials that decide the goal. One without a name is named after the goal."""
+        self.examine(session, lang)
+        names = iter(self.trial_names)
+        return [trial._replace(name=trial.name or next(names, self.text).render(lang)) for trial in self._trials]
 
     def is_met(self, session: Session) -> bool:
         """Return whether a session meets the goal."""
@@ -105,7 +118,7 @@ class Misconception:
         """Return whether the learner has made the mistake. The results of the goals and their trials are reused."""
         if "problem" in self.table:
             errors = (
-                run_trial(session, **goal.condition["failover"]) for goal in goals if "failover" in goal.condition
+                run_trial(session, **goal.condition["failover"]).error for goal in goals if "failover" in goal.condition
             )
             try:
                 if not any(error and error.key in self.table["problem"] for error in errors):

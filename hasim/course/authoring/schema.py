@@ -279,7 +279,8 @@ def _describe_values() -> Schema:
 
 def _describe_forms(goal_count: int) -> dict[str, Schema]:
     """Return the schema of each form of activity, after its placeholders have been filled in."""
-    goals = _allow_list(_describe_conditions({"text": TEXT, "hint": TEXT, "hint_if": _CONDITION})) | {"minItems": 1}
+    goal_texts = {"text": TEXT, "hint": TEXT, "hint_if": _CONDITION, "trial_names": _describe_list(TEXT)}
+    goals = _allow_list(_describe_conditions(goal_texts)) | {"minItems": 1}
     numbers = _describe_list(_describe_choice("goal number", range(1, goal_count + 1)))
     mistake = _describe_conditions(
         {"hint": TEXT, "example": SOLUTION}, "hint", met=numbers, unmet=numbers, problem=_allow_list(STRING)

@@ -53,6 +53,15 @@ _EMPTY: Final[Table] = {}
 _INTEGER: Final = re.compile(r"[+-]?([0-9]+|INFINITY)")
 
 
+class FaultTrial(NamedTuple):
+    """A fault that a condition has injected on a copy of the cluster, after the inputs in `preparation`."""
+
+    name: str
+    inputs: Inputs
+    is_survived: bool
+    preparation: Inputs = ()
+
+
 class Finding(NamedTuple):
     """Whether a condition is met, a sentence that says what was observed, and the inputs of a trial on a copy."""
 
@@ -152,6 +161,8 @@ class ConditionChecker:
 
     def __init__(self, session: Session, lang: str) -> None:
         self._session, self._lang = session, lang
+        self.trials: list[FaultTrial] = []
+        """The trials that the evaluated conditions have run. Those of ``after`` have no name."""
 
     def evaluate(self, condition: Table) -> Finding:
         """Return whether a condition is met, and what was observed."""
@@ -235,6 +246,7 @@ class ConditionChecker:
         trial = simulate(start, *parse_solution(inputs, start.nodes), settle=settle)
         finding = ConditionChecker(trial, self._lang).evaluate(condition)
         applied = tuple(step.input.to_json() for step in trial.history)
+        self.trials.append(FaultTrial("", (*applied, *finding.trial), finding.met))
         if finding.text and not (finding.trial or finding.is_from_copy):
             finding = self._report(finding.met, "trial", finding=finding.text)
         yield finding._replace(trial=(*applied, *finding.trial), is_from_copy=True)
@@ -535,7 +547,11 @@ class ConditionChecker:
 
     def check_failover(self, /, **options: Any) -> Iterator[Finding]:
         """Check on a copy that a service survives faults. See `FailoverTrial` for the options."""
-        error = run_trial(self._session, **options)
+        injections, error = run_trial(self._session, **options)
+        for event, before, after in injections:
+            inputs, start = tuple(entry.to_json() for entry in after.inputs), len(before.inputs)
+            is_survived = error is None or error.step is not after
+            self.trials.append(FaultTrial(event.describe(self._lang), inputs[start:], is_survived, inputs[:start]))
         yield Finding(False, error.describe(self._lang), error.list_inputs()) if error else Finding(True)
 
     def check_check(self, name: str, **arguments: Any) -> Iterator[Finding]:

@@ -19,10 +19,10 @@ from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 
 if TYPE_CHECKING:
-    from hasim.analysis.failover_trial import TrialError
+    from hasim.analysis.failover_trial import TrialOutcome
 
 _MAX_CACHED_TRIALS: Final = 16
-_trials: dict[tuple[int, str], tuple[object, TrialError | None]] = {}
+_trials: dict[tuple[int, str], tuple[object, TrialOutcome]] = {}
 """Recent results by world id and options. Each entry keeps its world, so that the id is not reused."""
 
 
@@ -143,8 +143,8 @@ def has_rebooted(session: Session, node: str) -> bool:
     return machine.on and machine.booted > session.initial_world.machines[node].booted
 
 
-def run_trial(session: Session, **options: Any) -> TrialError | None:
-    """Return the first problem of a trial with the options of `FailoverTrial`, or None. It is cached."""
+def run_trial(session: Session, **options: Any) -> TrialOutcome:
+    """Return the outcome of a trial with the options of `FailoverTrial`. It is cached."""
     from hasim.analysis.failover_trial import FailoverTrial  # Not needed for the first cluster view.
 
     key = id(session.world), repr(sorted(options.items()))

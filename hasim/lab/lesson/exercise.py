@@ -14,6 +14,7 @@ from typing import Any, TypeVar
 
 from hasim.core.errors import SessionError
 from hasim.course import ExerciseError, ExerciseResult, Question
+from hasim.course.activities.acceptance import AcceptanceCase, list_cases
 from hasim.course.activities.factory import Activity, build_activity
 from hasim.course.activities.task import Task, list_observations
 from hasim.course.exercise import Inputs
@@ -24,10 +25,13 @@ from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
+from hasim.lab.lesson.acceptance import AcceptancePlayer, render_results
 from hasim.lab.lesson.task_card import TaskCard, list_attempts, render_inputs
+from hasim.lab.notebook import wait_for_delivery
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
+    CardStatus,
     render_checklist,
     render_hint,
     render_instruction,
@@ -35,6 +39,7 @@ from hasim.lab.widgets.card import (
     render_verdict,
     render_warnings,
 )
+from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
 from hasim.replay.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
 from hasim.replay.sandbox import resolve_inputs
@@ -79,7 +84,8 @@ def exercise(
         The seed for exam tasks.
     board : Board, optional
         A Board on which the learner has already worked on this task, as in the final project. It is used instead of a
-        new one if its session was created with ``task.setup.create_session(name=task.name)``.
+        new one if its session was created with ``task.setup.create_session(name=task.name)``. With `hints`,
+        **Check** then plays the trials of the goals on it.
 
     Returns
     -------
@@ -105,8 +111,11 @@ def exercise(
     if isinstance(activity, Question):
         activity = find_answered_revision(activity)
     feedback = FeedbackLevel.ALL if hints else FeedbackLevel.GOALS
-    if board is not None and board.session.header.get("exercise") != name:
+    sessions = board.controller.branches.sessions.values() if board else ()
+    if not any(session.header.get("exercise") == name for session in sessions):
         board = None
+    elif board and hints and isinstance(activity, Task):
+        return ProjectPanel(activity, panel_lang, board)
     return ExercisePanel(activity, panel_lang, feedback=feedback, board=board, investigating=not hints)
 
 
@@ -182,7 +191,7 @@ class ExercisePanel:
         self._is_live = bool(exercise.table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
         self._trial_branch, self._home_branch = translate(self._TRIAL_BRANCH_KEY, lang), ""
         self._trial_html = render_note(translate("exercise.watching", lang))
-        if resumed:
+        if resumed or not self._has_own_board:
             self.leave_trial()
         self._checked, self._shows_hint = self.session.fork(), False
         self.result, self._observations = self._read_saved_result()
@@ -584,6 +593,119 @@ class ExercisePanel:
             self.board._ipython_display_()
         autosave = self.board.controller.autosave
         RECORD.attach(f"{self.exercise.name}#", *([autosave.record_key] if autosave else []))
+
+
+class ProjectPanel(ExercisePanel):
+    """The card of a project, whose Check button plays the acceptance test on a copy of the learner's cluster."""
+
+    def __init__(self, task: Task, lang: str, board: Board) -> None:
+        self._task, self._report_link = task, ""
+        self._cases: list[AcceptanceCase] = []
+        self._player: AcceptancePlayer | None = None
+        super().__init__(task, lang, board=board)
+        if self.result:
+            self._report_errors(self._restore_results)
+
+    def _restore_results(self) -> None:
+        """Repeat the trials after a restart. If the cluster has changed since it passed, use the frozen attempt."""
+        if self.session.header[RESULT_KEY].get("inputs") != _hash_attempts(self.session):
+            if not (attempt := RECORD.get_attempt(identify_attempt(self._task))):
+                return
+            self._checked = Session.loads(attempt)
+        self._cases = list_cases(self._task, self._checked, self.lang)
+        self._render()
+
+    def _record_result(self, result: ExerciseResult) -> None:
+        super()._record_result(result)
+        saved = self.session.header[RESULT_KEY]
+        self.session.set_metadata(RESULT_KEY, {**saved, "inputs": _hash_attempts(self.session)})
+        self._cases, self._report_link = list_cases(self._task, self._checked, self.lang), ""
+
+    def run_test(self) -> None:
+        """Check the cluster, and play the test unless it has failed for another reason than a fault."""
+        self.leave_trial()
+        self._show_busy("open", "acceptance.preparing")
+        if not (result := self._update_result()):
+            self._record_result(result)
+        if self._cases and self._cases[-1].trial.is_survived == bool(result):
+            self.replay_test()
+        else:
+            self._render()
+
+    def replay_test(self) -> None:
+        """Play the trials of the last check."""
+        self.leave_trial()
+        self.board.controller.panel = ""
+        self._open_trial(self._cases[0].origin.fork(), (), "")
+        self._player = AcceptancePlayer(self.board.view, self._cases, self._follow_player)
+        self._player.advance()
+
+    def _follow_player(self) -> None:
+        if self._player and self._player.is_finished:
+            self.board.controller.trial_note = ""
+            if self.result:
+                self.leave_trial()
+            else:
+                self.board.controller.refresh()
+        self._render()
+
+    def leave_trial(self) -> None:
+        """End the playback, and return to the learner's cluster."""
+        self._player, self.board.controller.trial_note = None, ""
+        super().leave_trial()
+
+    def create_report(self) -> None:
+        """Offer a page with the results of the test and the history of the cluster that passed it."""
+        from hasim.export.report import render_report  # It loads matplotlib.
+
+        self._show_busy("done", "acceptance.reporting", self._render_results())
+        page = render_report(self._checked, self.lang, acceptance_html=self._render_results())
+        label = translate("save.report.download", self.lang)
+        self._report_link = render_download_link(page, "acceptance-test.html", "text/html", label, "save-report-file")
+        self._render()
+
+    def _render_title(self) -> str:
+        return render_instruction(self._task.title.render(self.lang))
+
+    def _show_busy(self, status: CardStatus, key: str, feedback: str = "") -> None:
+        self.card.show(status, self._render_title(), feedback=feedback, verdict=render_note(translate(key, self.lang)))
+        wait_for_delivery()
+
+    def _render_results(self) -> str:
+        verdict = render_verdict(translate("acceptance.passed", self.lang), True)
+        return f"<p>{verdict}</p>{self._render_goals()}{render_results(self._cases, self.lang)}"
+
+    def _list_actions(self) -> list[CardAction]:
+        if not self.result:
+            check = self._create_action("check", self.run_test)
+            return [check if action.key == "check" else action for action in super()._list_actions()]
+        actions = [self._create_action("retest", self.run_test)]
+        if self._cases:
+            actions.append(self._create_action("replay_test", self.replay_test))
+        if not self._report_link:
+            actions.append(self._create_action("report", self.create_report))
+        return actions
+
+    def _render(self, remark: str = "") -> None:
+        if self._player and self.board.controller.branches.name == self._trial_branch:
+            self._render_playback(self._player, remark)
+        elif self.result and not self._is_watching:
+            feedback = self._render_results() + render_note(remark or translate("acceptance.saved", self.lang))
+            actions = self._list_actions()
+            self.card.show("done", self._render_title(), feedback=feedback, actions=actions, unsaved=self._report_link)
+        else:
+            super()._render(remark)
+
+    def _render_playback(self, player: AcceptancePlayer, remark: str) -> None:
+        table = render_results(self._cases[: player.index + 1], self.lang, is_last_running=not player.is_revealed)
+        if player.is_finished:
+            remark = remark or next(filter(None, self._observations), "")
+            actions = [*self._list_trial_actions(), self._create_action("replay_test", self.replay_test)]
+        else:
+            key, toggle = ("resume", player.advance) if player.is_paused else ("pause", player.pause)
+            actions = [self._create_action("skip_test", player.skip), self._create_action(key, toggle)]
+        feedback = table + render_note(remark)
+        self.card.show("open", self._render_title(), feedback=feedback, actions=actions)
 
 
 def _hash_attempts(session: Session) -> str:

@@ -42,6 +42,8 @@ class BoardController(ObservableBoardState):
         """The simulated time that `pause` lets pass."""
         self.can_search = True
         """Whether the outage search is available. It would solve some exercises."""
+        self.trial_note = ""
+        """The text above the diagram of a test copy, in place of the warning that changes are discarded."""
         self.clock = RealTimeClock(self)
         self.lecture = Lecture(self)
         self.prediction_log = PredictionLog(self._save_predictions)

@@ -107,8 +107,12 @@ class Card(FrontendWidget):
         has_terminal: bool = False,
         form: CardForm | None = None,
         saved: str = "",
+        unsaved: str = "",
     ) -> None:
-        """Replace the content. The HTML in `saved` appears only in the copy, which has no buttons and no terminal."""
+        """Replace the content. The HTML in `saved` appears only in the copy, which has no buttons and no terminal.
+
+        The HTML in `unsaved` follows the verdict, but not in the copy.
+        """
         self.actions = {action.key: action for action in actions}
         self.html = f"{instruction}{feedback}{details}<div>{verdict}</div>"
         self.content = {
@@ -118,7 +122,7 @@ class Card(FrontendWidget):
             "instruction": instruction,
             "feedback": feedback,
             "details": details,
-            "verdict": verdict,
+            "verdict": verdict + unsaved,
             "has_terminal": has_terminal,
             "form": form,
             "buttons": [

@@ -294,12 +294,12 @@ def test_return_from_a_resumed_trial_shows_the_learners_cluster() -> None:
     panel = exercise("failover/bring-back", lang="en")
     session, controller = panel.session, panel.board.controller
     # A resumed Board lists the displayed branch first.
-    sessions = {"failed test": session.fork("failed test"), controller.branches.name: session}
-    controller.replace_branches(BranchSet.from_sessions(sessions, "failed test", "en"))
+    sessions = {"test copy": session.fork("test copy"), controller.branches.name: session}
+    controller.replace_branches(BranchSet.from_sessions(sessions, "test copy", "en"))
     assert panel.session is not session
     panel.leave_trial()
     assert panel.session is session
-    assert "failed test" not in controller.branches.names
+    assert "test copy" not in controller.branches.names
 
 
 def test_failed_trial_plays_on_a_temporary_branch() -> None:
@@ -312,7 +312,7 @@ def test_failed_trial_plays_on_a_temporary_branch() -> None:
     panel.check()
 
     panel.card.click("watch")
-    assert (branches.name, panel.session.running()["httpd"]) == ("failed test", [])
+    assert (branches.name, panel.session.running()["httpd"]) == ("test copy", [])
     assert list(panel.card.actions) == ["return"]
     panel.board.controller.cleanup("httpd")
     assert "changes to it are discarded" in panel.board.view._note.value

@@ -1,15 +1,19 @@
 """Tests that the final project continues on the learner's own cluster, and that this cluster is graded."""
 
 import os
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
 
-from hasim.course import grade_session
-from hasim.lab.lesson.exercise import identify_attempt
+from hasim.course import Task, grade_session
+from hasim.course.activities.acceptance import list_cases
+from hasim.course.goals.queries import measure_downtime
+from hasim.lab.lesson.exercise import ProjectPanel, identify_attempt
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.record import RECORD
 from hasim.replay.inputs import SOLUTION_KEY
+from hasim.replay.sandbox import hide_history
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 
 pytestmark = pytest.mark.slow
@@ -59,3 +63,47 @@ def test_solution_that_does_not_fit_keeps_own_cluster_as_branch() -> None:
         assert lesson.session.run("node1", "cat /root/notes").stdout == "mine\n"
         open_step(lesson, "website")
         assert lesson.board.controller.branches.name == "Experiment 1"
+
+
+def open_acceptance_test(lesson: LessonKernel) -> ProjectPanel:
+    lesson.run_source("hand-in", f"panel = {lesson.cells['exercise-acceptance']}")
+    panel: ProjectPanel = lesson.shell.user_ns["panel"]
+    return panel
+
+
+@pytest.mark.exhaustive
+def test_passed_acceptance_test_has_the_same_table_after_a_restart(tmp_path: Path) -> None:
+    cells = read_code_cells("en", "10-final-project")
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start", "cluster", "fencing", "website")
+        panel, world = open_acceptance_test(lesson), lesson.session.world
+        panel.card.click("check")
+        assert panel.session.world is not world
+        panel.card.click("skip_test")
+        assert panel.session.world is world
+        html = panel.card.html
+        assert all(text in html for text in ("the firewall is on", "node2 loses power", "no longer start on node2"))
+        assert "apt-get" not in html
+        assert isinstance(panel.exercise, Task)
+        for case in list_cases(panel.exercise, panel.session, "en"):
+            seen_by_client = measure_downtime(hide_history(case.after, len(case.before.history)))
+            assert case.downtime_seconds == pytest.approx(seen_by_client), case.trial.name
+        panel.board.standby("node1")
+        panel.card.click("replay_test")
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start")
+        assert open_acceptance_test(lesson).card.html == html
+
+
+def test_acceptance_test_stops_at_the_fault_that_is_not_survived() -> None:
+    with open_kernel(read_code_cells("en-pcs", "10-final-project")) as lesson:
+        lesson.run("start", "cluster", "fencing", "website")
+        lesson.session.run("node1", "pcs resource ban web node2")
+        panel, world = open_acceptance_test(lesson), lesson.session.world
+        panel.card.click("check")
+        panel.card.click("skip_test")
+        assert "not survived" in panel.card.html.rpartition("<tr")[2]
+        assert panel.session.running()["httpd"] == []
+        panel.card.click("return")
+        assert panel.session.world is world
+        assert len(lesson.board.controller.branches.names) == 1

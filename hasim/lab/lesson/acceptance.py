@@ -1,0 +1,119 @@
+"""Play the acceptance test of a project on the Board, and tabulate its results."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from typing import Final
+
+from hasim.course.activities.acceptance import AcceptanceCase
+from hasim.export.templating import SafeHtml, render_table
+from hasim.i18n import translate
+from hasim.i18n.display import format_seconds
+from hasim.lab.board_view import BoardView
+from hasim.lab.notebook import CELL
+from hasim.lab.widgets.card import render_verdict
+from hasim.plotting.rendering import RENDER_LOCK
+from hasim.session import Session
+
+READING_SECONDS: Final = 3.0
+"""How long the result of a fault stays on the Board."""
+
+
+class AcceptancePlayer:
+    """A player that shows one case after another on the Board's current branch, which must be a temporary one."""
+
+    def __init__(self, view: BoardView, cases: Sequence[AcceptanceCase], on_change: Callable[[], None]) -> None:
+        self._view, self._cases, self._on_change = view, cases, on_change
+        self._copy: Session = view.controller.session
+        self._timer: asyncio.TimerHandle | None = None
+        self.index = -1
+        """The index of the case on the Board."""
+        self.is_revealed = False
+        """Whether the animation of that case has ended."""
+        self.is_finished = False
+
+    @property
+    def is_paused(self) -> bool:
+        """Whether the player waits for a call of `advance`."""
+        return self._timer is None
+
+    def advance(self) -> None:
+        """Play the next fault, or finish after the last one."""
+        if self.index == len(self._cases) - 1:
+            self.skip()
+            return
+        self._show_case(self.index + 1)
+        data = self._view.cluster_widget.view_data
+        frames = data["frames"][:-1] if data else []
+        self._schedule(sum(frame["duration"] for frame in frames) / 1000, self._reveal)
+        self._on_change()
+
+    def pause(self) -> None:
+        """Stay at the current fault."""
+        self._cancel()
+        self.is_revealed = True
+        self._on_change()
+
+    def skip(self) -> None:
+        """Finish at once. A fault that was not survived remains on the Board."""
+        self._cancel()
+        last = len(self._cases) - 1
+        if self.index != last and not self._cases[last].trial.is_survived:
+            self._show_case(last)
+        self.is_finished = self.is_revealed = True
+        self._on_change()
+
+    def _reveal(self) -> None:
+        if not self._cases[self.index].trial.is_survived:
+            self.skip()
+            return
+        self.is_revealed = True
+        self._schedule(READING_SECONDS, self.advance)
+        self._on_change()
+
+    def _show_case(self, index: int) -> None:
+        controller, case = self._view.controller, self._cases[index]
+        self.index, self.is_revealed = index, False
+        controller.trial_note = translate("acceptance.note", controller.lang, number=index + 1, fault=case.trial.name)
+        self._view.animator.forget()
+        controller.restore(case.before)
+        controller.restore(case.after)
+
+    def _schedule(self, seconds: float, action: Callable[[], None]) -> None:
+        self._cancel()
+        with suppress(RuntimeError):  # Without an event loop, the player is paused.
+            self._timer = asyncio.get_running_loop().call_later(seconds, self._handle_timeout, action)
+
+    def _handle_timeout(self, action: Callable[[], None]) -> None:
+        with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
+            controller = self._view.controller
+            is_untouched = controller.session is self._copy and self._copy.world is self._cases[self.index].after.world
+            if is_untouched and not (CELL.is_running or controller.panel):
+                action()
+            else:
+                self.pause()
+
+    def _cancel(self) -> None:
+        if self._timer is not None:
+            self._timer.cancel()
+        self._timer = None
+
+
+def render_results(cases: Sequence[AcceptanceCase], lang: str, *, is_last_running: bool = False) -> str:
+    """Render a table with the outcome and the downtime of each fault, unless there are none."""
+    rows = []
+    for number, case in enumerate(cases, 1):
+        is_survived, downtime = case.trial.is_survived, ""
+        if is_last_running and number == len(cases):
+            outcome = translate("acceptance.running", lang)
+        else:
+            text = translate("acceptance.survived" if is_survived else "acceptance.failed", lang)
+            outcome = SafeHtml(render_verdict(text, is_survived))
+            if is_survived:
+                downtime = translate("acceptance.seconds", lang, seconds=format_seconds(case.downtime_seconds))
+        rows.append((f"{number}. {case.trial.name}", outcome, downtime))
+    headers = [translate(key, lang) for key in ("acceptance.fault", "acceptance.result", "acceptance.downtime")]
+    style = "width:100%;margin:8px 0 4px;font-size:13px;line-height:1.3;border-collapse:collapse;table-layout:auto"
+    return render_table(headers, rows, style=style) if rows else ""
