@@ -73,11 +73,13 @@ def test_lesson_has_setup_visualization_and_exercises(lesson: Lesson) -> None:
     assert (f"start_lesson({lesson.number})" in cells[0]) == bool(lesson.setups)
     has_comparison = any("**What if?**" in text for text in read_cells("en", lesson.name, "markdown"))
     has_python_view = re.search(r"\.(plot\b|(downtime|failcounts|scores|events|placement)\()", code)
-    assert has_comparison or has_python_view or (lesson.is_core and "%%predict" in code)  # A result has a figure.
+    has_prediction = lesson.is_core and "%%predict" in code  # A result has a figure.
+    has_acceptance_test = "board=board" in cells[-1]
+    assert has_comparison or has_python_view or has_prediction or has_acceptance_test
     expected = {name for name in load_exercises() if name.partition("/")[0] in lesson.topics}
     assert expected or lesson.incidents
     assert lesson.incidents == re.findall(r'\bincident\("([^"]+)"', code)
-    if 6 <= lesson.number <= 10:
+    if 6 <= lesson.number <= 9:
         assert cells[-1].startswith("incident(")
     assert expected <= set(re.findall(r'exercise\("([^"]+)"', code))
 

@@ -159,7 +159,7 @@ def test_lesson_starts_by_itself_and_stays_at_its_title(lab_page: LabPage) -> No
     page.wait_for_function(browser.READY)
     lab_page.save_screenshot("autorun")
     assert page.evaluate("window.jupyterapp.shell.currentWidget.content.outerNode.scrollTop") == 0
-    assert page.locator("code > .hasim-unbroken", has_text="apt-get install -y").count() == 1
+    assert page.locator("code > .hasim-unbroken", has_text="high-availability").count() == 1
 
 
 @pytest.mark.exhaustive
