@@ -29,6 +29,7 @@ const en = {
   resume: "Resume",
   reset: "Reset the cluster and continue",
   skip: "Skip",
+  terminal: "Terminal",
   magics: { on: "Shell on ", write: "File on " },
 };
 
@@ -61,6 +62,7 @@ const ja: typeof en = {
   resume: "再開",
   reset: "クラスタを戻して続ける",
   skip: "スキップ",
+  terminal: "ターミナル",
   magics: { on: "シェル: ", write: "ファイル: " },
 };
 

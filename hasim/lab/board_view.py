@@ -25,6 +25,7 @@ from hasim.lab.widgets.base import update_traits
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
+from hasim.lab.widgets.terminal_slot import TerminalSlot
 from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
 from hasim.replay.autosave_journal import has_same_start
 from hasim.views.cluster import Selection
@@ -84,12 +85,16 @@ class BoardView:
         text = escape(translate("board.investigating", self.controller.lang))
         return widgets.HTML(text).add_class("hasim-investigation-note")
 
+    @cached_property
+    def _terminal_slot(self) -> TerminalSlot:
+        return TerminalSlot(board=self.name)
+
     def _arrange_rows(self) -> None:
         """Set the rows. An investigation omits those that would reveal the true state of the cluster."""
         if self.controller.investigating:
-            rows = (self._investigation_note, self.panels.widget)
+            rows = [self._terminal_slot, self._investigation_note, self.panels.widget]
         else:
-            rows = (self._lecture_rows, self._pictures)
+            rows = [self._lecture_rows, self._pictures]
         self.widget.children = (self.toolbar.widget, *rows, self._status, self._listener)
 
     def _on_investigating(self, change: dict[str, bool]) -> None:

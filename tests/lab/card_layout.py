@@ -14,7 +14,7 @@ FIND_PROBLEMS = """(card) => {
   const isSeen = (part, {left, right, top, bottom}) => [[left + 4, top + 2], [right - 4, bottom - 2]]
     .every((point) => part.contains(document.elementFromPoint(...point)));
   for (const part of card.querySelectorAll(
-    '.hasim-card-instruction, .hasim-card-feedback, .hasim-card-verdict, button[value], .xterm-screen'))
+    '.hasim-card-instruction, .hasim-card-feedback, .hasim-card-verdict, label, button[value], .xterm-screen'))
     if (!isSeen(part, part.getBoundingClientRect())) problems.push(`not in view: ${part.className}`);
   const term = card.querySelector('.hasim-terminal-screen')?.xterm;
   if (term && (term.cols < 80 || term.rows < 5 || term.rows > 20)) problems.push(`${term.cols}x${term.rows}`);
@@ -66,6 +66,10 @@ def make_wrong_attempt(card: Any, pane: PaneDriver, source: str) -> None:
 def check_card(card: Any, source: str) -> list[str]:
     """Make a wrong attempt on the card of the active cell, whose code is `source`, and return the layout problems."""
     card.wait_for()
+    if source.startswith("incident("):
+        card.locator(".hasim-terminal-link").wait_for()
+        make_wrong_attempt(card, PaneDriver(card.page, within=".hasim-terminal-slot"), source)
+        return find_problems(card)
     pane = PaneDriver(card.page, within=".jp-Cell.jp-mod-active")
     make_wrong_attempt(card, pane, source)
     problems = find_problems(card)

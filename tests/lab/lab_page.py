@@ -155,6 +155,9 @@ class LabPage:
         """Open a panel of the visible Board as a learner would, unless it is open, and wait for its content."""
         page, content = self.page, f".hasim-page-{name} > .jupyter-widgets:visible"
         page.wait_for_selector(".hasim-action-more[aria-haspopup]:visible, .hasim-investigating:visible")
+        if name == "terminal" and page.query_selector(".hasim-dock .hasim-investigating:visible"):
+            page.wait_for_selector(".hasim-terminal-slot .hasim-terminal:visible")
+            return
         if page.query_selector(content):
             return
         if name in ("terminal", "what_if"):

@@ -23,7 +23,7 @@ IS_INVESTIGATING = "__import__('hasim').lab.kernel.CURRENT.view.controller.inves
 
 def reveal_incident(page: Any) -> None:
     """Check that an incident hides the diagram, and then ask for its cause."""
-    page.wait_for_selector(".hasim-investigation-note:visible")
+    page.wait_for_selector(".hasim-terminal-slot .hasim-terminal:visible")
     assert page.evaluate(DISPLAYED_STATE) is None
     for _ in ("look", "notice", "cause"):
         page.locator(".hasim-exercise-next_hint").last.dispatch_event("click")

@@ -140,7 +140,7 @@ export class LessonFlow {
     this.sizeObserver?.disconnect();
     this.sizeObserver = new ResizeObserver(() => {
       // A task can fill the viewport, so a notice above it may have to leave.
-      const first = anchor.node.querySelector(".hasim-card:has(> .hasim-terminal)") ?? anchor.node;
+      const first = anchor.node.querySelector(".hasim-card:has(.hasim-terminal, .hasim-terminal-link)") ?? anchor.node;
       const [box, anchorBox, viewport] = [cell.node, first, scroller].map((node) => node.getBoundingClientRect());
       if (!box.height) return;
       const above = anchorBox.top - viewport.top - SCROLL_MARGIN_PX;

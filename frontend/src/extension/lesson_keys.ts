@@ -19,8 +19,13 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     event.preventDefault();
     event.stopImmediatePropagation();
   };
-  const findTerminal = (cell?: Cell) =>
-    [...(cell?.node.querySelectorAll<HTMLElement>(TERMINAL_INPUT) ?? [])].find((input) => input.offsetParent);
+
+  /** Return the visible input of a cell's terminal, which may have moved to the Board. */
+  function findTerminal(cell?: Cell): HTMLElement | undefined {
+    const movedId = cell?.node.querySelector(".hasim-terminal-link")?.getAttribute("aria-controls");
+    const host = movedId ? panel.node.querySelector(`#${movedId}`) : cell?.node;
+    return [...(host?.querySelectorAll<HTMLElement>(TERMINAL_INPUT) ?? [])].find((input) => input.offsetParent);
+  }
 
   function highlight(cell: Cell): void {
     flow.select(cell);

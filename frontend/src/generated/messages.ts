@@ -67,6 +67,7 @@ export interface CardForm {
 }
 
 export interface CardState {
+  board: string;
   content: CardContent | null;
 }
 
@@ -438,6 +439,10 @@ export interface TerminalSelectRequest {
 
 export interface TerminalSimpleRequest {
   type: "close" | "clear" | "eof" | "cancel";
+}
+
+export interface TerminalSlotState {
+  board: string;
 }
 
 export interface TerminalState {

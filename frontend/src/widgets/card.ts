@@ -2,8 +2,10 @@
 
 import { createBox, createButton } from "../dom";
 import type { CardButton, CardState, TerminalPaneState } from "../generated/messages";
+import { chooseLanguage, TEXTS } from "../texts";
 import { createCardForm } from "./card_form";
 import { render as renderTerminal } from "./terminal";
+import { findSlot, SLOT_EVENT } from "./terminal_slot";
 import type { ViewContext } from "./view";
 
 const SECTIONS = ["instruction", "feedback", "details", "verdict"] as const;
@@ -15,6 +17,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
   const form = createCardForm((fields) => model.send({ fields }));
   const text = createBox("hasim-card-text", instruction, choices, feedback);
   const footer = createBox("hasim-card-footer", actions, verdict, restart);
+  const terminalLink = createButton("hasim-terminal-link", "", () => model.send({ action: "terminal" }));
   const shown = new Map<HTMLElement, string>();
   let terminal: { box: HTMLElement; lifetime: AbortController } | null = null;
 
@@ -62,6 +65,27 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
       terminal.box.remove();
       terminal = null;
     }
+    placeTerminal();
+  }
+
+  /** Move the terminal to the Board if that has room for it, or else back to the card. */
+  function placeTerminal(): void {
+    if (!terminal) return void terminalLink.remove();
+    const { box } = terminal;
+    const slot = findSlot(model.get("board"), el, box);
+    if (box.parentElement === (slot ?? el)) return;
+    const focused = box.querySelector<HTMLElement>(":focus");
+    if (slot) {
+      box.id = `hasim-terminal-${model.get("pane_id")}`;
+      terminalLink.setAttribute("aria-controls", box.id);
+      terminalLink.textContent = TEXTS[chooseLanguage(el.lang)].terminal;
+      slot.append(box);
+      footer.prepend(terminalLink);
+    } else {
+      footer.before(box);
+      terminalLink.remove();
+    }
+    focused?.focus({ preventScroll: true });
   }
 
   function draw(): void {
@@ -114,6 +138,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     observer.disconnect();
     showTerminal(false);
   });
+  document.addEventListener(SLOT_EVENT, placeTerminal, { signal });
   model.on("change:content", draw);
   draw();
 }

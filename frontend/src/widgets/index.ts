@@ -6,6 +6,7 @@ import { render as comparison_plot } from "./comparison_plot";
 import { render as input_listener } from "./input_listener";
 import { render as plot_panel } from "./plot_panel";
 import { render as terminal } from "./terminal";
+import { render as terminal_slot } from "./terminal_slot";
 import type { RenderView } from "./view";
 
 /** The views, by the `view` attribute of their `FrontendWidget` class. */
@@ -19,4 +20,5 @@ export const VIEWS: Record<string, RenderView<any>> = {
   input_listener,
   plot_panel,
   terminal,
+  terminal_slot,
 };

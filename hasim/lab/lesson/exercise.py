@@ -494,9 +494,10 @@ class ExercisePanel:
         )
 
     def _render_goals(self) -> str:
-        # A ticket or an exam task states its own requirements, and needs the room for the terminal.
-        is_permanent = self.feedback is FeedbackLevel.ALL and not self._is_incident
-        if self.result is not None and self.feedback and (is_permanent or not self._is_outdated):
+        # An exam task states its own requirements.
+        is_permanent = self.feedback is FeedbackLevel.ALL
+        keeps_marks = is_permanent and not self._is_incident  # An old mark would seem to judge a new answer.
+        if self.result is not None and self.feedback and (keeps_marks or not self._is_outdated):
             # Without a Check button, the learner has not claimed to be done, so an unmet goal is neutral.
             goals = [(text, (is_met or None) if self._is_live else is_met) for text, is_met in self.result.goals]
             return render_checklist(goals, self._observations, self.lang) + render_warnings(

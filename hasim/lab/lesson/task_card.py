@@ -5,6 +5,7 @@ from html import escape
 from itertools import takewhile
 from textwrap import indent
 from typing import Any
+from uuid import uuid4
 
 from hasim.course.goals.log_answers import parse_command
 from hasim.i18n import translate
@@ -36,7 +37,9 @@ class TaskCard(TerminalPane, Card):
                 terminal.interrupt()
         if node and not controller.session.world.machines[node].on:  # It would have no prompt.
             node = ""
-        super().__init__(controller, node, lang, controller.task_terminals, kind=kind, card_lang=lang)
+        super().__init__(
+            controller, node, lang, controller.task_terminals, kind=kind, card_lang=lang, board=board_view.name
+        )
         self.form = AnswerForm(self, board_view, lang)
         self.observe(lambda _: self.refresh(), "content")
         controller.observe(lambda _: self.refresh(), ["revision", "ticks"])
@@ -56,6 +59,15 @@ class TaskCard(TerminalPane, Card):
             pairs = zip(self._earlier_texts.get(self._node, lines), lines, strict=False)
             self.earlier_lines = len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
             self._earlier_texts[self._node] = lines[: self.earlier_lines]
+
+    def click(self, key: str) -> None:
+        """Run the action of a button. The page adds the button "terminal" while the terminal is on the Board."""
+        if key == "terminal":
+            DOCK.activate(self._board_view)
+            self._controller.close_terminal()  # The Board's own terminal would cover it.
+            self.focus_request = uuid4().hex
+        else:
+            super().click(key)
 
     def handle_request(self, message: TerminalMessage) -> None:
         """Bring the task's Board to the front, and handle a request of the terminal."""

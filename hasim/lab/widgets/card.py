@@ -6,6 +6,7 @@ from itertools import zip_longest
 from typing import Any, Final, Literal, NamedTuple, TypedDict
 
 import ipywidgets as widgets
+import traitlets
 
 from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.i18n import translate
@@ -78,6 +79,8 @@ class Card(FrontendWidget):
 
     view = "card"
     content: CardContent | None = create_json_trait()
+    board = traitlets.Unicode().tag(sync=True)
+    """The name of the Board whose `TerminalSlot` can take the terminal of this card, or ""."""
 
     def __init__(self, kind: str, card_lang: str, **traits: Any) -> None:
         super().__init__(**traits)

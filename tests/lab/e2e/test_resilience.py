@@ -32,7 +32,7 @@ def check_kill_reaches_board(page: Any) -> None:
 
 
 def check_terminal_works(page: Any, name: str) -> None:
-    page.locator(".jp-Cell.jp-mod-active .hasim-card [data-hasim-mode=prompt] .xterm").click()
+    page.locator(".hasim-terminal-slot [data-hasim-mode=prompt] .xterm").click()
     page.keyboard.insert_text(f"touch {name}")
     page.keyboard.press("Enter")
     page.wait_for_function(

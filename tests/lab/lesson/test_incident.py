@@ -22,6 +22,7 @@ from hasim.lab.panels.shortcuts import HANDLED_KEYS
 from hasim.lab.record import RECORD
 from hasim.replay.steps import _clear_shell_histories
 from tests.lab.board_inspection import get_widget_states
+from tests.lab.card_layout import find_problems
 from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import PaneDriver
 from tests.support.exercise_cases import define_activity, revise_activity
@@ -98,6 +99,10 @@ def test_hints_come_in_stages(tools: str, folder: Path, monkeypatch: pytest.Monk
     assert f"# {tools} resource clear" in panel.card.html
     solve(panel)
     assert [attempt.status for attempt in read_attempts(folder)] == ["failed", "helped"]
+
+
+def test_goals_are_shown_before_the_first_check() -> None:
+    assert "the service is available" in incident(NAME, seed=0, lang="en").card.html
 
 
 def test_without_hints_investigation_never_ends() -> None:
@@ -205,15 +210,25 @@ def test_practice_reviews_incident_in_new_variant(folder: Path) -> None:
 
 @pytest.mark.browser
 def test_repair_in_terminal_leads_to_debrief(lab_page: LabPage) -> None:
-    page, terminal = lab_page.page, PaneDriver(lab_page.page, within=".hasim-card")
+    page, terminal = lab_page.page, PaneDriver(lab_page.page, within=".hasim-terminal-slot")
     page.set_viewport_size({"width": 1366, "height": 680})
     lab_page.open_lab(f"from hasim.lab import incident\nincident({NAME!r}, seed=0)")
     page.click(".hasim-exercise-next_hint")
     lab_page.wait_for_text(".jp-OutputArea", "Where to look:")
-    terminal.focus()
+    page.click(".hasim-exercise-check")
+    page.wait_for_selector(".hasim-card-verdict > *")
+    page.click(".hasim-terminal-link")
+    terminal.root.locator(".hasim-terminal-input:focus").wait_for(state="attached")
+    assert terminal.root.bounding_box()["height"] > 480
+    assert page.locator(".hasim-terminal").count() == 1
+    assert find_problems(page.locator(".hasim-live .hasim-card")) == []
     for entry in incident(NAME, seed=0).exercise.variant["solution"]["crm"]:
         terminal.run(entry)
     assert page.locator(".hasim-diagram, .hasim-plot").count() == 0
+    terminal.run("echo kept")
+    for _ in ("notice", "cause"):
+        page.locator(".hasim-exercise-next_hint").dispatch_event("click")
+    PaneDriver(page, within=".hasim-card").wait_for_text("echo kept")
     page.click(".hasim-exercise-check")
     lab_page.wait_for_text(".jp-OutputArea", "fail-count=3")
     lab_page.wait_for_board()

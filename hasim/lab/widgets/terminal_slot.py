@@ -1,0 +1,12 @@
+"""The place for a task's terminal on a Board that has no diagram."""
+
+import traitlets
+
+from hasim.lab.widgets.frontend_widget import FrontendWidget
+
+
+class TerminalSlot(FrontendWidget):
+    """An empty area. While it is docked, the page moves the terminal of the card with the same `board` into it."""
+
+    view = "terminal_slot"
+    board = traitlets.Unicode().tag(sync=True)
