@@ -1,4 +1,4 @@
-"""Generate the front end's message types and colors from their Python definitions.
+"""Generate the front end's message types and colors from their Python definitions, and its terms from the glossary.
 
 python -m scripts.frontend_types
 
@@ -28,6 +28,7 @@ from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.lab.widgets.input_listener import MenuMessage
 from hasim.views.palette import PALETTE_CSS
 from scripts import ROOT
+from scripts.glossary import list_board_terms
 
 ROOTS = (
     BoardPlaceholder,
@@ -107,7 +108,9 @@ def generate_files() -> dict[Path, str]:
     for module in pkgutil.walk_packages(hasim.lab.__path__, "hasim.lab."):
         import_module(module.name)
     widgets = [widget for widget in FrontendWidget.__subclasses__() if widget.__module__.startswith("hasim.")]
+    terms = "".join(f"  {json.dumps(term, ensure_ascii=False)},\n" for term in list_board_terms())
     return {
+        ROOT / "frontend/src/generated/glossary.ts": f"{NOTICE}\nexport const GLOSSARY = [\n{terms}];\n",
         ROOT / "frontend/src/generated/messages.ts": NOTICE + format_interfaces([*ROOTS, *widgets]),
         ROOT / "frontend/style/palette.css": NOTICE + PALETTE_CSS,
     }

@@ -60,3 +60,20 @@ def test_diagram_renders_from_traits_in_any_order(page: Any) -> None:
     send("view_data", later)
     assert page.locator("[data-hasim-stage]").evaluate("(stage) => stage.moment.clock") == "later"
     assert page.evaluate("traits.view_data") == later
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("lang", "definition"), [("en", "run the scheduler"), ("ja", "スケジューラを実行")])
+def test_term_is_explained_on_hover_and_on_focus(page: Any, lang: str, definition: str) -> None:
+    show_scene(page, run_large_cluster(2, 1, lang))
+    tooltip = page.get_by_role("tooltip").filter(has_text=definition)
+    page.hover(".hasim-dc")
+    tooltip.wait_for()
+    page.keyboard.press("Escape")
+    assert tooltip.count() == 0
+    page.focus(".hasim-node-header:has(.hasim-dc)")
+    page.keyboard.press("Shift+Tab")
+    page.keyboard.press("Tab")
+    assert tooltip.count() == 1
+    page.keyboard.press("Tab")
+    assert tooltip.count() == 0

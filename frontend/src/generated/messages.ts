@@ -152,7 +152,6 @@ export interface DiagramLabels {
   clone: string;
   cut: string;
   up: string;
-  dc: string;
   link: string;
   why: string;
 }

@@ -203,7 +203,6 @@ class DiagramLabels(TypedDict):
     clone: str
     cut: str
     up: str
-    dc: str
     link: str
     why: str
 

@@ -197,7 +197,6 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
         "split": translate("diagram.split", lang),
         "cut": translate("diagram.cut", lang),
         "up": translate("diagram.up", lang),
-        "dc": translate("diagram.dc", lang),
         "link": translate("diagram.link", lang, number="#"),
         "why": translate("panel.why", lang),
     }

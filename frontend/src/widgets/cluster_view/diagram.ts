@@ -188,7 +188,7 @@ function createNode(node: NodeData, context: RenderContext): HTMLElement {
     "hasim-node-header",
     (isGrid && createPartitionLabel(frame, index)) || createIcon("server"),
     createElement("b", "hasim-node-name", node.name),
-    node.dc && addTooltip(createElement("abbr", "hasim-dc", "DC"), context.labels.dc),
+    node.dc && createElement("abbr", "hasim-dc", "DC"),
     createText("hasim-node-state", state),
   );
   const footer = createBox(

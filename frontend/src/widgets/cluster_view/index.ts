@@ -8,6 +8,7 @@ import { createCaption } from "./caption";
 import type { RenderContext } from "./diagram";
 import { createRenderer, type ResourceBoxes } from "./renderer";
 import { applyPresent, collectSlots, hasArrivals, listEvents, locateFrame, resolveSeek, type Slots } from "./steps";
+import { attachTermTooltips } from "./terms";
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -48,6 +49,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   announcement.setAttribute("role", "status");
   root.append(caption.element, viewport, announcement);
   el.append(root);
+  attachTermTooltips(root, signal);
   const hiddenResultStyle = document.head.appendChild(document.createElement("style"));
   let source = latest; // the animation on screen
   let data = source; // the same, with the present state applied
