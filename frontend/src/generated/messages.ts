@@ -67,6 +67,7 @@ export interface CardForm {
 }
 
 export interface CardState {
+  board: string;
   content: CardContent | null;
 }
 
@@ -151,7 +152,6 @@ export interface DiagramLabels {
   clone: string;
   cut: string;
   up: string;
-  dc: string;
   link: string;
   why: string;
 }
@@ -438,6 +438,10 @@ export interface TerminalSelectRequest {
 
 export interface TerminalSimpleRequest {
   type: "close" | "clear" | "eof" | "cancel";
+}
+
+export interface TerminalSlotState {
+  board: string;
 }
 
 export interface TerminalState {

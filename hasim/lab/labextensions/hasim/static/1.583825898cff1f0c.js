@@ -96,9 +96,13 @@
 .hasim-panel-header { flex: none; justify-content: space-between; padding: 0 6px 0 10px; background: var(--hasim-surface); border-block: 1px solid var(--hasim-divider); }
 .hasim-printed { margin: 4px 8px; line-height: 1.35; white-space: pre-wrap; }
 
-/* During an investigation, a note or the terminal fills the Board. */
+/* During an investigation, the card's terminal fills a docked Board. Any other Board is only as high as its note. */
+.hasim-controls > .hasim-terminal-slot { display: flex; flex: 1 1 0; min-height: 0; margin: 2px 0 0; }
+.hasim-controls > .hasim-terminal-slot:empty, .hasim-terminal-open > .hasim-terminal-slot { display: none; }
+.hasim-investigating:not(.hasim-terminal-open):has(> .hasim-terminal-slot > *) :is(.hasim-investigation-note, .hasim-action-terminal) { display: none; }
+.hasim-controls.hasim-investigating:not(.hasim-terminal-open, .hasim-dock *) { height: auto; }
 .hasim-investigating > .hasim-panels { flex: 1 1 0; min-height: 0; }
-.hasim-controls > .hasim-investigation-note { flex: 1 1 0; }
+.hasim-controls > .hasim-investigation-note { flex: 1 1 auto; }
 .hasim-controls > .hasim-investigation-note > .widget-html-content { align-self: center; padding: 0 15%; text-align: center; color: var(--hasim-muted); }
 .hasim-terminal-open > .hasim-investigation-note { display: none; }
 
@@ -208,7 +212,7 @@
   font: 14px / 1.4 var(--jp-content-font-family, sans-serif);
   &:is([data-hasim-card="open"], :focus-visible) { border-color: var(--hasim-accent); }
   /* A step leaves room for the Skip link below it. */
-  &:has(> .hasim-terminal) { max-height: max(420px, var(--hasim-viewport-height, 100vh) - var(--hasim-reserved, 16px)); }
+  &:has(> .hasim-terminal, > * > .hasim-terminal-link) { max-height: max(420px, var(--hasim-viewport-height, 100vh) - var(--hasim-reserved, 16px)); }
   &.hasim-step { --hasim-reserved: 44px; }
   & :is(p, ul, ol, blockquote, table) { margin: 3px 0; }
   & :is(ul, ol) { padding-left: 22px; }
@@ -229,6 +233,7 @@
 .hasim-card-goals [role="img"] { position: absolute; left: 0; }
 .hasim-card-details { position: relative; flex: none; max-height: 350px; overflow: auto; }
 .hasim-card-details:has(+ .hasim-terminal) { max-height: 112px; }
+.hasim-card-details:not(:empty):has(+ * > .hasim-terminal-link) { flex-shrink: 10000; min-height: 48px; }
 .hasim-card-hint { padding: 4px 12px; font-size: 13px; background: var(--hasim-accent-surface); }
 .hasim-card-transcript { padding: 5px 12px; background: var(--hasim-surface); }
 .hasim-card-transcript summary { cursor: pointer; overflow-wrap: anywhere; }
@@ -239,7 +244,7 @@
 .hasim-card-actions { display: contents; }
 .hasim-card-actions:last-child > button { margin-left: auto; }
 .hasim-card-verdict { flex: 1 1 7em; font-size: 13px; line-height: 1.2; }
-:is(.hasim-card-actions, .hasim-card-choices, .hasim-card-form) > button {
+:is(.hasim-card-actions, .hasim-card-choices, .hasim-card-footer, .hasim-card-form) > button {
   min-height: 26px; padding: 2px 10px; border: 1px solid var(--hasim-divider); border-radius: 5px;
   color: inherit; background: var(--hasim-surface); font: inherit; font-size: 13px; cursor: pointer;
   &:enabled:hover { border-color: var(--hasim-accent); }
@@ -262,19 +267,23 @@
   & .hasim-card-note { flex-basis: 100%; }
 }
 
-/* The terminal shrinks before the text does, except for a full-screen program. */
-.hasim-card-text:has(~ .hasim-terminal-full) { flex-shrink: 100000; }
-.hasim-card > .hasim-terminal {
-  --hasim-screen-height: calc(var(--hasim-output-height, 16px) + 7px);
+/* The terminal of a task, in its card or on the Board. */
+:is(.hasim-card, .hasim-terminal-slot) > .hasim-terminal {
   --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
   --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
-  flex: 0 10000 auto; min-height: clamp(76px, var(--hasim-screen-height) + 24px, 108px); border: 0; border-radius: 0; font-size: 12px; color-scheme: dark;
-  &.hasim-terminal-full { flex-shrink: 1; }
+  border: 0; border-radius: 0; font-size: 12px; color-scheme: dark;
   & .hasim-terminal-header { padding: 0 6px; }
   & .hasim-terminal-hint { text-align: right; }
   &:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint, & .hasim-terminal-close { display: none; }
   & button.hasim-terminal-node { height: 24px; border: 0; border-radius: 0; }
   & button.hasim-terminal-node[aria-pressed="true"] { background: var(--jp-layout-color0); box-shadow: inset 0 2px var(--hasim-accent); }
+}
+/* The terminal shrinks before the text does, except for a full-screen program. */
+.hasim-card-text:has(~ .hasim-terminal-full) { flex-shrink: 100000; }
+.hasim-card > .hasim-terminal {
+  --hasim-screen-height: calc(var(--hasim-output-height, 16px) + 7px);
+  flex: 0 10000 auto; min-height: clamp(76px, var(--hasim-screen-height) + 24px, 108px);
+  &.hasim-terminal-full { flex-shrink: 1; }
   & .hasim-terminal-body { flex: 1 1 auto; height: var(--hasim-screen-height); cursor: text; }
   & .hasim-terminal-screen { max-height: var(--hasim-screen-height); }
 }
@@ -295,6 +304,15 @@
 /* The result of a prediction appears in both the widget and the saved output. Show only one copy. */
 .jp-OutputArea:has(> * > .jp-RenderedHTML > figure.hasim-result) .hasim-prediction figure.hasim-result { display: none; }
 .hasim-cluster-view .hasim-announcement { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
+/* The terms of the glossary; see terms.ts. */
+.hasim-cluster-view ::highlight(hasim-term) { text-decoration: underline dotted; }
+.hasim-term-tooltip {
+  position: fixed; z-index: 10000; display: grid; gap: .5em; width: max-content; max-width: min(26em, 90vw); margin-top: 3px; padding: .5em .8em; pointer-events: none;
+  border: 1px solid var(--hasim-border); border-radius: 6px; color: var(--hasim-text); background: var(--hasim-background);
+  box-shadow: 0 3px 12px rgb(0 0 0 / 30%); font: 13px / 1.4 var(--jp-ui-font-family, sans-serif);
+  & b { display: block; }
+  &.large { font-size: 22px; }
+}
 `,""]),i.d(a,{},{A:s})},32(e,a,i){var r=i(18),t=i.n(r),o=i(19),s=(i.n(o))()(t());s.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
 .hasim-command { display: flex; gap: 8px; align-items: baseline; margin: 2px 0; }
 .hasim-command span { flex: 0 0 6em; color: var(--hasim-muted); }
