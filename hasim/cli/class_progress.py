@@ -22,9 +22,12 @@ from hasim.course.grading.class_progress import (
     format_progress_table,
     summarize_progress,
 )
+from hasim.course.grading.exercise_file import list_lessons_beside
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, SessionGrader
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SESSION_SUFFIX, LearnerSubmission, SubmittedSession
+from hasim.course.lessons.compiled import Lesson, load_builtin
+from hasim.course.lessons.progress import count_started
 from hasim.course.lessons.registry import PRACTICE_EXAM
 
 WATCH_INTERVAL_SECONDS = 15
@@ -60,12 +63,13 @@ def add_arguments(parser: CommandParser) -> None:
 def run(args: Namespace) -> ExitStatus:
     """Print the progress table once, or repeatedly with ``--watch``."""
     list_own_exercises(args.exercises)
+    own = list_lessons_beside(args.exercises)
     grader = SessionGrader(GradingOptions(args.exam, args.lang, args.seconds, args.exercises))
     with suppress(KeyboardInterrupt):
         while True:
             submissions = find_submissions([args.folder], args.lang, exclude=args.exercises)
             rows = [
-                _summarize_submission(submission, grades)
+                _summarize_submission(submission, grades, own)
                 for submission, grades in zip(submissions, grader.grade_all(submissions), strict=True)
             ]
             if args.watch:
@@ -78,7 +82,7 @@ def run(args: Namespace) -> ExitStatus:
 
 
 def _summarize_submission(
-    submission: LearnerSubmission, grades: Mapping[SubmittedSession, SessionGrade]
+    submission: LearnerSubmission, grades: Mapping[SubmittedSession, SessionGrade], own: list[Lesson]
 ) -> LearnerProgress:
     """Build a learner's row from the sessions and their grades."""
     now = time.time()
@@ -98,4 +102,11 @@ def _summarize_submission(
     problems += dict.fromkeys(
         f"{each.exercise}: {each.revision_remark}" for each in grades.values() if each.revision_remark
     )
-    return replace(summarize_progress(submission.learner, files, text), problems=(*submission.remarks, *problems))
+    row = summarize_progress(submission.learner, files, text)
+    started = count_started(submission.done_keys, own)
+    # The name of a file can have additions, such as the learner's name or the edition.
+    lesson = max((name for name in started if name in row.notebook), key=len, default="")
+    if not lesson and len(started) == 1 and not any(name in row.notebook for name in load_builtin()):
+        (lesson,) = started  # The notebook has been renamed.
+    problems = [*submission.remarks, *problems]
+    return replace(row, notebook=lesson or row.notebook, progress=started.get(lesson), problems=tuple(problems))

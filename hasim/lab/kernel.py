@@ -9,6 +9,7 @@ from weakref import WeakSet, WeakValueDictionary
 
 from IPython.core.error import UsageError
 
+from hasim.course.lessons.compiled import Lesson
 from hasim.course.lessons.continuation import Credit, Entry
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
@@ -39,8 +40,13 @@ class CellBinder(Protocol):
     def bind_question(self) -> QuestionHooks:
         """Return the functions with which the running question follows the lesson after its cell has ended."""
 
-    def locate_card(self) -> tuple[int, int] | None:
-        """Return the number of the running step or question, and how many of them the lesson has."""
+    @property
+    def lesson(self) -> Lesson:
+        """The open lesson."""
+
+    @property
+    def running_cell_id(self) -> str:
+        """The id of the running cell, or "" unless it is an unedited cell of the lesson."""
 
     def show_deferral(self) -> bool:
         """If the running card needs a reset that the learner has not asked for, say so instead and return True."""

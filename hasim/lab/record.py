@@ -7,7 +7,6 @@ every new kernel. Front ends without the extension save it in invisible outputs 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
@@ -15,7 +14,7 @@ from uuid import uuid4
 
 from IPython.core.getipython import get_ipython
 
-from hasim.course.learner.record import MIME_TYPE, RECORD_SUFFIX, NotebookRecord
+from hasim.course.learner.record import DONE_PREFIX, MIME_TYPE, RECORD_SUFFIX, NotebookRecord
 from hasim.host_files import read_text, write_text
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name, list_orphaned_files
 from hasim.lab.notebook import display_output, send_to_page
@@ -52,7 +51,7 @@ class RecordKeeper:
 
     def attach(self, *prefixes: str) -> None:
         """Without the extension, save the entries whose keys have these prefixes in an output of the running cell."""
-        if not self._is_connected and hasattr(get_ipython(), "kernel"):
+        if prefixes and not self._is_connected and hasattr(get_ipython(), "kernel"):
             self._display_ids[prefixes] = uuid4().hex
             self._display(prefixes, update=False)
 
@@ -60,6 +59,11 @@ class RecordKeeper:
         """Return the first answer to a question, or None."""
         self._load(key)
         return self._record.answers.get(key)
+
+    def list_answered(self, prefix: str) -> list[str]:
+        """List the keys of the answers that start with a prefix."""
+        self._load(prefix)
+        return list(self._record.select(prefix).answers)
 
     def keep_answer(self, key: str, answer: Any) -> Any:
         """Store an answer (JSON data) unless the question already has one, and return the first answer."""
@@ -90,7 +94,7 @@ class RecordKeeper:
         self._record.add_missing(entry)
         self._publish(key)
         if path := _get_record_path():
-            stored.add_missing(self._record.select(key))
+            stored.add_missing(self._record.select(key, DONE_PREFIX))  # Cards may have been done on another computer.
             with suppress(OSError):  # The notebook has the entry, and the Board reports an unwritable folder.
                 path.parent.mkdir(exist_ok=True)
                 write_text(str(path), json.dumps(stored.to_json(), ensure_ascii=False))
@@ -122,18 +126,14 @@ class RecordKeeper:
         display_output(bundle, display_id=self._display_ids[prefixes], update=update)
 
 
-def read_records(folder: Path, notebooks: Iterable[str]) -> dict[str, NotebookRecord]:
-    """Read the attempts and answers of other notebooks from an autosave folder, with the most recent record last."""
+def read_done_keys(folder: Path) -> list[str]:
+    """List the keys of the finished cards of all notebooks in an autosave folder, with the most recent one last."""
     found = []
-    for name in notebooks:
-        for path in folder.glob(f"{name}*{RECORD_SUFFIX}"):
-            with suppress(OSError, ValueError):
-                found.append((path.stat().st_mtime, name, NotebookRecord.from_json(json.loads(read_text(str(path))))))
-    records: dict[str, NotebookRecord] = {}
-    for _, name, record in sorted(found, key=lambda entry: entry[0]):
-        record.add_missing(records.pop(name, NotebookRecord()))
-        records[name] = record
-    return records
+    for path in folder.glob(f"*{RECORD_SUFFIX}"):
+        with suppress(OSError, ValueError):
+            record = NotebookRecord.from_json(json.loads(read_text(str(path))))
+            found.append((path.stat().st_mtime, list(record.select(DONE_PREFIX).answers)))
+    return [key for _, keys in sorted(found) for key in keys]
 
 
 def _get_record_path() -> Path | None:

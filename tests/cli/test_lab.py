@@ -122,6 +122,14 @@ def test_lesson_with_work_is_kept_and_reported(
     assert f"were not updated: {LESSON}." in capsys.readouterr().out
 
 
+def test_index_is_refreshed_although_it_has_an_output(copy: Path, tmp_path: Path) -> None:
+    source = tmp_path / "package" / LESSON
+    edit_notebook(source, {"source": f"old{notebooks.INDEX_CALL}", "outputs": [{}]}, {})
+    notebooks.copy_lessons(copy.parents[1])
+    source.write_text(dump_lesson("new"))
+    assert LESSON in notebooks.copy_lessons(copy.parents[1]).refreshed
+
+
 def test_copy_from_earlier_release_is_refreshed_unless_jupyter_saved_it(copy: Path) -> None:
     copy.write_text(dump_lesson("old"))
     main(["lab"])

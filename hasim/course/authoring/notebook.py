@@ -11,7 +11,8 @@ import nbformat
 from hasim.course.authoring.compiler import EditionCell, LessonSource
 from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
 from hasim.course.lessons.compiled import Edition, Lesson
-from hasim.course.lessons.navigation import format_header, format_lesson_table, format_next_steps
+from hasim.course.lessons.navigation import format_header, format_index, format_next_steps
+from hasim.course.lessons.notebooks import INDEX_CALL
 from hasim.course.variants import select_variant
 from hasim.export.markdown import render_code_spans
 from hasim.i18n import translate
@@ -108,13 +109,10 @@ def _select_sections(text: str, lang: str) -> str:
 
 
 def _add_navigation(cells: list[Any], lesson: Lesson, course: Sequence[Lesson], lang: str) -> None:
-    """Expand ``{core lessons}`` and ``{optional lessons}``, and give a lesson its header and its closing links."""
+    """Give the index its table, which then shows without a kernel, and a lesson its header and its closing links."""
     for cell in cells:
-        cell.source = re.sub(
-            r"\{(core|optional) lessons\}",
-            lambda match: format_lesson_table(course, match[1] == "core", lang),
-            cell.source,
-        )
+        if cell.source.endswith(INDEX_CALL):
+            cell.outputs = [nbformat.v4.new_output("display_data", {"text/markdown": format_index(course, lang)})]
     if lesson.minutes:
         title, _, introduction = cells[0].source.partition("\n\n")
         cells[0].source = "\n\n".join([title, format_header(course, lesson, lang), introduction])

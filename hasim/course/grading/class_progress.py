@@ -8,13 +8,14 @@ from typing import Any
 
 from hasim.core.errors import SessionError
 from hasim.course.grading.autograde import MAX_INPUTS, SessionGrade
+from hasim.course.lessons.progress import Progress
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
 from hasim.replay.autosave_journal import parse_journal
 
 _MAX_CELL_WIDTH, _MAX_PROBLEM_WIDTH = 40, 120
 """The maximum widths of a cell and of a problem description, in terminal columns."""
-_COLUMNS = ("idle", "learner", "notebook", "done", "open", "last")
+_COLUMNS = ("idle", "learner", "notebook", "progress", "solved", "open", "last")
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,17 +32,17 @@ class LearnerProgress:
     """A row of the progress table. `idle_minutes` is None if the learner has no sessions.
 
     `unsolved` lists started exercises that are not done, each with its misconception if one was detected.
-    `problems` says which files could not be used, and why.
+    `problems` says which files could not be used, and why. `progress` is that of `notebook`.
     """
 
     learner: str
     idle_minutes: float | None = None
     notebook: str = ""
-    done: int = 0
-    started: int = 0
+    solved: int = 0
     unsolved: tuple[str, ...] = ()
     last_action: str = ""
     problems: tuple[str, ...] = ()
+    progress: Progress | None = None
 
 
 def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_text: str) -> LearnerProgress:
@@ -63,9 +64,9 @@ def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_t
         if not result.done
     ]
     notebook = newest[0].name.partition(".")[0]
-    done = sum(result.done for result in grades)
+    solved = sum(result.done for result in grades)
     return LearnerProgress(
-        learner, newest[0].age / 60, notebook, done, len(grades), tuple(unsolved), _find_last_action(newest_text)
+        learner, newest[0].age / 60, notebook, solved, tuple(unsolved), _find_last_action(newest_text)
     )
 
 
@@ -112,11 +113,11 @@ def _format_problems(row: LearnerProgress, lang: str) -> str:
 
 def _format_row(row: LearnerProgress, lang: str) -> list[str]:
     if row.idle_minutes is None:
-        return ["-", _truncate(row.learner), translate("class.nothing", lang), "", "", ""]
-    done = f"{row.done}/{row.started}" if row.started else ""
+        return ["-", _truncate(row.learner), translate("class.nothing", lang), "", "", "", ""]
+    counts = row.progress.render(lang) if row.progress else "", str(row.solved or "")
     return [
         f"{row.idle_minutes:.0f}",
-        *map(_truncate, (row.learner, row.notebook, done, "; ".join(row.unsolved), row.last_action)),
+        *map(_truncate, (row.learner, row.notebook, *counts, "; ".join(row.unsolved), row.last_action)),
     ]
 
 

@@ -6,7 +6,7 @@ from os import PathLike
 from pathlib import Path
 
 from hasim.course.errors import ExerciseError
-from hasim.course.lessons.compiled import COMPILED_SUFFIX, STUDENT_COPY_KEY, read_compiled
+from hasim.course.lessons.compiled import COMPILED_SUFFIX, STUDENT_COPY_KEY, Lesson, list_own_lessons, read_compiled
 from hasim.course.variants import Table
 
 
@@ -14,6 +14,11 @@ def find_compiled_file(path: str | PathLike[str]) -> Path:
     """Return the compiled lesson beside a source or a notebook. Return any other path unchanged."""
     file = Path(path)
     return file.with_suffix(COMPILED_SUFFIX) if file.suffix in (".md", ".ipynb") else file
+
+
+def list_lessons_beside(path: str) -> list[Lesson]:
+    """List the instructor's lessons in the folder of a file, or none if `path` is ""."""
+    return list_own_lessons(Path(path).parent) if path else []
 
 
 def load_exercise_file(path: str | PathLike[str]) -> Table:

@@ -68,6 +68,7 @@ def render_feedback(learner: LearnerGrades, max_points: Mapping[str, int], lang:
         lang=lang,
         name=learner.name,
         grades=counted,
+        progress=learner.progress,
         max_points=max_points,
         total=format_total(learner, counted),
         remarks=list_remarks(learner, counted, lang),

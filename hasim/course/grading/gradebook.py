@@ -5,13 +5,14 @@ from __future__ import annotations
 import csv
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from io import StringIO
 from unicodedata import category, normalize
 
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submitted_files import SubmittedAnswer
+from hasim.course.lessons.progress import Progress
 from hasim.course.lessons.selections import PHASES, build_test
 from hasim.i18n import format_list, translate
 
@@ -31,6 +32,7 @@ class LearnerGrades:
     remarks: tuple[str, ...] = ()
     predictions: tuple[SubmittedAnswer, ...] = ()
     has_unread_work: bool = False
+    progress: Mapping[str, Progress] = field(default_factory=dict)
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
@@ -52,7 +54,10 @@ def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str,
         duplicates = [
             f"{name}: {format_list(others, lang)}" for name in names if (others := similar.get((learner.name, name)))
         ]
-        texts = ["; ".join(items) for items in (misconceptions, duplicates, list_remarks(learner, counted, lang))]
+        remarks = list_remarks(learner, counted, lang)
+        if not any(grade.points for grade in counted.values()):  # The row would look like that of an absent learner.
+            remarks += [f"{lesson}: {progress.render(lang)}" for lesson, progress in learner.progress.items()]
+        texts = ["; ".join(items) for items in (misconceptions, duplicates, remarks)]
         totals = format_total(learner, counted), sum(max_points.values())
         writer.writerow([_sanitize_cell(learner.name), *points, *totals, *map(_sanitize_cell, texts)])
     return BOM + out.getvalue()

@@ -187,6 +187,7 @@ class ClassReport:
             {
                 "name": learner.name,
                 "grades": row,
+                "progress": learner.progress,
                 "total": format_total(learner, row),
                 "remarks": list_remarks(learner, row, self._lang),
                 "ungraded": {task for task in self.tasks if has_ungraded_work(learner, task)},

@@ -27,8 +27,10 @@ from hasim.course.grading.autograde import (
     mark_ungraded,
     shorten,
 )
+from hasim.course.grading.exercise_file import list_lessons_beside
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, read_exercise_name
+from hasim.course.lessons.progress import count_started
 from hasim.i18n import translate
 
 try:
@@ -130,7 +132,7 @@ def grade_class(
     progress: Callable[[int, int], None],
 ) -> list[LearnerGrades]:
     """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each learner."""
-    learners, lang = [], options.lang
+    learners, lang, own = [], options.lang, list_lessons_beside(options.exercise_file)
     results = SessionGrader(options).grade_all(submissions, tasks, progress)
     for submission, graded in zip(submissions, results, strict=True):
         name = shorten(submission.learner, MAX_REMARK_CHARACTERS)  # A name in a zip archive can have 64 KiB.
@@ -140,16 +142,18 @@ def grade_class(
             *submission.remarks,
             *(f"{item.name}: {grade.remark}" for item, grade in graded.items() if grade.remark),
         ]
+        started = count_started(submission.done_keys, own)
         if not grades and submission.unused:
             names = ", ".join(submission.unused[:MAX_LISTED_FILES]) + (
                 ", …" if submission.unused[MAX_LISTED_FILES:] else ""
             )
             remarks.append(translate("grade.no-work", lang, files=names))
-        elif not grades and not remarks:
+        elif not (grades or remarks or started):
             remarks.append(translate("grade.nothing", lang))
         predictions = tuple(submission.predictions.values())
-        has_unread_work = bool(submission.remarks or (submission.unused and not grades and not predictions))
-        learners.append(LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work))
+        has_unread_work = bool(submission.remarks or (submission.unused and not (grades or predictions or started)))
+        shown = _limit_remarks(remarks, lang)
+        learners.append(LearnerGrades(name, grades, shown, predictions, has_unread_work, started))
     return learners
 
 

@@ -20,7 +20,7 @@ from typing import IO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
 from hasim.cib.encoding import UnknownEncodingError, decode_bytes
-from hasim.course.learner.record import PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord
+from hasim.course.learner.record import DONE_PREFIX, PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord
 from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons import checkpoints
 from hasim.host_files import read_bytes
@@ -85,6 +85,7 @@ class LearnerSubmission:
     unused: list[str] = field(default_factory=list)
     predictions: dict[str, SubmittedAnswer] = field(default_factory=dict)
     is_on_roster: bool = True
+    done_keys: set[str] = field(default_factory=set)
 
     def extend(self, other: LearnerSubmission) -> None:
         """Add another submission of the same learner."""
@@ -92,6 +93,7 @@ class LearnerSubmission:
         self.sessions += other.sessions
         self.remarks += other.remarks
         self.unused += other.unused
+        self.done_keys |= other.done_keys
         self.predictions = other.predictions | self.predictions
 
 
@@ -225,6 +227,7 @@ class SubmissionReader:
                 record = _extract_record(kind, data)
                 self._add_sessions(name, [*record.attempts.values(), *record.sessions.values()], modified)
                 self._add_predictions(record)
+                self.submission.done_keys.update(list(record.select(DONE_PREFIX).answers)[:MAX_FILES])
             elif depth >= MAX_ARCHIVE_DEPTH:
                 self._report(name, "grade.bomb")
             else:

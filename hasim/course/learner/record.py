@@ -13,8 +13,8 @@ RECORD_SUFFIX: Final = ".record.json"
 """The suffix of the copy of a record in the autosave folder."""
 PREDICTION_PREFIX: Final = "predict:"
 """The start of the key of each answer to a prediction."""
-STEP_PREFIX: Final = "step:"
-"""The start of the key that marks a "Your turn" step as done."""
+DONE_PREFIX: Final = "done:"
+"""The start of the key that marks a card of a lesson as done."""
 RECORD_VERSION: Final = 1
 
 

@@ -135,6 +135,10 @@ class Lesson:
             return get_builtin_path(self.name, tools)
         return self.folder / f"{self.name}.{tools}{CHECKPOINTS_SUFFIX}"
 
+    def read_checkpoints(self) -> str:
+        """Return the text of the original edition's checkpoint file, or raise OSError."""
+        return read_text(str(self.get_checkpoints_path(self.tools[0])))
+
     def format_setup_cell(self, edition: Edition, functions: Iterable[str]) -> str:
         """Return the cell that imports `functions` and starts the lesson, in the form that the front end recognizes."""
         if not self.setups:

@@ -1,19 +1,14 @@
-"""Course navigation in Markdown: lesson tables, links between lessons, and the progress summary."""
+"""Course navigation in Markdown: the links between lessons, and the table of the course index."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from itertools import pairwise
 from typing import Final
 
-from hasim.course.activities.factory import Activity, classify_table
-from hasim.course.activities.incidents import INCIDENT_PREFIX
-from hasim.course.learner.record import PREDICTION_PREFIX, STEP_PREFIX, NotebookRecord
-from hasim.course.learner.spaced_repetition import PracticeAttempt
-from hasim.course.lessons.compiled import LESSONS, Lesson
-from hasim.course.lessons.registry import STEP_SUFFIX
-from hasim.course.questions.quiz import Question
-from hasim.i18n import format_list, translate
+from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, Lesson
+from hasim.course.lessons.progress import count_progress, list_cards
+from hasim.i18n import translate
 
 INDEX_NOTEBOOK: Final = "00-index.ipynb"
 EXAM_NOTEBOOK: Final = "23-exam.ipynb"
@@ -21,7 +16,8 @@ EXAM_NOTEBOOK: Final = "23-exam.ipynb"
 
 def format_title(lesson: Lesson, lang: str) -> str:
     """Return the full title, such as "Lesson 8: Fencing"."""
-    return translate("course.lesson", lang, number=lesson.number, title=lesson.title.render(lang))
+    title = lesson.title.render(lang)
+    return translate("course.lesson", lang, number=lesson.number, title=title) if lesson.minutes else title
 
 
 def format_header(course: Sequence[Lesson], lesson: Lesson, lang: str) -> str:
@@ -51,107 +47,36 @@ def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> st
     return "\n\n".join([f"## {translate('course.next', lang, number=lesson.number)}", *items])
 
 
-def format_lesson_table(course: Sequence[Lesson], is_core: bool, lang: str) -> str:
-    """Return a table of the core or the optional lessons, with their durations and prerequisites."""
-    rows = [
-        (
-            _link(lesson, lang),
-            translate("course.minutes", lang, count=lesson.minutes),
-            _link_prerequisite(course, lesson, lang),
-        )
-        for lesson in course
-        if lesson.is_core == is_core
-    ]
-    return _format_table(("lesson", "duration", "prerequisite"), rows, lang)
+def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] | None = None) -> str:
+    """Return a Continue button and the table of lessons. `done_keys` has the latest card last, if cards are known."""
+    columns = ["lesson", "path", "duration", "prerequisite"] + ["progress"] * (done_keys is not None)
+    rows = [[translate(f"course.column.{column}", lang) for column in columns], [":--"] * len(columns)]
+    workshops = [each for each in GUIDED_NOTEBOOKS if not each.minutes and count_progress(each, done_keys or ()).done]
+    for lesson in (*course, *workshops):
+        path = translate("course.core" if lesson.is_core else "course.optional", lang)
+        duration = translate("course.minutes", lang, count=lesson.minutes) if lesson.minutes else ""
+        rows.append([_link(lesson, lang), path, duration, _link_prerequisite(course, lesson, lang)])
+        if done_keys is not None:
+            progress = count_progress(lesson, done_keys)
+            rows[-1].append(f"**{progress.render(lang)}**" if progress.done else progress.render(lang))
+    table = "\n".join(f"| {' | '.join(row)} |" for row in rows)
+    following = _recommend_lesson([*course, *workshops], done_keys) if done_keys else course[0]
+    if following is None:
+        return table
+    label = translate("course.continue" if done_keys else "course.start", lang, lesson=format_title(following, lang))
+    return f'<span class="hasim-next">[{label}]({following.name}.ipynb)</span>\n\n{table}'
 
 
-def format_progress(
-    exercises: Mapping[str, Activity],
-    attempts: Sequence[PracticeAttempt],
-    records: Mapping[str, NotebookRecord],
-    lang: str,
-) -> str:
-    """Summarize the learner's steps, predictions and exercises, and recommend a lesson.
-
-    A lesson is complete when each of its exercises has been solved at least once. Quizzes and predictions are graded
-    by their first answer. `exercises` is keyed by id, and `records` by lesson name, with the most recent one last.
-    """
-    questions = {name for name, exercise in exercises.items() if isinstance(exercise, Question)}
-    attempted = {attempt.exercise for attempt in attempts}
-    solved = {attempt.exercise for attempt in attempts if attempt.solved}
-    first_results = {attempt.exercise: attempt.solved for attempt in reversed(attempts)}
-    rows, started, complete, at_exercises = [], [], [], []
-    for lesson in LESSONS:
-        own = {name for name in exercises if name.partition("/")[0] in lesson.topics}
-        own |= {INCIDENT_PREFIX + name for name in lesson.incidents}
-        record = records.get(lesson.name, NotebookRecord())
-        steps = [
-            STEP_PREFIX + name.removesuffix(STEP_SUFFIX) in record.answers
-            for name, table in lesson.activities.items()
-            if classify_table(table) == "step"
-        ]
-        if own <= solved:
-            complete.append(lesson)
-        elif steps and steps[-1]:
-            at_exercises.append(lesson)
-        answers = record.select(PREDICTION_PREFIX).answers.values()
-        predictions = [answer.get("correct") is True for answer in answers if isinstance(answer, dict)]
-        if own & attempted or predictions or any(steps):
-            started.append(lesson)
-            quizzes = [first_results[name] for name in own & attempted & questions]
-            tally = f"{len(own & solved)} / {len(own)}{' ✔' if own <= solved else ''}"
-            rows.append(
-                {
-                    "lesson": _link(lesson, lang),
-                    "steps": f"{sum(steps)} / {len(steps)}" if any(steps) else "",
-                    "predictions": _format_answers(predictions, lang),
-                    "solved": tally,
-                    "quizzes": _format_answers(quizzes, lang),
-                }
-            )
-    if not rows:
-        return translate("course.progress.none", lang, lesson=_link(LESSONS[0], lang))
-    columns = [column for column in rows[0] if any(row[column] for row in rows)]
-    core_total, core = (sum(lesson.is_core for lesson in group) for group in (LESSONS, complete))
-    paragraphs = [
-        translate(
-            "course.progress.summary",
-            lang,
-            core=core,
-            core_total=core_total,
-            optional=len(complete) - core,
-            optional_total=len(LESSONS) - core_total,
-        ),
-        _format_table(columns, ([row[column] for column in columns] for row in rows), lang),
-    ]
-    if at_exercises:
-        links = format_list([f"[{each.number}]({each.name}.ipynb)" for each in at_exercises], lang)
-        paragraphs.insert(1, translate("course.progress.exercises", lang, lessons=links))
-    latest = next((each for name in reversed(list(records)) for each in started if each.name == name), None)
-    if lesson_to_take := _recommend_lesson(latest, started, [*complete, *at_exercises]):
-        key = "course.progress.finish" if lesson_to_take in started else "course.progress.next"
-        paragraphs.append(translate(key, lang, lesson=_link(lesson_to_take, lang)))
-    return "\n\n".join(paragraphs)
-
-
-def _recommend_lesson(latest: Lesson | None, started: Sequence[Lesson], finished: Sequence[Lesson]) -> Lesson | None:
-    """Choose the lesson that the learner worked on last if it is unfinished, or else the next one.
-
-    Unsolved exercises do not hold back a learner who has done a lesson's last step, or finished a later core lesson.
-    """
-    remaining = [lesson for lesson in LESSONS if lesson not in finished]
-    if latest in remaining:
-        return latest
-    reached = max((lesson.number for lesson in finished if lesson.is_core), default=0)
+def _recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Lesson | None:
+    """Choose the latest lesson until its last card is done. Skipped cards do not hold the learner back."""
+    cards = {lesson.name: list(list_cards(lesson).values()) for lesson in course}
+    remaining = [lesson for lesson in course if cards[lesson.name][-1] not in done_keys]
+    reached = max((each.number for each in course if each.is_core and each not in remaining), default=0)
     return min(
         remaining,
-        key=lambda each: (not each.is_core, each.number < reached if each.is_core else each not in started),
+        key=lambda each: (done_keys[-1] not in cards[each.name], not each.is_core, each.number < reached),
         default=None,
     )
-
-
-def _format_answers(results: Sequence[bool], lang: str) -> str:
-    return translate("course.progress.answers", lang, total=len(results), correct=sum(results)) if results else ""
 
 
 def _link(lesson: Lesson, lang: str) -> str:
@@ -163,8 +88,3 @@ def _link_prerequisite(course: Sequence[Lesson], lesson: Lesson, lang: str) -> s
         if other.number == lesson.prerequisite:
             return f"[{translate('course.number', lang, number=other.number)}]({other.name}.ipynb)"
     return ""
-
-
-def _format_table(columns: Sequence[str], rows: Iterable[Sequence[str]], lang: str) -> str:
-    header = [translate(f"course.column.{column}", lang) for column in columns]
-    return "\n".join(f"| {' | '.join(row)} |" for row in (header, [":--"] * len(columns), *rows))

@@ -16,6 +16,8 @@ from hasim.host_files import write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.tools.equivalents.verbs import CRM, PCS
 
+INDEX_CALL = "; show_progress()"
+"""The end of the cell that shows the course index. Its output is built with the notebook, and holds no work."""
 COPY_KEY = "hasim_lesson"
 """The metadata key for the hash that a lesson's cells had when it was copied."""
 BACKUP_FOLDER = Path(".hasim", "replaced")
@@ -142,7 +144,9 @@ def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyRe
         copy = json.loads(data)
         current, original = _hash_cells(copy), copy["metadata"].get(COPY_KEY)
         was_run = METADATA_KEY in copy["metadata"] or any(
-            cell.get("outputs") or cell.get("execution_count") or cell.get("attachments") for cell in copy["cells"]
+            cell.get("outputs") or cell.get("execution_count") or cell.get("attachments")
+            for cell in copy["cells"]
+            if not "".join(cell["source"]).endswith(INDEX_CALL)
         )
     except (ValueError, RecursionError):
         is_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")

@@ -9,10 +9,9 @@ from pathlib import Path
 from IPython.core.error import UsageError
 
 from hasim.course.errors import ExerciseError
-from hasim.course.learner.spaced_repetition import read_attempts
 from hasim.course.lessons.checkpoints import RecordedCell, parse_cells
 from hasim.course.lessons.compiled import COMPILED_SUFFIX, LESSONS, Edition, Lesson, get_lesson, read_lesson
-from hasim.course.lessons.navigation import format_progress
+from hasim.course.lessons.navigation import format_index
 from hasim.course.lessons.notebooks import OPEN_NOTEBOOK, detect_command_language, language
 from hasim.course.lessons.registry import register_activities
 from hasim.host_files import read_text
@@ -23,7 +22,7 @@ from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.model.score_subject import follow_constraints
 from hasim.lab.notebook import display_markdown, find_variable_name
-from hasim.lab.record import read_records
+from hasim.lab.record import read_done_keys
 from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
 
@@ -157,7 +156,7 @@ def _read_checkpoints(path: Path, session: Session) -> list[RecordedCell]:
 
 
 def show_progress(*, lang: str | None = None) -> None:
-    """Display the steps, predictions, and exercises that are done in each lesson, and a link to the next lesson.
+    """Display a Continue button, and a table of the lessons with the number of cards that are done in each.
 
     Progress is read from the autosave folder, so it covers the notebooks in the same folder as the current one.
 
@@ -169,14 +168,10 @@ def show_progress(*, lang: str | None = None) -> None:
     Examples
     --------
     >>> show_progress(lang="en")
-    {...'Your progress is not recorded because autosave is turned off.'}
+    {...Your progress is not recorded because autosave is turned off.'}
     """
-    from hasim.course import load_exercises  # Slow to import, and `start_lesson` does not need it.
-
     lang, folder = lang or language(), get_autosave_folder()
     if folder is None:
-        text = translate("course.progress.off", lang)
+        display_markdown(f"{format_index(LESSONS, lang)}\n\n{translate('course.progress.off', lang)}")
     else:
-        records = read_records(folder, (lesson.name for lesson in LESSONS))
-        text = format_progress(load_exercises(), read_attempts(folder), records, lang)
-    display_markdown(text)
+        display_markdown(format_index(LESSONS, lang, read_done_keys(folder)))

@@ -23,6 +23,7 @@ from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, get_tab
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
+from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.task_card import TaskCard, list_attempts, render_inputs
 from hasim.lab.record import RECORD
@@ -172,6 +173,7 @@ class ExercisePanel:
         investigating: bool = False,
     ) -> None:
         self.exercise, self.lang, self.feedback, self.is_graded = exercise, lang, feedback, is_graded
+        self._progress = CardProgress()
         self._has_own_board = board is None
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or self._is_incident
@@ -186,6 +188,8 @@ class ExercisePanel:
             self.leave_trial()
         self._checked, self._shows_hint = self.session.fork(), False
         self.result, self._observations = self._read_saved_result()
+        if self.result:
+            self._progress.mark_done()
         self.card = TaskCard("exercise", self.board.view, lang)
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
         if self._is_live and self.session.history and not (self.result or self._is_watching):
@@ -320,6 +324,8 @@ class ExercisePanel:
             saved |= {"inputs": _hash_attempts(self.session), "observations": self._observations}
         self.session.set_metadata(RESULT_KEY, saved if result.done is not None else None)
         self._freeze_attempt(result)
+        if result:
+            self._progress.mark_done()
         if result.done is not None:
             self._log_attempt(solved=result.done)
 
@@ -483,7 +489,7 @@ class ExercisePanel:
         notes = "".join(map(render_note, [*(translate(key, lang) for key in keys), remark]))
         self.card.show(
             "done" if result else "open",
-            render_instruction(title, "" if result else text),
+            render_instruction(title, "" if result else text, self._progress.render(lang)),
             feedback=notes if result else self._render_goals() + notes,
             details=self.card.render_transcript(self._checked.history) if result else self._render_hints(),
             verdict=self._render_verdict(),
@@ -567,7 +573,7 @@ class ExercisePanel:
         actions.append(self._create_action("check", self._check_and_play, enabled=self.answer and not verdict))
         self.card.show(
             "done" if verdict else "open",
-            render_instruction(quiz.title.render(lang), quiz.text.render(lang)),
+            render_instruction(quiz.title.render(lang), quiz.text.render(lang), self._progress.render(lang)),
             feedback=feedback + render_note(remark),
             details=self._render_hints(),
             verdict=verdict,
@@ -583,7 +589,7 @@ class ExercisePanel:
         if self._has_own_board:
             self.board._ipython_display_()
         autosave = self.board.controller.autosave
-        RECORD.attach(f"{self.exercise.name}#", *([autosave.record_key] if autosave else []))
+        RECORD.attach(f"{self.exercise.name}#", *self._progress.keys, *([autosave.record_key] if autosave else []))
 
 
 def _hash_attempts(session: Session) -> str:

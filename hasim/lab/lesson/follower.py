@@ -243,10 +243,10 @@ class LessonFollower:
     def _find_opening(self, index: int) -> int:
         return max(other for other in range(index) if self._cells[other].header)
 
-    def locate_card(self) -> tuple[int, int] | None:
-        """Return the number of the running step or question, and how many of them the lesson has."""
-        cards = [index for index, cell in enumerate(self._cells) if cell.kind in CARD_KINDS]
-        return (cards.index(self._running_index) + 1, len(cards)) if self._running_index in cards else None
+    @property
+    def running_cell_id(self) -> str:
+        """The id of the running cell, or "" unless it is an unedited cell of the lesson."""
+        return "" if self._running_index is None else self._cells[self._running_index].id
 
     def show_deferral(self) -> bool:
         """If the running card needs a reset that the learner has not asked for, say so instead and return True."""

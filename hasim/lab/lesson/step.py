@@ -12,7 +12,6 @@ from typing import Any, Final
 from hasim.cib import Unsupported
 from hasim.course import ExerciseError, Task
 from hasim.course.activities.task import list_observations
-from hasim.course.learner.record import STEP_PREFIX
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
@@ -21,6 +20,7 @@ from hasim.explain.live.refusals import is_changing_command
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
+from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.answer_form import is_answer
 from hasim.lab.lesson.follower import LessonFollower, keep_experiment
@@ -33,7 +33,6 @@ from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
     CardStatus,
-    format_position,
     render_checklist,
     render_hint,
     render_instruction,
@@ -171,7 +170,7 @@ class StepPanel:
         self._start = (entry.before if isinstance(entry, Keep | Credit) else view.controller.session).fork()
         self._result = entry.after if isinstance(entry, Credit) else None
         """The state in which the learner met the goals, if that was before the step opened."""
-        self._position = format_position(lesson.locate_card(), view.controller.lang)
+        self._progress = CardProgress()
         self._was_shown = False
         if (position := lesson.find_step_start(view.controller.session)) is not None:
             self._start = rewind(self._start, position)
@@ -190,6 +189,7 @@ class StepPanel:
         """Display the card and start watching the cluster."""
         self._open()
         self.card.display()
+        RECORD.attach(*self._progress.keys)
 
     def _open(self) -> None:
         self._lesson.add_step(self._index, self)
@@ -344,7 +344,7 @@ class StepPanel:
             if self._was_shown:
                 self._verdict = render_note(translate("step.shown", lang))
             elif self._is_watching:  # Otherwise, it is being skipped.
-                RECORD.keep_answer(STEP_PREFIX + self._step.name, True)
+                self._progress.mark_done()
             self._accept(self._result or session)
             self._mark(session, None)
             self._warnings = result.warnings
@@ -452,7 +452,8 @@ class StepPanel:
     def _render(self) -> None:
         session, lang = self._controller.session, self._controller.lang
         hints = self._step.list_hints(lang)
-        instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang), self._position)
+        progress = self._progress.render(lang)
+        instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang), progress)
         if self.status != "open":
             transcript = self.card.render_transcript((self._result or session).history[self._count_earlier_inputs() :])
             can_retry = self.status == "skipped" or self._was_shown

@@ -26,6 +26,7 @@ from hasim.explain.summary import split_lead
 from hasim.i18n import join_sentences, translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import hash_text
+from hasim.lab.card_progress import CardProgress
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id
 from hasim.lab.record import RECORD
@@ -33,7 +34,6 @@ from hasim.lab.widgets.base import render_more
 from hasim.lab.widgets.card import (
     Card,
     CardAction,
-    format_position,
     render_credit,
     render_instruction,
     render_note,
@@ -175,7 +175,7 @@ class PredictionPrompt:
         self._view, self._controller, self._lang = view, controller, controller.lang
         self._choices = list_choices(question, controller.session, self._lang)
         self._result_id, self._verdict = uuid4().hex, ""
-        self._position = format_position(lesson.locate_card() if lesson else None, self._lang)
+        self._progress = CardProgress()
         self._note = render_note(translate("predict.about_cell", self._lang))
         self._is_watching = self._is_observation = False
         self._answer: str | None = None
@@ -197,7 +197,7 @@ class PredictionPrompt:
             self._controller.observe(self._on_refresh, "revision")
         self.card.display(widgets.VBox([self.card, self._out]).add_class("hasim-prediction"))
         display_output({"text/plain": ""}, display_id=self._result_id)
-        RECORD.attach(self._key)
+        RECORD.attach(self._key, *self._progress.keys)
 
     def stop_watching(self) -> None:
         """Stop looking for the learner to do what the cell does."""
@@ -217,7 +217,8 @@ class PredictionPrompt:
             self._show_observation(credit)
 
     def _show_observation(self, credit: Credit) -> None:
-        """State the result instead of asking for it, because the learner has seen it. Nothing is recorded."""
+        """State the result instead of asking for it, because the learner has seen it. No answer is recorded."""
+        self._progress.mark_done()
         lang = self._lang
         fact = describe_truth(self._question, self._question.solve(credit.after, credit.before), lang, credit.after)
         html = render_credit(credit.steps, lang) + escape(translate("predict.observed", lang, fact=fact))
@@ -238,9 +239,10 @@ class PredictionPrompt:
             printed = escape("".join(output.get("text", "") for output in self._out.outputs))
             saved = render_note(chosen and translate("predict.answer", lang, answer=self._choices.get(chosen, chosen)))
             saved += f"<pre>{printed}</pre>" if printed else ""
+        progress = self._progress.render(lang)
         self.card.show(
             "open" if not self._verdict else "done" if chosen or self._is_observation else "skipped",
-            render_instruction(translate("predict.title", lang), format_question(self._question, lang), self._position),
+            render_instruction(translate("predict.title", lang), format_question(self._question, lang), progress),
             feedback=self._verdict or self._note,
             actions=[
                 CardAction(
@@ -294,6 +296,7 @@ class PredictionPrompt:
             texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}
             texts["truth"] = self._choices.get(result.truth, result.truth)
             RECORD.keep_answer(self._key, {**texts, "answer": answer, "correct": edge == RIGHT})
+            self._progress.mark_done()
         style = f'style="border-left:3px solid {edge};padding-left:8px"'
         self._verdict = self._hold_back(html + self._render_first_answer(), style) + SHOW_EXPLANATION
         self._render()

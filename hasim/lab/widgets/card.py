@@ -17,7 +17,7 @@ from hasim.views.palette import THEME
 
 CardStatus = Literal["open", "done", "skipped"]
 _MARKS: Final = {True: ("✔", THEME.ok), False: ("✘", THEME.error), None: ("○", THEME.muted)}
-_POSITION_STYLE: Final = f"float:right;margin-left:8px;color:{THEME.muted}"
+_PROGRESS_STYLE: Final = f"float:right;margin-left:8px;color:{THEME.muted}"
 _WARNING_STYLE: Final = f"border-left:3px solid {THEME.warning};margin:4px 0;padding-left:8px"
 _COPY_STYLE: Final = f"border:1px solid {THEME.divider};border-radius:8px;padding:8px 12px"
 
@@ -130,15 +130,10 @@ class Card(FrontendWidget):
         self.copy.update(f'<div class="hasim-card mathjax_ignore tex2jax_ignore" {attributes}>{self.html}{saved}</div>')
 
 
-def render_instruction(title: str, text: str = "", position: str = "") -> str:
-    """Render a plain title and the Markdown that follows it, with the card's position in the lesson beside them."""
-    corner = f'<small class="hasim-card-position" style="{_POSITION_STYLE}">{position}</small>' if position else ""
+def render_instruction(title: str, text: str = "", progress: str = "") -> str:
+    """Render a plain title and the Markdown that follows it, with the lesson's progress beside them."""
+    corner = f'<small class="hasim-card-progress" style="{_PROGRESS_STYLE}">{progress}</small>' if progress else ""
     return f'<div>{corner}<b class="hasim-card-title">{escape(title)}</b> {render_markdown(text) if text else ""}</div>'
-
-
-def format_position(position: tuple[int, int] | None, lang: str) -> str:
-    """Return the number of a card among the steps and questions of its lesson, or "" if it has none."""
-    return translate("lesson.position", lang, number=position[0], total=position[1]) if position else ""
 
 
 def render_credit(steps: Iterable[Step], lang: str) -> str:

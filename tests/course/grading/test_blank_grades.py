@@ -80,7 +80,7 @@ def test_timeout_is_blank_in_every_output(run: Mock, capsys: pytest.CaptureFixtu
     with pytest.warns(UserWarning, match=remark):
         assert grade_submissions("ann.jsonl").points()[TASK].isna().all()
     assert main(["class", "."]) == 0
-    assert "0/1" not in capsys.readouterr().out
+    assert TASK not in capsys.readouterr().out.partition("!")[0]
 
 
 @pytest.mark.slow

@@ -35,7 +35,7 @@ def test_progress_uses_newest_file_unless_a_task_was_passed() -> None:
         SavedSessionFile("01-failover.restarted.hasim.jsonl", 2000, SessionGrade("", "l01/a")),
     ]
     progress = summarize_progress("hanako", files, dump_session("ls", "crm_mon -1"))
-    assert progress == LearnerProgress("hanako", 7, "02-quorum", 1, 2, ("l02/b: waits",), "crm_mon -1")
+    assert progress == LearnerProgress("hanako", 7, "02-quorum", 1, ("l02/b: waits",), "crm_mon -1")
 
 
 def test_table_is_sorted_by_idle_time() -> None:

@@ -4,7 +4,6 @@ import json
 import os
 import re
 from dataclasses import replace
-from datetime import date
 from pathlib import Path
 
 import nbformat
@@ -12,11 +11,11 @@ import pytest
 
 from hasim.course import load_exercises
 from hasim.course.authoring.notebook import PREVIEW_NOTE
-from hasim.course.learner.record import RECORD_SUFFIX, STEP_PREFIX, NotebookRecord
-from hasim.course.learner.spaced_repetition import PracticeAttempt
+from hasim.course.learner.record import RECORD_SUFFIX, NotebookRecord
 from hasim.course.lessons.compiled import LESSONS, Lesson, get_lesson
-from hasim.course.lessons.navigation import format_progress, format_title
-from hasim.lab import exercise, show_progress, start_lesson
+from hasim.course.lessons.navigation import format_index, format_title
+from hasim.course.lessons.progress import list_cards
+from hasim.lab import show_progress, start_lesson
 from tests.support.lesson_runner import NOTEBOOKS
 
 EDITIONS = pytest.mark.parametrize("edition", ["en", "ja", "en-pcs", "ja-pcs"])
@@ -30,11 +29,8 @@ def read_cells(edition: str, name: str, kind: str) -> list[str]:
     return [cell.source for cell in notebook.cells if cell.cell_type == kind]
 
 
-def solve(*topics: str) -> list[PracticeAttempt]:
-    names = [name for name in load_exercises() if name.startswith(topics)]
-    lessons = (lesson for lesson in LESSONS if any(f"{topic}/".startswith(topics) for topic in lesson.topics))
-    names += [f"incidents/{name}" for lesson in lessons for name in lesson.incidents]
-    return [PracticeAttempt(name, date(2026, 1, 1), True) for name in names]
+def finish(*numbers: int) -> list[str]:
+    return [key for number in numbers for key in list_cards(get_lesson(number)).values()]
 
 
 @pytest.mark.slow
@@ -42,6 +38,9 @@ def solve(*topics: str) -> list[PracticeAttempt]:
 def test_index_lists_all_notebooks_and_links_are_valid(edition: str) -> None:
     names = {path.stem for path in (NOTEBOOKS / edition).glob("*.ipynb")}
     links = {name: set(LINK.findall("\n".join(read_cells(edition, name, "markdown")))) for name in names}
+    index = nbformat.reads((NOTEBOOKS / edition / "00-index.ipynb").read_text(encoding="utf-8"), 4)
+    (table,) = (output.data["text/markdown"] for cell in index.cells for output in cell.get("outputs", ()))
+    links["00-index"].update(LINK.findall(table))
     assert links["00-index"] == names - {"00-index"}
     assert set().union(*links.values()) == names
 
@@ -97,72 +96,42 @@ def test_prerequisites_are_ordered_and_core_is_self_contained() -> None:
         assert get_lesson(lesson.prerequisite).is_core or not lesson.is_core
 
 
-def test_progress_suggests_the_core_path_before_optional_lessons() -> None:
-    text = format_progress(load_exercises(), solve("failover/", "remote/"), {}, "en")
-    assert "1 of 11 core lessons and 1 of" in text
-    assert LINK.findall(text) == ["01-failover", "19-remote", "02-status-and-logs"]
-    core = solve(*(f"{topic}/" for lesson in LESSONS if lesson.is_core for topic in lesson.topics))
-    assert LINK.findall(format_progress(load_exercises(), core, {}, "en"))[-1] == "12-clones"
-    assert "Continue" not in format_progress(load_exercises(), solve(""), {}, "en")
+@pytest.mark.parametrize(
+    ("done_keys", "expected"),
+    [
+        pytest.param([], 1, id="new learner"),
+        pytest.param(finish(1)[:-1], 1, id="last exercise remains"),
+        pytest.param(finish(1)[1:], 2, id="skipped card"),
+        pytest.param(finish(1)[:-1] + finish(2, 3), 4, id="earlier lesson unfinished"),
+        pytest.param(finish(1, 19), 2, id="core path first"),
+        pytest.param(finish(*range(1, 12)), 12, id="core path complete"),
+        pytest.param(finish(30)[:1], 30, id="workshop"),
+    ],
+)
+def test_continue_button(done_keys: list[str], expected: int) -> None:
+    button, _ = format_index(LESSONS, "en", done_keys).split("\n\n")
+    assert LINK.findall(button) == [get_lesson(expected).name]
 
 
-def test_progress_shows_first_answers_to_quizzes() -> None:
-    wrong = PracticeAttempt("failover/one-more", date(2026, 3, 2), False)
-    solved = solve("failover/")
-    assert "✔ | 1 (0 correct) |" in format_progress(load_exercises(), [wrong, *solved], {}, "en")
-    assert "✔ | 1 (1 correct) |" in format_progress(load_exercises(), [*solved, wrong], {}, "en")
+def test_complete_course_has_no_continue_button() -> None:
+    text = format_index(LESSONS, "en", finish(*(lesson.number for lesson in LESSONS)))
+    assert (text.count("✔"), "Continue" in text) == (len(LESSONS), False)
 
 
-def test_an_unsolved_exercise_in_an_earlier_lesson_does_not_hold_the_learner_back() -> None:
-    attempts = [*solve("failover/")[1:], *solve("screens/", "installation/")]
-    assert LINK.findall(format_progress(load_exercises(), attempts, {}, "en"))[-1] == "04-resources-and-groups"
-
-
-@pytest.mark.parametrize(("count", "expected"), [(1, "02-status-and-logs"), (11, "12-clones")])
-def test_learner_who_has_done_the_steps_continues_with_the_next_lesson(count: int, expected: str) -> None:
-    lessons, records = [lesson for lesson in LESSONS if lesson.is_core][:count], {}
-    for lesson in lessons:
-        steps = re.findall(r'your_turn\("(.*)"\)', "\n".join(read_cells("en", lesson.name, "code")))
-        records[lesson.name] = NotebookRecord(answers={STEP_PREFIX + name: True for name in steps})
-    text = format_progress(load_exercises(), [], records, "en")
-    assert LINK.findall(text) == [*[lesson.name for lesson in lessons] * 2, expected]
-    assert len(re.findall(r"\| (\d+) / \1 \| 0 / ", text)) == count
-    assert "Quizzes" not in text
-
-
-def test_progress_shows_predictions_and_recommends_the_latest_unfinished_lesson(
+def test_index_reads_all_records_and_continues_with_the_latest(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    answers = {"predict:a:1": {"correct": True}, "predict:b:2": {"correct": False}, "other": {"correct": True}}
-    for time, name in enumerate(["07-quorum", "01-failover-0badcafe", "04-resources-and-groups"]):
-        path = tmp_path / f"{name}{RECORD_SUFFIX}"
+    for time, number in enumerate([7, 1, 4]):
+        answers = dict.fromkeys([f"{finish(number)[0]}-removed", *finish(number)[:2]], True)
+        path = tmp_path / f"renamed-{number}{RECORD_SUFFIX}"
         path.write_text(json.dumps(NotebookRecord(answers=answers).to_json()), encoding="utf-8")
         os.utime(path, (time, time))
     (tmp_path / f"08-fencing{RECORD_SUFFIX}").write_text("{damaged", encoding="utf-8")
     monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
     show_progress(lang="en")
     text = capsys.readouterr().out
-    assert text.count("| 2 (1 correct) |") == 3
-    assert LINK.findall(text) == ["01-failover", "04-resources-and-groups", "07-quorum", "04-resources-and-groups"]
-
-
-@pytest.mark.slow
-def test_progress_counts_only_solved_exercises(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    def read_progress() -> str:
-        capsys.readouterr()
-        show_progress(lang="en")
-        return capsys.readouterr().out
-
-    monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
-    assert "Start with [Lesson 1" in read_progress()
-    panel = exercise("tuning/threshold", lang="en")
-    panel.check()
-    assert "(20-tuning.ipynb) | 0 / 3 |" in read_progress()
-    panel.session.run("node1", "crm resource meta httpd set migration-threshold 2")
-    assert panel.check().done
-    assert "(20-tuning.ipynb) | 1 / 3 |" in read_progress()
+    assert text.count("**2 of ") == 3
+    assert LINK.findall(text)[0] == get_lesson(4).name
 
 
 def test_start_lesson_rejects_invalid_number() -> None:

@@ -4,7 +4,9 @@ import json
 
 import pytest
 
-from hasim.course.learner.record import RECORD_SUFFIX, STEP_PREFIX, NotebookRecord
+from hasim.course.learner.record import RECORD_SUFFIX, NotebookRecord
+from hasim.course.lessons.compiled import get_lesson
+from hasim.course.lessons.progress import list_cards
 from hasim.lab.autosave_folder import HIDDEN_FOLDER
 from scripts import browser
 from tests.lab.lab_page import LabPage
@@ -164,28 +166,29 @@ def test_lesson_starts_by_itself_and_stays_at_its_title(lab_page: LabPage) -> No
 
 @pytest.mark.exhaustive
 def test_index_shows_current_progress_when_reopened_or_brought_to_front(lab_page: LabPage) -> None:
-    def finish_step(lesson: str, step: str) -> None:
-        record = NotebookRecord(answers={STEP_PREFIX + step: True})
-        path = lab_page.path.parent / HIDDEN_FOLDER / f"{lesson}{RECORD_SUFFIX}"
+    def finish_step(number: int) -> None:
+        lesson = get_lesson(number)
+        record = NotebookRecord(answers={next(iter(list_cards(lesson).values())): True})
+        path = lab_page.path.parent / HIDDEN_FOLDER / f"{lesson.name}{RECORD_SUFFIX}"
         path.parent.mkdir(exist_ok=True)
         path.write_text(json.dumps(record.to_json()), encoding="utf-8")
 
     page, server = lab_page.page, lab_page.server("jupyter")
     page.add_init_script(ENABLE_AUTORUN)
     lab_page.open_lesson("00-index.ipynb", "en")
-    page.wait_for_selector(".jp-OutputArea-output:has-text('Lesson 1')")
+    page.wait_for_selector(".jp-OutputArea-output th:has-text('Progress')")
     lab_page.save()
 
-    finish_step("03-cluster-setup", "installation/join")
+    finish_step(3)
     browser.shut_down_kernels(server)
     browser.open_notebook(page, server, str(lab_page.path.relative_to(server.folder)))
-    page.wait_for_selector(".jp-OutputArea-output td:has-text('Lesson 3')")
+    page.wait_for_selector(".jp-OutputArea-output a:has-text('Continue with Lesson 3')")
 
     page.evaluate("void window.jupyterapp.commands.execute('launcher:create')")
     page.wait_for_selector(".jp-Launcher")
-    finish_step("08-fencing", "fencing/race")
+    finish_step(8)
     page.click(".lm-DockPanel-tabBar .lm-TabBar-tab:has-text('00-index')")
-    page.wait_for_selector(".jp-OutputArea-output td:has-text('Lesson 8')")
+    page.wait_for_selector(".jp-OutputArea-output a:has-text('Continue with Lesson 8')")
     lab_page.save_screenshot("index")
 
 

@@ -10,7 +10,8 @@ from unittest.mock import patch
 import pytest
 
 from hasim.course import ExerciseError
-from hasim.course.learner.record import STEP_PREFIX
+from hasim.course.lessons.compiled import get_lesson
+from hasim.course.lessons.progress import list_cards
 from hasim.course.lessons.registry import load_step
 from hasim.lab import Board, kernel, your_turn
 from hasim.lab.lesson import follower
@@ -439,10 +440,10 @@ def test_failed_command_after_harmless_change_does_not_suggest_start_over(lesson
 def test_step_counts_as_done_unless_it_is_skipped(lesson: LessonKernel) -> None:
     open_step(lesson, "kill-2")
     skip_card()
-    assert not RECORD.get_answer(f"{STEP_PREFIX}failover/kill")
+    assert not RECORD.get_answer(list_cards(get_lesson(1))["kill-2"])
     open_step(lesson, "kill-2")
     lesson.board.kill("httpd")
-    assert RECORD.get_answer(f"{STEP_PREFIX}failover/kill")
+    assert RECORD.get_answer(list_cards(get_lesson(1))["kill-2"])
 
 
 @pytest.mark.slow
@@ -555,7 +556,7 @@ def test_kills_before_first_cell_are_credited(kills: int) -> None:
         world = lesson.session.world
         assert "You have already done this" in lesson.run("kill-1")
         step, _ = open_step(lesson, "kill-2")
-        assert (step.status, step.card.html.count("pkill"), "1 of 12" in step.card.html) == ("done", 1, True)
+        assert (step.status, step.card.html.count("pkill"), ">1 of " in step.card.html) == ("done", 1, True)
         question, _ = open_question(lesson, "kill-3")
         assert "Result: httpd runs on node2." in question.card.html
         assert (question.card.actions, lesson.board.controller.prediction_log.graded) == ({}, [])
@@ -610,7 +611,7 @@ def test_shown_solution_is_recorded_only_after_own_attempt(lesson: LessonKernel)
         panel.card.click("restart")
         assert panel.status == "open"
         lesson.board.kill("httpd")
-    keep_answer.assert_called_once_with(f"{STEP_PREFIX}failover/kill", True)
+    keep_answer.assert_called_once_with(list_cards(get_lesson(1))["kill-2"], True)
 
 
 @pytest.mark.slow
