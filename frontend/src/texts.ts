@@ -30,7 +30,13 @@ const en = {
   reset: "Reset the cluster and continue",
   skip: "Skip",
   terminal: "Terminal",
-  magics: { on: "Shell on ", write: "File on " },
+  magics: {
+    on: "Shell on ",
+    write: "File on ",
+    cut: "On the Board: cut the link between $1 and $2",
+    unplug: "On the Board: unplug the network cable of $1",
+    "power-off": "On the Board: power off $1",
+  },
 };
 
 const ja: typeof en = {
@@ -63,7 +69,13 @@ const ja: typeof en = {
   reset: "クラスタを戻して続ける",
   skip: "スキップ",
   terminal: "ターミナル",
-  magics: { on: "シェル: ", write: "ファイル: " },
+  magics: {
+    on: "シェル: ",
+    write: "ファイル: ",
+    cut: "ボードの操作: $1 と $2 の間のリンクを切断",
+    unplug: "ボードの操作: $1 の LAN ケーブルを抜く",
+    "power-off": "ボードの操作: $1 の電源を切る",
+  },
 };
 
 export const TEXTS = { en, ja };

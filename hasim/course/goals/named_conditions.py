@@ -5,7 +5,6 @@ Archived tasks refer to these names and arguments, so add a new check instead of
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Mapping
 from math import inf
 from typing import Final
@@ -64,24 +63,6 @@ def is_one_cluster(session: Session) -> bool:
 def is_port_closed(session: Session, node: str, port: str) -> bool:
     """Return whether a firewall blocks a port for hosts that it has no rule for."""
     return session.world.machines[node].is_blocking(port)
-
-
-def has_one_key(session: Session) -> bool:
-    """Return whether all nodes have the same authkey."""
-    filesystems = (session.world.machines[node].files for node in session.nodes)
-    return len({files.read(KEY) if files.is_file(KEY) else "" for files in filesystems}) == 1
-
-
-def is_encrypted(session: Session) -> bool:
-    """Return whether both the running and the on-disk Corosync configurations use encryption."""
-    running = [session.world.stacks[node].corosync for node in session.nodes]
-    files = [session.world.machines[node].files for node in session.nodes]
-    return all(daemon is not None and daemon.conf.cipher == "aes256" for daemon in running) and all(
-        re.search(r"^\s*crypto_cipher:\s*aes256\s*$", filesystem.read(CONF_FILE), re.MULTILINE) for filesystem in files
-    )
-
-
-# Tuning the website
 
 
 def get_interval(session: Session) -> float:
@@ -260,8 +241,6 @@ def _normalize(element: Element) -> NormalizedElement:
 CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "one-cluster": is_one_cluster,
     "port-closed": is_port_closed,
-    "one-key": has_one_key,
-    "encrypted": is_encrypted,
     "httpd-interval": has_interval,
     "survives-crash": survives_crash,
     "crashes-until-failover": fails_over_after,
