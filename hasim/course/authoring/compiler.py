@@ -35,7 +35,7 @@ from hasim.course.authoring.source import (
 from hasim.course.authoring.stamps import compute_stamp
 from hasim.course.errors import describe_unknown
 from hasim.course.lessons.compiled import CELL_FUNCTIONS, COMPILED_FORMAT, Edition, Lesson
-from hasim.course.lessons.registry import STEP_SUFFIX, expand_id, get_table, list_tables
+from hasim.course.lessons.registry import expand_id, get_table, list_tables
 from hasim.course.variants import TOOLS, resolve_tools
 from hasim.tools.equivalents.verbs import CRM
 
@@ -199,7 +199,7 @@ class LessonSource:
 
     def _derive_id(self, block: Block) -> str:
         if block.kind in ACTIVITY_KINDS:
-            name = block.argument.rpartition("/")[2].removesuffix(STEP_SUFFIX)
+            name = block.argument.rpartition("/")[2]
             return name if self.is_step(block) else f"exercise-{name}"
         return "" if block.kind == TEXT else f"{block.kind}-{compute_stamp(self._format_code(block))}"
 
@@ -226,7 +226,7 @@ class LessonSource:
         name = self.get_activity_id(block)
         match classify_table(self.get_table(block)), self._settings.get("setup"):
             case "step", _:
-                return f'your_turn("{name.removesuffix(STEP_SUFFIX)}")'
+                return f'your_turn("{name}")'
             case "incident", _:
                 return f'incident("{name.removeprefix(INCIDENT_PREFIX)}")'
             case _, {"exercise": project} if project == name:

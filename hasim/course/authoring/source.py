@@ -32,7 +32,7 @@ DIRECTIVES: Final = {
     "write": ("NODE... PATH", r".+ .+", ("predict",)),
     "fault": ("KIND", r"[\w-]+", ("predict",)),
     "code-cell": ("python", r"(i?python3?)?", ("predict",)),
-    "task": ("NAME", r"[\w-]+(/[\w-]+)?(#step)?", ("hidden", "stamp")),
+    "task": ("NAME", r"[\w-]+(/[\w-]+)?", ("hidden", "stamp")),
     "question": ("NAME", r"[\w-]+(/[\w-]+)?", ("hidden", "stamp")),
     "demo": ("[NAME]", r"[\w-]*", ("stamp",)),
 }

@@ -9,7 +9,7 @@ from hasim.course.activities.task import Task
 from hasim.course.exercise import ExerciseResult
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons.compiled import load_builtin
-from hasim.course.lessons.registry import STEP_SUFFIX, get_table, list_ids, load_step, require_id
+from hasim.course.lessons.registry import get_table, list_ids, load_step, require_id
 from hasim.replay.sandbox import hide_history
 from hasim.session import Session
 
@@ -72,8 +72,7 @@ class TaskAttempt:
 def load_task(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:
     """Start an exercise, an exam task, an incident, or a "Your turn" step.
 
-    A step starts from the cluster that the crmsh edition of its lesson has at that point. If a step and an exercise
-    have the same id, append ``#step`` to get the step.
+    A step starts from the cluster that the crmsh edition of its lesson has at that point.
 
     Parameters
     ----------
@@ -99,8 +98,8 @@ def load_task(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:
     >>> sorted(load_task("exam/protect", seed=7).values)
     ['delay', 'home', 'name', 'node1', 'node2', 'node3', 'sleep']
     """
-    name = require_id(id.removesuffix(STEP_SUFFIX), "exercise", "incident", "step")
-    if id.endswith(STEP_SUFFIX) or name not in list_ids("exercise", "incident"):
+    name = require_id(id, "exercise", "incident", "step")
+    if name in list_ids("step"):
         return TaskAttempt(load_step(name), _replay_lesson(name, lang))
     task = build_task(name, get_table(name), seed)
     return TaskAttempt(task, task.setup.create_session(lang, name))
@@ -108,7 +107,7 @@ def load_task(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:
 
 def _replay_lesson(step: str, lang: str) -> Session:
     """Return the cluster on which a built-in step begins, with the earlier inputs hidden."""
-    lessons = (name for name, each in load_builtin().items() if each["activities"].keys() & {step, step + STEP_SUFFIX})
+    lessons = (name for name, each in load_builtin().items() if step in each["activities"])
     for lesson in lessons:
         cells = parse_cells(get_builtin_path(lesson, "crm").read_text("utf-8"))
         for index in (index for index, cell in enumerate(cells) if f'your_turn("{step}")' in cell.source):

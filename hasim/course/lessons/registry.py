@@ -17,8 +17,6 @@ from hasim.course.variants import Table
 
 PRACTICE_EXAM: Final = 1
 """The default exam number."""
-STEP_SUFFIX: Final = "#step"
-"""Distinguishes the table of a step from that of an exercise with the same id."""
 _registered: dict[str, Table] = {}
 _registered_archives: dict[str, Table] = {}
 
@@ -62,7 +60,7 @@ def list_tables() -> dict[str, Table]:
 def list_ids(*kinds: str) -> list[str]:
     """List the ids of the built-in and registered activities for which `classify_table` returns one of `kinds`."""
     tables = list_tables() | _registered
-    return [name.removesuffix(STEP_SUFFIX) for name, table in tables.items() if classify_table(table) in kinds]
+    return [name for name, table in tables.items() if classify_table(table) in kinds]
 
 
 def get_table(name: str) -> Table:
@@ -85,7 +83,7 @@ def require_id(name: str, *kinds: str) -> str:
 def load_step(name: str, tools: str = "crm") -> Task:
     """Return a "Your turn" step. Raise KeyError if the id is unknown."""
     tables = list_tables() | _registered
-    return build_task(name, tables.get(name + STEP_SUFFIX) or tables[require_id(name, "step")], tools=tools)
+    return build_task(name, tables[require_id(name, "step")], tools=tools)
 
 
 @cache

@@ -16,7 +16,7 @@ def test_task_has_the_values_of_its_variant(name: str, value: str) -> None:
     assert value in attempt.values
 
 
-@pytest.mark.parametrize("name", ["failover/one-more", "failover/bring-back#step", "../defaults"])
+@pytest.mark.parametrize("name", ["failover/one-more", "../defaults"])
 def test_only_tasks_can_be_loaded(name: str) -> None:
     with pytest.raises(KeyError):
         load_task(name)
