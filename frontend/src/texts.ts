@@ -36,6 +36,7 @@ const en = {
     cut: "On the Board: cut the link between $1 and $2",
     unplug: "On the Board: unplug the network cable of $1",
     "power-off": "On the Board: power off $1",
+    switch: "On the Board: open the cluster “$1”",
   },
 };
 
@@ -75,6 +76,7 @@ const ja: typeof en = {
     cut: "ボードの操作: $1 と $2 の間のリンクを切断",
     unplug: "ボードの操作: $1 の LAN ケーブルを抜く",
     "power-off": "ボードの操作: $1 の電源を切る",
+    switch: "ボードの操作: クラスタ「$1」を開く",
   },
 };
 

@@ -83,7 +83,8 @@ def _text(cell: dict[str, Any]) -> str:
 @pytest.mark.parametrize("lesson", LESSONS)
 def test_lessons_are_shipped_without_outputs(lesson: str, lang: str) -> None:
     cells = [cell for cell in read(lang, lesson)["cells"] if cell["cell_type"] == "code"]
-    assert [cell["id"] for cell in cells if cell["outputs"] or cell["execution_count"]] == []
+    expected = ["progress"] if lesson == "00-index.ipynb" else []  # The table of lessons must show without a kernel.
+    assert [cell["id"] for cell in cells if cell["outputs"] or cell["execution_count"]] == expected
 
 
 def read_answers(notebook: NotebookNode) -> dict[str, str]:

@@ -18,7 +18,6 @@ from hasim.lab import Board
 from hasim.plotting._axes import measure_text
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import format_fail_count
-from hasim.views.service import list_service_spans
 from tests.lab.board_inspection import iter_visible, request_plot
 
 pytestmark = pytest.mark.slow
@@ -111,7 +110,7 @@ def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[s
 def find_disagreements(board: Board) -> Iterator[str]:
     data, reply = board.view.cluster_widget.view_data, request_plot(board)
     assert (reply["status"], reply["revision"]) == ("", data["revision"])
-    svg, frames, spans = fromstring(reply["svg"]), data["frames"], list_service_spans(board.session)
+    svg, frames, spans = fromstring(reply["svg"]), data["frames"], board.session.timeline().service_spans
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
         view = board.view.animator.moments[index].view
         problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]

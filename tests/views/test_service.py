@@ -1,5 +1,8 @@
 """Tests that the diagram, captions, timeline, questions and tables agree on availability."""
 
+from collections.abc import Iterable
+from math import inf
+
 import pytest
 
 from hasim import Session
@@ -7,11 +10,11 @@ from hasim.course.goals import queries
 from hasim.course.questions.measurements import measure_outage
 from hasim.i18n.display import format_seconds
 from hasim.replay.state_sampling import StateSampler
+from hasim.replay.timeline import ServiceSpan
 from hasim.views.animation import build_animation, build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.score_overlay import build_score_overlay
 from hasim.views.diagram.serialize import describe_outage
-from hasim.views.service import list_service_spans, measure_downtime
 from tests.support.caption_oracle import check_narration
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import create_session
@@ -22,11 +25,16 @@ ADDRESS_ONLY = "property stonith-enabled=false\nprimitive vip IPaddr2 params ip=
 KILL_MAIN_PROCESS = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
 
 
+def measure_downtime(spans: Iterable[ServiceSpan], start_ms: float = 0, end_ms: float = inf) -> float:
+    """Return the seconds between two times for which the service was down."""
+    return sum(max(0, min(span.end, end_ms) - max(span.start, start_ms)) for span in spans if not span.nodes) / 1000
+
+
 @pytest.mark.parametrize("command", ["pkill -9 httpd", KILL_MAIN_PROCESS, "crm node standby", "reboot"])
 def test_downtime_is_the_same_everywhere(command: str) -> None:
     session = Session("tutorial")
     summary = animate(session, *run_and_settle(command)).summary
-    seconds = measure_downtime(list_service_spans(session))
+    seconds = measure_downtime(session.timeline().service_spans)
     assert f"({format_seconds(seconds)} s of downtime)" in summary
     others = measure_outage(session, None), queries.measure_downtime(session), session.downtime("web").seconds.sum()
     assert others == pytest.approx((seconds,) * 3)
@@ -40,8 +48,8 @@ def test_website_is_down_if_address_and_server_are_apart() -> None:
     assert summary.endswith(reason)
     assert describe_outage(build_cluster_view(session), "en") == reason
     assert "サービスが停止" in check_narration(session.initial_world, session.history, "ja").summary
-    assert [span.nodes for span in list_service_spans(session)] == [()]
-    assert session.downtime("httpd").seconds.sum() >= measure_downtime(list_service_spans(session)) >= 60
+    assert [span.nodes for span in session.timeline().service_spans] == [()]
+    assert session.downtime("httpd").seconds.sum() >= measure_downtime(session.timeline().service_spans) >= 60
 
 
 @pytest.mark.parametrize(
@@ -58,10 +66,10 @@ def test_first_start_is_not_an_outage(commands: list[str]) -> None:
     session.run("node1", "crm resource start db")
     session.wait(30)
     assert session.downtime().empty
-    assert measure_downtime(list_service_spans(session)) == 0
+    assert measure_downtime(session.timeline().service_spans) == 0
     session.run("node1", "crm configure property stop-all-resources=true")
     session.wait(30)
-    assert session.downtime().seconds.sum() == measure_downtime(list_service_spans(session)) > 0
+    assert session.downtime().seconds.sum() == measure_downtime(session.timeline().service_spans) > 0
 
 
 def test_grouping_ends_one_outage() -> None:
@@ -69,7 +77,7 @@ def test_grouping_ends_one_outage() -> None:
     for command in ("primitive httpd apache", "group web vip httpd"):
         session.run("node1", f"crm configure {command}")
         session.wait(30)
-    down, up = list_service_spans(session)
+    down, up = session.timeline().service_spans
     assert (down.nodes, down.end, up.nodes) == ((), up.start, ("node1",))
     assert session.downtime()[["resource", "start", "end"]].to_numpy().tolist() == [
         ["web", down.start / 1000, down.end / 1000]
@@ -82,9 +90,9 @@ def test_split_brain_is_an_outage_everywhere() -> None:
     session.fault("cut", between=["node1", "node2"])
     session.wait(60)
     assert "counts as down" in describe_outage(build_cluster_view(session), "en")
-    assert list_service_spans(session)[-1].nodes == ()
+    assert session.timeline().service_spans[-1].nodes == ()
     assert session.downtime().reason.tolist() == ["multiple active"]
-    assert session.downtime().seconds.sum() == measure_downtime(list_service_spans(session))
+    assert session.downtime().seconds.sum() == measure_downtime(session.timeline().service_spans)
 
 
 @pytest.mark.parametrize("grouping", ["true", "crm configure modgroup web add extra"])
@@ -95,7 +103,7 @@ def test_other_resources_do_not_add_to_website_downtime(grouping: str) -> None:
     session.kill("extra")
     assert not session.downtime("extra").empty
     assert session.downtime("web").empty
-    assert [span.nodes for span in list_service_spans(session)] == [("node1",)]
+    assert [span.nodes for span in session.timeline().service_spans] == [("node1",)]
 
 
 @pytest.mark.parametrize("agent", ["nginx", "systemd:apache-tomcat", "apache params configfile=/etc/other.conf"])
@@ -103,7 +111,7 @@ def test_stub_web_server_is_not_an_outage(agent: str) -> None:
     session = Session.from_config(f"{ADDRESS_ONLY}\nprimitive server {agent}\ngroup site vip server")
     session.wait(5)
     assert session.downtime().empty
-    assert [span.nodes for span in list_service_spans(session)] == [("node1",)]
+    assert [span.nodes for span in session.timeline().service_spans] == [("node1",)]
 
 
 @pytest.mark.parametrize("stickiness", [0, 1])
@@ -117,7 +125,7 @@ def test_website_stays_down_while_all_nodes_are_off() -> None:
     for node in session.nodes:
         session.power(node, on=False, settle=False)
     session.wait(30)
-    assert measure_downtime(list_service_spans(session), 10_000, 60_000) == 20
+    assert measure_downtime(session.timeline().service_spans, 10_000, 60_000) == 20
 
 
 def test_caption_explains_why_dead_server_still_responds() -> None:
@@ -130,7 +138,7 @@ def test_caption_and_timeline_share_one_replay(monkeypatch: pytest.MonkeyPatch) 
     session.kill("httpd")
     build_headline(session.initial_world, session.history, "en")
     monkeypatch.delattr(StateSampler, "_finish")
-    assert list_service_spans(session) is list_service_spans(session)
+    assert session.timeline().service_spans is session.timeline().service_spans
 
 
 @pytest.mark.parametrize("seconds", [30, 600])

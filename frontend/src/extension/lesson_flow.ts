@@ -37,9 +37,13 @@ export const isLive = (cell: Cell): boolean =>
   !!cell.node.querySelector(".hasim-live:not(.jupyter-widgets-disconnected)");
 
 /** Whether a cell's card has the given status, unless the learner has clicked Skip. */
-function hasCard({ model }: Cell, status: "open" | "skipped" | "deferred"): boolean {
+function hasCard(cell: Cell, status: "open" | "skipped" | "deferred"): boolean {
+  return hasMarkup(cell, `data-hasim-card="${status}"`);
+}
+
+function hasMarkup({ model }: Cell, markup: string): boolean {
   if (!isCodeCell(model) || model.getMetadata(SKIPPED_KEY)) return false;
-  return listOutputs(model).some(({ data }) => String(data["text/html"]).includes(`data-hasim-card="${status}"`));
+  return listOutputs(model).some(({ data }) => String(data["text/html"]).includes(markup));
 }
 
 /** Read the progress from the saved outputs, which are available before the widgets are, and without a kernel. */
@@ -248,6 +252,8 @@ export class LessonFlow {
     const isInUse = (other: Cell, position: number) =>
       progress[position].kind !== "exercise" && progress[position].state === "open" && isLive(other);
     if (hasCard(cells[previous], "skipped") || cells.slice(0, index).some(isInUse)) return;
+    // A step with a warning keeps its terminal until the learner has resolved the warning or chooses to go on.
+    if (hasMarkup(cells[previous], 'class="hasim-card-warning"')) return;
     if (!this.isOnScreen(cell)) return;
     this.opened.add(cell);
     this.keepInView(cell, cells[previous]);

@@ -1,11 +1,12 @@
 // Shows the magics at the top of a cell as a label, such as "Shell on node1". The node and the commands stay editable.
-// A question that only injects a fault is shown as the corresponding action on the Board.
+// A cell that only injects a fault or switches the cluster is shown as the corresponding action on the Board.
 
 import { Decoration, EditorView, WidgetType } from "@codemirror/view";
 
 const MAGICS = /^(?:%%predict [\w .-]+\n)?(?:%%(on|write) )?/;
 const FAULT =
   /^%%predict [\w .-]+\nboard\.fault\("(cut|unplug|power-off)", (?:node=|between=\[)"(\w+)"(?:, "(\w+)"\])?\)$/;
+const SWITCH = /^from hasim\.lab import switch_cluster\n+session, board = (switch)_cluster\("(\w+)"\)$/;
 
 class Label extends WidgetType {
   constructor(private readonly text: string) {
@@ -25,11 +26,13 @@ class Label extends WidgetType {
 export function createMagicLabels(labels: Record<string, string>) {
   return EditorView.decorations.compute(["doc", "selection"], ({ doc, selection }) => {
     const source = doc.toString();
-    const [{ length }, magic, node = "", peer = ""] = FAULT.exec(source) ?? MAGICS.exec(source) ?? [""];
+    const [{ length }, magic, name = "", peer = ""] = FAULT.exec(source) ??
+      SWITCH.exec(source) ??
+      MAGICS.exec(source) ?? [""];
     const { head } = selection.main;
     if (!length || (head > 0 && head < length)) return Decoration.none;
     if (!magic) return Decoration.set(Decoration.replace({}).range(0, length));
-    const label = labels[magic].replace("$1", node).replace("$2", peer);
+    const label = labels[magic].replace("$1", name).replace("$2", peer);
     return Decoration.set([
       Decoration.line({ class: "hasim-magic-line" }).range(0),
       Decoration.replace({ widget: new Label(label) }).range(0, length),

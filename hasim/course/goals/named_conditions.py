@@ -30,8 +30,6 @@ from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 
-KEY: Final = "/etc/corosync/authkey"
-CONF_FILE: Final = "/etc/corosync/corosync.conf"
 AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
 PID_FILE: Final = "/run/worker.pid"
 MANUAL_TEST: Final = (

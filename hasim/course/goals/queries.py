@@ -42,16 +42,6 @@ def get_cib(session: Session) -> Cib:
     return cib
 
 
-def list_locations(session: Session, resource: str) -> list[str]:
-    """List the nodes that actually run the resource, sorted. Raises KeyError if it is not configured."""
-    return sorted(session.running()[resource])
-
-
-def get_location(session: Session, resource: str) -> str:
-    """Return the nodes that actually run the resource, comma-separated, or "nowhere"."""
-    return ",".join(list_locations(session, resource)) or "nowhere"
-
-
 def find_tied_nodes(session: Session, resource: str, since: float) -> frozenset[str]:
     """Return the nodes whose score tied with the chosen node when the resource last started after `since` (seconds)."""
     from hasim.explain.live.history import find_tied_nodes  # Not needed for the first cluster view.
@@ -103,7 +93,8 @@ def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS, client: s
 def get_site_node(session: Session, address: str = VIRTUAL_ADDRESS) -> str:
     """Return the node that runs vip and httpd and serves the page, or ""."""
     node = get_serving_node(session, address)
-    return node if node and get_location(session, "vip") == get_location(session, "httpd") == node else ""
+    running = session.running()
+    return node if node and running["vip"] == running["httpd"] == [node] else ""
 
 
 def measure_downtime(session: Session) -> float:

@@ -128,8 +128,9 @@ class StepReview:
 
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
     """Return a warning about harm that has passed, such as downtime, unless the result of `solve` also does it."""
-    found = dict(_find_detours(attempt))
-    expected = dict(_find_detours(solve())) if found else {}
+    # Measuring the downtime replays the inputs, so it is done only if the cluster has stopped something.
+    found = dict(_find_detours(attempt, has_event(attempt, OperationStartRecord, operation="stop")))
+    expected = dict(_find_detours(solve(), "harm.downtime" in found)) if found else {}
     return tuple(translate(key, lang, name=name) for key, name in found.items() if key not in expected)[:1]
 
 
@@ -142,7 +143,7 @@ def apply_solution(attempt: Session, solution: Inputs) -> Session:
     return initial
 
 
-def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
+def _find_detours(session: Session, with_downtime: bool) -> Iterator[tuple[str, str]]:
     """Yield a message key and a value for each harm that only the history shows, the most serious first."""
     if not all("pacemaker" in session.initial_world.machines[node].packages for node in session.nodes):
         return  # Building a cluster includes testing it.
@@ -157,7 +158,5 @@ def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
                 yield "harm.crashed", record.node
             case FenceSuccessRecord():
                 yield "harm.crashed", record.target
-    # Measuring replays the inputs, so it is done only if the cluster has stopped something.
-    has_stopped = has_event(session, OperationStartRecord, operation="stop")
-    if has_stopped and (seconds := measure_step_downtime(session.initial_world, session.history)):
+    if with_downtime and (seconds := measure_step_downtime(session.initial_world, session.history)):
         yield "harm.downtime", format_seconds(seconds)

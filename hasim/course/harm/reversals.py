@@ -28,6 +28,10 @@ def _reverse_cib(before: Cib, after: Cib, tools: str) -> Iterator[str]:
         if before.by_id(constraint.id) is None:
             yield f"{delete} {constraint.id}"
     old, new = _read_settings(before), _read_settings(after)
+    for node in (each.get("uname") for each in after.nodes.children):
+        standby = f"crm_attribute -N {node}", "standby"
+        if old.get(standby) != new.get(standby):
+            yield f"pcs node unstandby {node}" if tools == "pcs" else f"crm node online {node}"
     for (command, name), value in sorted(old.items() - new.items()):
         option = "-p" if command.startswith("crm_resource") else "-n"
         yield f"{command} {option} {quote(name)} -v {quote(value)}"

@@ -97,7 +97,7 @@ def read_scores(session: Session, resource: str, viewer: str = "") -> dict[str, 
 def measure_outage(session: Session, before: Session | None, resource: str = "") -> float | None:
     """Return the seconds of downtime since `before`, or None if the cluster does not recover by itself.
 
-    Without `resource`, measure the main service (see `hasim.views.service`).
+    Without `resource`, measure the main service: the website, or else the resource that clients most likely use.
     """
     total = sum(end - start for start, end in find_outages(session, before, resource)[1])
     return total if total < inf else None

@@ -159,7 +159,7 @@ def list_choices(question: ClusterQuestion, before: Session, lang: str) -> dict[
 
 def format_choice(question: ClusterQuestion, answer: str, lang: str) -> str:
     """Return the label of one of the answers to a question."""
-    labels = KINDS[question.kind].labels if question.kind in KINDS else {}
+    labels = KINDS[question.kind].labels
     if answer[:1] == "#" and answer[1:].isdecimal():
         return translate(labels.get("#", "predict.choice.nodes"), lang, count=int(answer[1:]))
     return translate(labels[answer], lang) if answer in labels else format_answer(answer, lang)

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Final
 
-from hasim.cluster.status.records import MonitorFailureRecord
 from hasim.course.errors import TableError, describe_unknown
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.questions.question import KINDS, NOWHERE, ClusterQuestion, format_choice, is_correct
@@ -15,28 +13,11 @@ from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
 
-_DETECTION_SECONDS: Final = {"at once": 1, "next monitor": 10, "third time": float("inf")}
-"""The longest delay for each answer to a `DetectionDelayQuestion`."""
-
-
-class DetectionDelayQuestion(ClusterQuestion):
-    """A question about how soon a monitor detects a failure."""
-
-    def solve(self, session: Session, before: Session | None = None) -> str:
-        """Classify the time from `before` to the first failed monitor."""
-        since = before.time if before else 0.0
-        delays = (
-            record.time / 1000 - since for record in session.records() if isinstance(record, MonitorFailureRecord)
-        )
-        delay = next((delay for delay in delays if delay >= 0), float("inf"))
-        return next(answer for answer, seconds in _DETECTION_SECONDS.items() if delay <= seconds)
-
 
 def parse_question(text: str) -> ClusterQuestion:
     """Parse the value of ``ask``, such as ``"fail-count httpd node1"``. Raise TableError if it is invalid."""
     word, *values = text.split() or [""]
-    if (kind := word.replace("-", "_")) == "detection_delay":
-        return DetectionDelayQuestion(kind, *values[:1])
+    kind = word.replace("-", "_")
     if kind not in KINDS:
         raise TableError(("ask",), describe_unknown("question", word, (name.replace("_", "-") for name in KINDS)))
     arguments = KINDS[kind].arguments.split()
@@ -110,16 +91,13 @@ class Question:
         """Return the answers offered for `session`, a session of this exercise."""
         if self.choices or self.question.kind == "where":
             return self.choices or (*session.nodes, NOWHERE)
-        if isinstance(self.question, DetectionDelayQuestion):
-            return tuple(_DETECTION_SECONDS)
         return tuple(KINDS[self.question.kind].list_answers(self.question, session))
 
     def format_choice(self, answer: str, lang: str) -> str:
         """Return the label of `answer` in the language `lang`."""
         if answer in self.labels:
             return self.labels[answer].render(lang)
-        is_name_list = "," in answer and self.question.kind in KINDS
-        if self.choices and answer != NOWHERE and not is_name_list:
+        if self.choices and answer != NOWHERE and "," not in answer:
             return answer
         return format_choice(self.question, answer, lang)
 

@@ -138,8 +138,7 @@ def _run(cell: str) -> None:
 def parse_question(line: str, lang: str) -> ClusterQuestion:
     """Parse the first line of a ``%%predict`` cell, or raise UsageError."""
     with suppress(TableError):
-        if (question := quiz.parse_question(line)).kind in KINDS:
-            return question
+        return quiz.parse_question(line)
     raise UsageError(translate("magic.usage", lang, usage=USAGE))
 
 

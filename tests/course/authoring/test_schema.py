@@ -51,7 +51,7 @@ def compile_table(form: str, changes: str = "") -> dict[str, Any]:
         ("step", 'goals.text = "up"', "^goals: a condition is missing"),
         ("step", 'goals.ran = "("', "^goals.ran: invalid regular expression"),
         ("step", 'goals.event = "monitor-faild"', "'monitor-failed'"),
-        ("step", 'goals.check = "encripted"', "'encrypted'"),
+        ("step", 'goals.check = "port-close"', "'port-closed'"),
         ("step", 'goals.failover.resources = "web"', "^goals.failover.resources: expected a list"),
         ("exercise", 'goals = [{ runs = "web", points = 5 }]', r"^goals\[0\].points: .*above the first"),
         ("exercise", 'goals = [{ runs = "web", hints = "" }]', r"^goals\[0\].hints: .*'hint'"),

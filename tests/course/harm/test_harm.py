@@ -76,7 +76,7 @@ def test_harm_after_a_reboot_can_be_watched() -> None:
     ("command", "ending"),
     [
         ("systemctl disable pacemaker", "because pacemaker is not enabled at boot on node2."),
-        ("echo broken >> /etc/corosync/corosync.conf", "node2 is not online, or not every node sees it as online."),
+        ("echo broken >> /etc/corosync/corosync.conf", "node2 is in standby or offline, at least as one node sees it."),
     ],
 )
 def test_harm_after_a_reboot_names_a_disabled_unit(command: str, ending: str) -> None:

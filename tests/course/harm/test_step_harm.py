@@ -145,3 +145,13 @@ def test_graded_work_passes_with_a_warning_about_a_period_without_fencing() -> N
     attempt.solve()
     result = attempt.check()
     assert (result.done, result.warnings) == (True, (translate("harm.fencing_paused", "en"),))
+
+
+def test_downtime_that_the_solution_also_causes_is_not_a_warning() -> None:
+    result = evaluate("quorum/run-alone", ["@node2 poweroff", "pcs quorum unblock --force"])
+    assert (result.done, result.warnings) == (True, ())
+
+
+def test_standby_is_taken_back_with_the_command_that_the_course_teaches() -> None:
+    (warning,) = evaluate("screens/start-httpd", ["crm node standby node2", "crm resource start httpd"]).warnings
+    assert "`crm node online node2`" in warning

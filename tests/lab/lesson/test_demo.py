@@ -20,7 +20,6 @@ from hasim.lab.lesson.demo import list_demos
 from hasim.lab.model.lecture import LectureScene
 from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.service import list_service_spans
 from tests.lab.board_inspection import get_widget_states
 from tests.support import ROOT
 from tests.support.lesson_runner import LESSONS
@@ -134,7 +133,7 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
             assert bool(row.get("fails")) == bool(result.exit), (row, result.stderr)
             assert re.search(row.get("prints", ""), result.stdout + result.stderr), (row, result)
             if client := build_cluster_view(session).client:
-                assert list_service_spans(session)[-1].nodes == (client.servers if client.served else ())
+                assert session.timeline().service_spans[-1].nodes == (client.servers if client.served else ())
                 # No note explains these states.
                 assert not client.is_served_by_workers, row
                 assert client.result != "error page", row
