@@ -10,8 +10,9 @@ from typing import Final
 
 from hasim.cib import Unsupported
 from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
-from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord, OperationStartRecord
-from hasim.cluster.world import World
+from hasim.cluster.status.http_client import OK, probe_website
+from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord, OperationRecord
+from hasim.cluster.world import Simulation, World
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import has_event
 from hasim.course.harm.reversals import iter_reversals
@@ -128,8 +129,10 @@ class StepReview:
 
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
     """Return a warning about harm that has passed, such as downtime, unless the result of `solve` also does it."""
-    # Measuring the downtime replays the inputs, so it is done only if the cluster has stopped something.
-    found = dict(_find_detours(attempt, has_event(attempt, OperationStartRecord, operation="stop")))
+    # Measuring the downtime replays the inputs, so it is done only if a working website may have been stopped.
+    response = probe_website(Simulation(attempt.initial_world))
+    has_stopped = response is not None and response.seen == OK and has_event(attempt, OperationRecord, operation="stop")
+    found = dict(_find_detours(attempt, has_stopped))
     expected = dict(_find_detours(solve(), "harm.downtime" in found)) if found else {}
     return tuple(translate(key, lang, name=name) for key, name in found.items() if key not in expected)[:1]
 

@@ -152,6 +152,13 @@ def test_downtime_that_the_solution_also_causes_is_not_a_warning() -> None:
     assert (result.done, result.warnings) == (True, ())
 
 
+def test_website_that_is_being_built_has_no_downtime() -> None:
+    solution = open_task("resources/create-httpd").exercise.list_solution()
+    lines = [data["run"] for data in solution if "run" in data]
+    result = evaluate("resources/create-httpd", [*lines, "crm resource restart httpd"])
+    assert (result.done, result.warnings) == (True, ())
+
+
 def test_standby_is_taken_back_with_the_command_that_the_course_teaches() -> None:
     (warning,) = evaluate("screens/start-httpd", ["crm node standby node2", "crm resource start httpd"]).warnings
     assert "`crm node online node2`" in warning

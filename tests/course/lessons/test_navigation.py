@@ -3,6 +3,7 @@
 import json
 import os
 import re
+from ast import literal_eval
 from dataclasses import replace
 from pathlib import Path
 
@@ -131,7 +132,7 @@ def test_index_reads_all_records_and_continues_with_the_latest(
     (tmp_path / f"08-fencing{RECORD_SUFFIX}").write_text("{damaged", encoding="utf-8")
     monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
     show_progress(lang="en")
-    text = capsys.readouterr().out
+    text = literal_eval(capsys.readouterr().out)["text/markdown"]
     assert text.count("**2 of ") == 3
     assert LINK.findall(text)[0] == get_lesson(4).name
 
