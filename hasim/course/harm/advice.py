@@ -66,9 +66,9 @@ class StepReview:
         for rule in STEP_RULES:
             try:
                 harm = next(self._apply(rule, self._attempt), None)
-                if harm is None or harm.subject in seen:
+                if harm is None or harm.key in seen:
                     continue
-                seen.append(harm.subject)
+                seen.append(harm.key)
                 if rule not in (find_leftovers, find_new_hazards) and not self._sample_fits:
                     notes.add(translate("warning.no_reference", lang))
                     break
@@ -96,7 +96,7 @@ class StepReview:
             yield harm
 
     def _has_harm(self, world: World, rule: Rule, harm: Harm) -> bool:
-        return any(each.subject == harm.subject for each in self._apply(rule, Survey(apply_inputs(world))))
+        return any(each.key == harm.key for each in self._apply(rule, Survey(apply_inputs(world))))
 
     def _get_world_before(self, index: int) -> World:
         return self._session.history[index - 1].world if index else self._session.initial_world

@@ -36,6 +36,11 @@ class Harm(NamedTuple):
     cause: Aspect | None = None
     trial: Inputs = ()
 
+    @property
+    def key(self) -> Aspect | str:
+        """What identifies the harm in different states of a cluster. The remedy for a mistake depends on the state."""
+        return self.subject.key if isinstance(self.subject, Mistake) else self.subject
+
     def describe(self, lang: str) -> str:
         """Return up to three sentences for the learner."""
         parts = (self.context, self.subject, self.cause)

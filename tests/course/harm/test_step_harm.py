@@ -69,6 +69,15 @@ def test_suggested_command_removes_the_harm_and_keeps_the_fix(change: str) -> No
     assert (origin, result.done, result.warnings) == (line, True, ())
 
 
+def test_warning_names_the_typo_and_not_its_correction() -> None:
+    typo, correction = (f"crm resource meta httpd set migration{mark}threshold 3" for mark in "_-")
+    steps = ["crm resource start vip", typo, correction]
+    (warning,) = evaluate("resources/threshold", steps).warnings
+    origin, reversal = re.findall("`(.*?)`", warning)
+    result = evaluate("resources/threshold", [*steps, reversal])
+    assert (origin, result.done, result.warnings) == (typo, True, ())
+
+
 def evaluate_after(earlier: str, line: str, *, has_checkpoint: bool = False) -> ExerciseResult:
     attempt = open_task("screens/standby")
     start = simulate(attempt.session, {"at": "node1", "run": earlier})
