@@ -17,6 +17,7 @@ from hasim.cluster.settle import is_only_monitoring
 from hasim.cluster.status import records
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.viewpoint import is_outside_partition
+from hasim.explain.categories import RECOVERING
 from hasim.explain.cause import CauseDepth
 from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.causes.node import explain_fencing
@@ -159,6 +160,7 @@ class _CaptionExplainer:
         # Without a headline, the caption shows the last event.
         self.claims = [*self.headline.causes, *self.headline.results] or self.narrative.claims[-1:]
         self.records = [record for step in self.narrative.steps for record in step.records]
+        self.episode_records = [record for step in self.episode.steps for record in step.records]
         self.resources = {resource.id: resource for resource in self.narrative.last.resources}
 
     def list_reasons(self) -> Iterator[Reason]:
@@ -191,6 +193,8 @@ class _CaptionExplainer:
         elif key in ("fencing.failed", "result.unclean"):
             if (why := self._ask_why(claim.nodes[0])) and why.is_problem:
                 yield replace(_describe_problem(why), rank=Rank.INPUT)
+        elif key == "cleanup" and (released := self._find_released_nodes(claim)):
+            yield self._create_reason(Rank.REACTION, "standby_ended", replace(claim, nodes=released))
         elif key == "killed.daemon":
             yield from self._explain_respawn(claim)
         else:
@@ -238,6 +242,13 @@ class _CaptionExplainer:
             yield Reason(Rank.REACTION, translate("because.one_side", self.lang, node=claim.side))
         if known and self.with_rules:
             yield self._create_reason(Rank.INPUT, known[0], claim, settings)
+
+    def _find_released_nodes(self, cleanup: Claim) -> tuple[str, ...]:
+        """Return the nodes that were in standby only because of a failure that the cleanup has cleared."""
+        standby = {node.name for node in self.episode.first.nodes if node.state == "standby"}
+        online = {node.name for node in self.narrative.last.nodes if node.state == "online"}
+        by_command = {node for claim in self.episode.claims if claim.key == "node.standby.off" for node in claim.nodes}
+        return tuple(node for node in cleanup.nodes if node in (standby & online) - by_command)
 
     def _explain_edit(self, claim: Claim) -> Iterator[Reason]:
         """Name the deleted constraints and the changed operations, which the caption leaves out."""
@@ -292,7 +303,7 @@ class _CaptionExplainer:
         """Say who asked for the fencing and why, and whether the target tried to do the same."""
         node = claim.nodes[0]
         claim = replace(claim, nodes=(node,))
-        requests = [record for record in self.records if isinstance(record, records.FenceRequestRecord)]
+        requests = [record for record in self.episode_records if isinstance(record, records.FenceRequestRecord)]
         own = [request for request in requests if request.target == node and request.time <= claim.time]
         if not own:
             return
@@ -316,7 +327,7 @@ class _CaptionExplainer:
                 yield self._create_reason(Rank.REACTION, "fenced", claim, settings, reason=reason)
 
     def _explain_join(self, claim: Claim) -> Reason:
-        fencings = (record for record in self.records if isinstance(record, records.FenceSuccessRecord))
+        fencings = (record for record in self.episode_records if isinstance(record, records.FenceSuccessRecord))
         rebooted = {record.target for record in fencings if record.action == "reboot" and record.devices}
         return self._create_reason(Rank.DETAIL, "joined.fenced" if rebooted >= {*claim.nodes} else "joined", claim)
 
@@ -437,6 +448,9 @@ class _CaptionExplainer:
         return found
 
     def _describe_decision(self, rank: Rank, claim: Claim, decision: Explanation) -> Iterator[Reason]:
+        # A failure that does not ban the resource explains the recovery, but not the choice of the node.
+        if causes := tuple(cause for cause in decision.causes if cause.key not in RECOVERING):
+            decision = replace(decision, causes=causes)
         settings, first = decision.settings[:1], next(iter(decision.causes), None)
         if decision.situation not in ("moves", "starts") or first is None:
             key = "restarted" if decision.situation.startswith("restarts") else "decided"
@@ -458,5 +472,7 @@ class _CaptionExplainer:
         elif decision.situation == "moves" and first.key.startswith(("equal", "preferred")):
             key = "placed" if any(stickiness) else "placed.no_stickiness"
             settings = (*settings, "resource-stickiness")
+        if claim.key.startswith("result.running"):  # Later inputs may have removed the reason.
+            key = "placed.earlier"
         result = self._create_reason(rank, key, claim, settings, reason=reason)
         yield replace(result, cause=first.identity)

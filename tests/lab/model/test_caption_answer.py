@@ -10,6 +10,7 @@ from hasim.lab import Board
 pytestmark = pytest.mark.slow
 
 KILL = "pkill -9 httpd"
+ON_FAIL_STANDBY = "crm configure set httpd.monitor.on-fail standby"
 FENCING = (
     "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
     'pcmk_host_map="node1:1;node2:2"; crm configure property stonith-enabled=true'
@@ -42,11 +43,14 @@ def click_why(board: Board) -> str:
         (["crm node standby node2"], "A node in standby"),
         (["crm -w node standby node1; crm node online node1"], "chose node2 for vip: node1 is in standby"),
         (["crm resource stop httpd", "crm node standby node2"], "The website is down because httpd is not running"),
-        (["crm configure set httpd.monitor.on-fail standby"], "monitor operation of httpd now has on-fail=standby"),
+        ([ON_FAIL_STANDBY], "monitor operation of httpd now has on-fail=standby"),
+        ([ON_FAIL_STANDBY, KILL, "crm resource cleanup httpd"], "on-fail=standby had put node1 in standby"),
+        ([KILL, "crm node standby node1", "crm node online node1; crm resource cleanup httpd"], "forget any failures"),
         (["kill -9 $(pidof pacemaker-schedulerd)"], "started pacemaker-schedulerd again"),
         (["crm cluster stop --all", "crm cluster start"], "wait_for_all withholds quorum"),
         ([f"{FENCING} no-quorum-policy=stop", "crm cluster stop --all", "crm cluster start"], "down because vip"),
         ([FENCING, "stonith_admin --reboot node2"], "a command asked for it"),
+        ([FENCING, "crm -F node fence node2"], "a command such as crm node fence marked the node"),
         ([FENCING, "pkill -STOP corosync"], "fenced node1 because the node left the cluster unexpectedly"),
     ],
 )
@@ -75,6 +79,41 @@ def test_fence_race_names_its_outcome(policy: str, expected: str) -> None:
     )
     board.controller.fault("cut", between=["node1", "node2"])
     assert expected in click_why(board)
+
+
+def test_earlier_fencing_in_the_other_direction_is_not_a_race() -> None:
+    board = create_board(f"{FENCING} no-quorum-policy=stop")
+    for node in ("node2", "node1"):
+        board.session.power(node, on=False)
+    board.controller.refresh()
+    assert "fenced node1 because the node left the cluster" in click_why(board)
+
+
+def test_join_after_a_repaired_link_is_not_attributed_to_the_earlier_fencing() -> None:
+    board = create_board(f"{FENCING} no-quorum-policy=stop")
+    board.session.partition(["node1"], ["node2"])
+    board.session.heal()
+    board.controller.refresh()
+    assert "messages now get through" in click_why(board)
+
+
+def test_reason_for_an_earlier_placement_is_marked_as_past() -> None:
+    board = create_board()
+    board.session.standby("node1")
+    board.session.online("node1")
+    board.controller.refresh()
+    assert "the reason at that time was: node1 is in standby" in click_why(board)
+
+
+def test_failure_without_a_ban_is_not_the_reason_for_the_chosen_node() -> None:
+    board = create_board(
+        "crm configure primitive slow ocf:pacemaker:Dummy params op_sleep=15 op start timeout=30s op stop timeout=10s "
+        "op monitor interval=30s timeout=30s; crm configure location home slow 100: node1",
+        "crm node standby node1",
+        "crm configure set slow.stop.timeout 30s",
+        "crm resource cleanup slow",
+    )
+    assert "chose node2 for slow: node1 is in standby." in click_why(board)
 
 
 def test_japanese_answer_gives_the_reason_that_it_announces() -> None:
