@@ -14,12 +14,12 @@ pytestmark = pytest.mark.slow
 PACKAGE = Path(__file__).resolve().parents[2] / "hasim"
 HOST_MODULES = {
     *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
-    *("course/notebooks.py", "course/spaced_repetition.py", "export/templating.py", "i18n/catalog.py"),
+    *("course/lessons/notebooks.py", "course/learner/spaced_repetition.py"),
+    *("export/templating.py", "i18n/catalog.py"),
     "course/grading/exercise_file.py",  # Runs the file that the instructor names, never a submission.
     "course/grading/submitted_files.py",  # Reads the folder or archive that the instructor names.
-    "course/incidents/definition.py",  # Reads the incident file that the instructor names.
-    "course/checkpoints.py",  # Only builds the paths of the package's own recordings.
-    "course/lessons.py",  # Reads compiled lessons, which are data.
+    "course/lessons/checkpoints.py",  # Only builds the paths of the package's own recordings.
+    "course/lessons/compiled.py",  # Reads compiled lessons, which are data.
     *("course/authoring/build.py", "course/authoring/compiler.py"),  # Build the source that the instructor names.
     "data/__init__.py",  # Reads only the package's own data files, which the audit below verifies.
 }

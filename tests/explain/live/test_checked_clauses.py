@@ -154,7 +154,8 @@ def test_disabled_fence_device_is_named_instead_of_its_delay() -> None:
     attempt = load_task("maintenance/unmanage")
     solution = ["httpd -k start", "crm configure property maintenance-mode=false", "crm resource unmanage httpd"]
     play(attempt.session, *solution, "crm resource stop switch")
-    assert attempt.check().hint.startswith("Every fence device is disabled.")
+    (warning,) = attempt.check().warnings
+    assert warning.startswith("Every fence device is disabled.")
 
 
 def test_unmanaged_resource_that_was_moved_by_hand_is_down_on_its_node() -> None:
