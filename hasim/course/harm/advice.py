@@ -52,6 +52,7 @@ class StepReview:
     ) -> None:
         self._session = session
         self._meets_goals = meets_goals
+        self._solution = solution
         self._sample = apply_solution(session, solution)
         self._start = Survey(self._session.initial_world)
         self._solved = Survey(apply_inputs(self._sample.world))
@@ -70,8 +71,10 @@ class StepReview:
                     continue
                 seen.append(harm.key)
                 if rule not in (find_leftovers, find_new_hazards) and not self._sample_fits:
-                    notes.add(translate("warning.no_reference", lang))
-                    break
+                    if self._differs_from_lesson(rule):
+                        notes.add(translate("warning.no_reference", lang))
+                        break
+                    continue
                 origin = self._find_origin(rule, harm)
                 if origin not in warnings:  # Otherwise, it is a consequence of the first harm.
                     advice = self._advise(rule, harm, origin, lang, tools)
@@ -85,6 +88,11 @@ class StepReview:
     @cached_property
     def _sample_fits(self) -> bool:
         return self._meets_goals(self._sample)
+
+    def _differs_from_lesson(self, rule: Rule) -> bool:
+        """Repeat a rule with the lesson's own result, because the learner may only have chosen other IDs."""
+        solved = Survey(apply_inputs(self._checkpoint.world, self._solution))
+        return any(find_harm(self._start, solved, self._attempt, is_step=True, rules=[rule]))
 
     def _apply(self, rule: Rule, attempt: Survey) -> Iterator[Harm]:
         for harm in find_harm(self._start, self._solved, attempt, is_step=True, rules=[rule]):

@@ -97,6 +97,16 @@ def test_check_says_if_the_solution_does_not_fit() -> None:
     assert (result.done, result.warnings) == (True, (translate("warning.no_reference", "en"),))
 
 
+@pytest.mark.parametrize(("extra", "is_silent"), [("true", True), ("crm node standby node3", False)])
+def test_own_constraint_id_causes_no_warning(extra: str, is_silent: bool) -> None:
+    attempt = open_task("constraints/remove")
+    start = simulate(attempt.session, {"at": "node1", "run": "crm configure rename mail-prefers-node2 mine"})
+    line = f"crm configure delete db-not-on-node3 db-prefers-node3 mine; {extra}"
+    session = simulate(start, {"at": "node1", "run": line})
+    result = attempt.exercise.evaluate_since(session, len(start.history), attempt.session.world)
+    assert (result.done and not result.warnings) == is_silent
+
+
 def test_taking_back_an_earlier_change_is_not_harm() -> None:
     lines = "crm configure location never web -inf: node1", "crm configure delete never"
     result = evaluate_after(*lines, has_checkpoint=True)
