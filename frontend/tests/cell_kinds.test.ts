@@ -67,3 +67,15 @@ test("a lesson waits at its own code until it has run", () => {
     [1, 2, 3],
   );
 });
+
+test("a lesson does not wait at the code that follows its last exercise", () => {
+  const cells: CellProgress[] = [
+    { kind: "python", state: "new" },
+    { kind: "exercise", state: "new" },
+    { kind: "python", state: "new" },
+  ];
+  assert.deepEqual(
+    [0, 1].map((reached) => findStop(cells, reached, () => true)),
+    [0, -1],
+  );
+});

@@ -45,14 +45,17 @@ export const isPlainCode = (kind: CellKind): boolean => kind === "shell" || kind
 /**
  * Return the index of the cell at which a lesson waits, or -1. It never waits before the cell `reached`.
  * It waits at a step, at a question, and at plain code if `waitsForCode` accepts its index.
+ * Code after the last exercise is optional, and must not withhold the link to the next lesson.
  */
 export function findStop(cells: CellProgress[], reached: number, waitsForCode = (_index: number) => false): number {
   const start = Math.max(
     reached,
     cells.findLastIndex(({ state }) => state !== "new"),
   );
+  const lastExercise = cells.findLastIndex(({ kind }) => kind === "exercise");
+  const isRequired = (index: number) => waitsForCode(index) && (lastExercise < 0 || index < lastExercise);
   return cells.findIndex(
     ({ kind, state }, index) =>
-      index >= start && state !== "finished" && (isCardKind(kind) || (isPlainCode(kind) && waitsForCode(index))),
+      index >= start && state !== "finished" && (isCardKind(kind) || (isPlainCode(kind) && isRequired(index))),
   );
 }

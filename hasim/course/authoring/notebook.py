@@ -14,7 +14,7 @@ from hasim.course.lessons.compiled import Edition, Lesson
 from hasim.course.lessons.navigation import format_header, format_index, format_next_steps
 from hasim.course.lessons.notebooks import INDEX_CALL
 from hasim.course.variants import select_variant
-from hasim.export.markdown import render_code_spans
+from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.i18n import translate
 from hasim.tools.equivalents.verbs import CRM
 
@@ -112,7 +112,8 @@ def _add_navigation(cells: list[Any], lesson: Lesson, course: Sequence[Lesson], 
     """Give the index its table, which then shows without a kernel, and a lesson its header and its closing links."""
     for cell in cells:
         if cell.source.endswith(INDEX_CALL):
-            cell.outputs = [nbformat.v4.new_output("display_data", {"text/markdown": format_index(course, lang)})]
+            table = render_markdown(format_index(course, lang))
+            cell.outputs = [nbformat.v4.new_output("display_data", {"text/html": table})]
     if lesson.minutes:
         title, _, introduction = cells[0].source.partition("\n\n")
         cells[0].source = "\n\n".join([title, format_header(course, lesson, lang), introduction])

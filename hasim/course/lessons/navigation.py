@@ -64,7 +64,7 @@ def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] |
     if following is None:
         return table
     label = translate("course.continue" if done_keys else "course.start", lang, lesson=format_title(following, lang))
-    return f'<span class="hasim-next">[{label}]({following.name}.ipynb)</span>\n\n{table}'
+    return f"[{label}]({following.name}.ipynb)\n\n{table}"
 
 
 def _recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Lesson | None:

@@ -21,7 +21,7 @@ from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.model.score_subject import follow_constraints
-from hasim.lab.notebook import display_output, find_variable_name
+from hasim.lab.notebook import display_markdown, find_variable_name
 from hasim.lab.record import read_done_keys
 from hasim.replay.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
@@ -175,5 +175,4 @@ def show_progress(*, lang: str | None = None) -> None:
         text = f"{format_index(LESSONS, lang)}\n\n{translate('course.progress.off', lang)}"
     else:
         text = format_index(LESSONS, lang, read_done_keys(folder))
-    # The button needs HTML, which is safe because only counts come from the saved files.
-    display_output({"text/markdown": text, "text/plain": text})
+    display_markdown(text)

@@ -40,8 +40,8 @@ def test_index_lists_all_notebooks_and_links_are_valid(edition: str) -> None:
     names = {path.stem for path in (NOTEBOOKS / edition).glob("*.ipynb")}
     links = {name: set(LINK.findall("\n".join(read_cells(edition, name, "markdown")))) for name in names}
     index = nbformat.reads((NOTEBOOKS / edition / "00-index.ipynb").read_text(encoding="utf-8"), 4)
-    (table,) = (output.data["text/markdown"] for cell in index.cells for output in cell.get("outputs", ()))
-    links["00-index"].update(LINK.findall(table))
+    (table,) = (output.data["text/html"] for cell in index.cells for output in cell.get("outputs", ()))
+    links["00-index"].update(re.findall(r'href="([^"]+)\.ipynb"', table))
     assert links["00-index"] == names - {"00-index"}
     assert set().union(*links.values()) == names
 
@@ -132,7 +132,7 @@ def test_index_reads_all_records_and_continues_with_the_latest(
     (tmp_path / f"08-fencing{RECORD_SUFFIX}").write_text("{damaged", encoding="utf-8")
     monkeypatch.setenv("HASIM_AUTOSAVE", str(tmp_path))
     show_progress(lang="en")
-    text = literal_eval(capsys.readouterr().out)["text/markdown"]
+    text = literal_eval(capsys.readouterr().out)["text/plain"]
     assert text.count("**2 of ") == 3
     assert LINK.findall(text)[0] == get_lesson(4).name
 

@@ -36,7 +36,7 @@ def finish_card(lesson: LessonKernel, cell_id: str) -> str:
     spy = patch.object(kind, "__init__", autospec=True, side_effect=kind.__init__)
     with patch.dict(os.environ, HASIM_PREDICT="off" if kind is ExercisePanel else "on"), spy as created:
         lesson.run(cell_id)
-    panel = created.call_args.args[0]["text/markdown"]
+    panel = created.call_args.args[0]
     if kind is PredictionPrompt:
         panel.card.click(next(iter(panel.card.actions)))
     elif kind is StepPanel:
@@ -73,9 +73,9 @@ def test_half_finished_notebook_has_the_same_progress_everywhere(
     with open_kernel(cells, autosave=tmp_path / "autosave") as lesson:
         lesson.run("start")
         places = {"lesson": [finish_card(lesson, card) for card in finished][-1]}
-        with patch("hasim.lab.lesson.course.display_output") as display:
+        with patch("hasim.lab.lesson.course.display_markdown") as display:
             show_progress(lang="en")
-        places["index"] = display.call_args.args[0]["text/markdown"]
+        places["index"] = display.call_args.args[0]
         record = RECORD._record.to_json()
     Path("class").mkdir()
     for learner, metadata in {"ann": {METADATA_KEY: record}, "absent": {}}.items():
