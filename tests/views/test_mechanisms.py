@@ -246,3 +246,12 @@ def test_earlier_fencing_does_not_hide_a_request_in_a_fence_race() -> None:
     session.fault("cut", between=["node1", "node2"])
     session.wait(4)
     assert [item["phase"] for item in draw(session)["fencing"]] == ["pending", "pending"]
+
+
+def test_manual_confirmation_has_no_fence_arrow() -> None:
+    session = Session("tutorial")
+    session.power("node2", on=False)
+    session.run("node1", "stonith_admin --confirm node2")
+    frame = draw(session)
+    assert "fence" in str(frame["facts"]["node2"])
+    assert not frame["fencing"]

@@ -18,6 +18,7 @@ from hasim.course.lessons.notebooks import language
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.refusals import is_changing_command
 from hasim.i18n import translate
+from hasim.i18n.display import truncate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 from hasim.lab.card_progress import CardProgress
@@ -50,6 +51,8 @@ from hasim.session import Session, SessionError
 
 TRIAL_DELAY_SECONDS: Final = 1.0
 """The time after an attempt at which the solution is tried on a copy, so that the trial does not delay the Board."""
+MAX_BLOCKER_LENGTH: Final = 40
+"""The number of characters that identify a command beside the buttons of a card."""
 
 
 def your_turn(name: str) -> None:
@@ -363,7 +366,7 @@ class StepPanel:
             text = _describe_failure(attempts, lang) or text
             if self._last_trial and self._last_trial[0] is attempts[-1]:
                 if blocker := self._last_trial[1]:
-                    text, has_failed = translate("step.stuck", lang, change=blocker), True
+                    text, has_failed = translate("step.stuck", lang, change=truncate(blocker, MAX_BLOCKER_LENGTH)), True
             elif not self._lesson.is_project:
                 with suppress(RuntimeError):  # There is no event loop.
                     loop = asyncio.get_running_loop()

@@ -54,6 +54,7 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
                 else "",
             }
             for item in mechanisms.fencing
+            if item.method != "manual"  # An arrow would suggest that a confirmation powers the node off.
         ],
         "warning": translate("diagram.fencing.disabled", lang)
         if is_contested and not mechanisms.fencing_enabled

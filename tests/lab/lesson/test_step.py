@@ -209,15 +209,15 @@ def test_step_suggests_start_over_if_solution_no_longer_works(
 
     async def attempt() -> None:
         act(lesson.board)
-        assert "no longer works" not in panel.card.html  # The trial must not delay the click.
+        assert "was a mistake" not in panel.card.html  # The trial must not delay the click.
         await asyncio.sleep(0.01)
 
     with patch("hasim.lab.lesson.step.TRIAL_DELAY_SECONDS", 0):
         asyncio.run(attempt())
-    assert ("no longer works" in panel.card.html) == bool(blocker)
-    assert blocker in panel.card.html.partition("no longer works")[2].partition("If that")[0]
+    assert ("was a mistake" in panel.card.html) == bool(blocker)
+    assert blocker in panel.card.html.partition("was a mistake")[0].rpartition("If ")[2]
     panel.card.click("restart")
-    assert "no longer works" not in panel.card.html
+    assert "was a mistake" not in panel.card.html
 
 
 @pytest.mark.slow
