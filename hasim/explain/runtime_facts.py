@@ -253,13 +253,9 @@ def infer_runtime_facts(cib: Cib, now: int) -> RuntimeFacts:
         fencing={
             name: FencingProblem("unknown", device_ids)
             for name in names
-            if devices and not _can_any_fence(devices, name)
+            if devices and not any(_may_fence(device, name) for device in devices)
         }
     )
-
-
-def _can_any_fence(devices: tuple[FenceDevice, ...], name: str) -> bool:
-    return any(_may_fence(device, name) for device in devices)
 
 
 def _may_fence(device: FenceDevice, target: str) -> bool:

@@ -15,7 +15,6 @@ from hasim.cluster.status import cluster_status
 from hasim.cluster.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
 from hasim.cluster.status.service_availability import find_website
 from hasim.cluster.status.viewpoint import find_viewpoint
-from hasim.core.failcount import get_fail_count
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -51,14 +50,10 @@ class ResourceConditions:
 
 @dataclass(frozen=True, slots=True)
 class ClusterConditions:
-    """The flags of each configured or active primitive, and the kind of each node (see `NodeView`).
-
-    `expiries` maps primitives and nodes to the time in epoch seconds at which the failures expire.
-    """
+    """The flags of each configured or active primitive, and the kind of each node (see `NodeView`)."""
 
     resources: Mapping[str, ResourceConditions] = field(default_factory=dict)
     kinds: Mapping[str, str] = field(default_factory=dict)
-    expiries: Mapping[tuple[str, str], int] = field(default_factory=dict)
 
 
 @lru_cache(maxsize=16)
@@ -70,13 +65,7 @@ def read_conditions(source: SchedulerInput) -> ClusterConditions:
         if leaf.implied or (leaf.removed and not leaf.active_on):
             continue
         _add_instance(resources.setdefault(leaf.configured_id, ResourceConditions()), leaf)
-    expiries = {}
-    for leaf in cluster.leaves():
-        for node in cluster.nodes if leaf.failure_timeout > 0 else ():
-            failures = get_fail_count(leaf, node, effective=False)
-            if failures.count > 0 and failures.expires:
-                expiries[leaf.configured_id, node.name] = failures.expires
-    return ClusterConditions(resources, {node.name: _NODE_KINDS[node.kind] for node in cluster.nodes}, expiries)
+    return ClusterConditions(resources, {node.name: _NODE_KINDS[node.kind] for node in cluster.nodes})
 
 
 def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:

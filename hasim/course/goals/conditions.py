@@ -152,8 +152,7 @@ def _combine(findings: Iterable[Finding]) -> Finding:
 
 def _choose(findings: Iterable[Finding], default: Finding) -> Finding:
     """Return the first finding that is met, or else the first one, or `default` if there are none."""
-    results = list(findings)
-    return max(results, key=lambda finding: finding.met, default=default)
+    return max(findings, key=lambda finding: finding.met, default=default)
 
 
 class ConditionChecker:

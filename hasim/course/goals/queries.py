@@ -90,9 +90,9 @@ def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS, client: s
     return response.servers[0] if response.seen == OK else ""
 
 
-def get_site_node(session: Session, address: str = VIRTUAL_ADDRESS) -> str:
+def get_site_node(session: Session) -> str:
     """Return the node that runs vip and httpd and serves the page, or ""."""
-    node = get_serving_node(session, address)
+    node = get_serving_node(session)
     running = session.running()
     return node if node and running["vip"] == running["httpd"] == [node] else ""
 

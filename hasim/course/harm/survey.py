@@ -382,13 +382,10 @@ class Survey:
             if loss > 0:  # A finite loss moves nothing unless it outweighs the stickiness.
                 yield Aspect("connectivity", name), 1 + (loss / len(cluster.nodes) >= stickiness)
 
-    @cached_property
-    def _filesystems(self) -> list[dict[str, str]]:
-        return [dict(get_parameters(leaf)) for leaf in self.services.values() if leaf.type == "Filesystem"]
-
     def _read_pages(self, machine: Machine) -> Iterator[Quality]:
         """Read the files that a node would serve, and those on the shared file systems that it has mounted."""
-        shared = {each.get("directory", "").rstrip("/") for each in self._filesystems}
+        filesystems = (leaf for leaf in self.services.values() if leaf.type == "Filesystem")
+        shared = {get_parameters(leaf).get("directory", "").rstrip("/") for leaf in filesystems}
         folders = {entry.directory: "" for entry in list_mounts(machine) if entry.directory in shared}
         yield Aspect("apache", node=machine.name), bool(server := read_apache(machine))
         if server and (root := server.site_root or server.document_root) not in shared:

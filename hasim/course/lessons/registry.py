@@ -82,8 +82,7 @@ def require_id(name: str, *kinds: str) -> str:
 
 def load_step(name: str, tools: str = "crm") -> Task:
     """Return a "Your turn" step. Raise KeyError if the id is unknown."""
-    tables = list_tables() | _registered
-    return build_task(name, tables[require_id(name, "step")], tools=tools)
+    return build_task(name, get_table(require_id(name, "step")), tools=tools)
 
 
 @cache

@@ -71,16 +71,14 @@ class CandidateGenerator:
         if options.maintenance_mode:
             yield changes.set_property("maintenance-mode", "false")
         if not self.cluster.quorate and options.no_quorum_policy != "ignore":
-            yield from (changes.start_node(node.name) for node in self._list_offline_nodes())
+            offline = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
+            yield from (changes.start_node(node.name) for node in offline)
         if options.fencing_enabled and not self.cluster.has_fence_device and not self._has_shared_data():
             yield changes.set_property("stonith-enabled", "false")
 
     def _has_shared_data(self) -> bool:
         """Return whether any resource may corrupt data if it is active, or promoted, on two nodes."""
         return any(leaf.top.promotable or leaf.type not in _STATELESS_AGENTS for leaf in self.cluster.leaves())
-
-    def _list_offline_nodes(self) -> list[Node]:
-        return [node for node in self.cluster.nodes if not node.online and not node.is_remote]
 
     def _fix_node(self, node: Node) -> Iterator[RemedyChange]:
         if node.is_remote:

@@ -222,18 +222,11 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
             priority = HINT
         elif key == "fenced" and has_cause:
             priority = ESSENTIAL
-        elif key.startswith(REACTION_KEYS):
+        elif key.startswith(REACTION_KEYS) or claim.key in MONITOR_KEYS:
             if is_secondary:
                 priority = MINOR
             elif has_cause:
-                priority = REACTION
-            else:
-                priority = CAUSE
-        elif claim.key in MONITOR_KEYS:
-            if is_secondary:
-                priority = MINOR
-            elif has_cause:
-                priority = HINT
+                priority = REACTION if key.startswith(REACTION_KEYS) else HINT
             else:
                 priority = CAUSE
         elif key.startswith("split") or (key in ("contact_lost", "node_left", "attribute") and not has_cause):
