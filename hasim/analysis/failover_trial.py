@@ -256,7 +256,10 @@ class _TrialRun:
                 raise TrialError("stayed", step, node=node)
             if fault == "power-off" and self._locate(step) == node:
                 # Fencing has restarted the node, which does not prove that another node can take over.
-                self._inject(step, Disturbance("standby", node))
+                try:
+                    self._inject(step, Disturbance("standby", node))
+                finally:
+                    self._injections.pop()  # This check belongs to the power loss, and decides its result.
             remaining = [name for name in remaining if name != node]
             if fault == "partition" and len(step.world.nodes) == 2:  # Isolating the other node is the same fault.
                 return

@@ -102,7 +102,9 @@ def test_acceptance_test_stops_at_the_fault_that_is_not_survived() -> None:
         panel, world = open_acceptance_test(lesson), lesson.session.world
         panel.card.click("check")
         panel.card.click("skip_test")
-        assert "not survived" in panel.card.html.rpartition("<tr")[2]
+        last_row = panel.card.html.rpartition("<tr")[2].partition("</tr>")[0]
+        assert "not survived" in last_row
+        assert "power" in last_row  # Although fencing restarts node1, and the website returns there.
         assert panel.session.running()["httpd"] == []
         panel.card.click("return")
         assert panel.session.world is world
