@@ -32,6 +32,11 @@ READ_TERMINAL = """({ xterm: { cols, rows, options, buffer: { active } } }) => {
   const lines = Array.from({ length: active.length }, (_, row) => active.getLine(row).translateToString(true));
   return [cols, rows, options.fontSize, active.viewportY, lines];
 }"""
+CLUSTER_MEMBERS = (
+    "[node for session in [__import__('hasim').lab.kernel.CURRENT.view.controller.session]"
+    " for node in session.nodes if session.view(node)]"
+)
+"""A kernel expression for the nodes of the current Board that run the cluster services."""
 
 
 def check_board(page: Any) -> list[str]:
@@ -42,8 +47,9 @@ def check_board(page: Any) -> list[str]:
 
 
 def check_live_status(page: Any) -> None:
+    # A lesson can end with a node that is off, or with an incident whose nodes have other names.
     pane = PaneDriver(page)
-    pane.select("node2")  # Some lessons end with node1 powered off.
+    pane.select(browser.evaluate_in_kernel(page, CLUSTER_MEMBERS)[-1])
     pane.run("crm_mon -Af")
     pane.wait_for_text("Migration Summary")
     check_board(page)
