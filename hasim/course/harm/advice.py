@@ -91,6 +91,8 @@ class StepReview:
 
     def _differs_from_lesson(self, rule: Rule) -> bool:
         """Repeat a rule with the lesson's own result, because the learner may only have chosen other IDs."""
+        if self._start.qualities != self._checkpoint.qualities:
+            return True  # That result says nothing about the learner's own resources and values.
         solved = Survey(apply_inputs(self._checkpoint.world, self._solution))
         return any(find_harm(self._start, solved, self._attempt, is_step=True, rules=[rule]))
 

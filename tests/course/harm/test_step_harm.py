@@ -107,6 +107,22 @@ def test_own_constraint_id_causes_no_warning(extra: str, is_silent: bool) -> Non
     assert (result.done and not result.warnings) == is_silent
 
 
+def test_harm_to_an_own_resource_is_not_passed_silently() -> None:
+    attempt = open_task("constraints/remove")
+    earlier = [
+        "crm configure rename mail-prefers-node2 mine",
+        "crm configure primitive own ocf:pacemaker:Dummy op monitor interval=10s meta migration-threshold=3",
+    ]
+    lines = [
+        "crm configure delete db-not-on-node3 db-prefers-node3 mine",
+        "crm resource meta own set migration-threshold 50",
+    ]
+    start = simulate(attempt.session, *({"at": "node1", "run": line} for line in earlier))
+    session = simulate(start, *({"at": "node1", "run": line} for line in lines))
+    result = attempt.exercise.evaluate_since(session, len(start.history), attempt.session.world)
+    assert (result.done, result.warnings) == (True, (translate("warning.no_reference", "en"),))
+
+
 def test_taking_back_an_earlier_change_is_not_harm() -> None:
     lines = "crm configure location never web -inf: node1", "crm configure delete never"
     result = evaluate_after(*lines, has_checkpoint=True)
