@@ -103,18 +103,23 @@ def test_stopped_search_can_be_resumed(board: Board) -> None:
     run_search(board, 1)
     background = board.view.panels.open("outages").search
     assert background is not None
-    assert background.analysis is not None
-    done = background.analysis.failover_table
+    analysis = background.analysis
+    assert analysis is not None
+    done = analysis.failover_table
+
+    def count_injections() -> int:
+        # The time slice that shows the first finding may also complete the table of single faults.
+        return len(analysis.failover_table) + analysis.trace_search.injection_count
 
     async def on() -> None:
+        before = count_injections()
         background.resume()
-        await wait_until(
-            lambda: background.analysis is not None and len(background.analysis.failover_table) > len(done)
-        )
+        await wait_until(lambda: count_injections() > before)
         background.stop()
 
     asyncio.run(on())
-    assert done == background.analysis.failover_table[: len(done)]
+    assert background.analysis is analysis
+    assert done == analysis.failover_table[: len(done)]
 
 
 def test_failover_table_can_be_shown(board: Board) -> None:
