@@ -1457,6 +1457,7 @@ class Session(Replay):
         """
         from hasim.explain import ScoreBreakdown, break_down_score
         from hasim.explain.causes.scores import describe_unscored_causes
+        from hasim.explain.live.reactions import add_reaction
         from hasim.explain.live.remedy_trials import Verifier
         from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 
@@ -1480,7 +1481,8 @@ class Session(Replay):
                 notes = describe_unscored_causes(*query, lang, facts, zone=zone)
                 terms = replace(break_down_score(*query, zone=zone), notes=notes)
             return replace(terms, lang=lang, seen_from=viewpoint.label)
-        return verifier.verify(explain_subject(world, records, resource, lang, seen_from)).with_tools(self.tools)
+        explanation = verifier.verify(explain_subject(world, records, resource, lang, seen_from))
+        return add_reaction(explanation, self._list_episodes(moment), world).with_tools(self.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
         """Explain the problems that hasim finds in the cluster.

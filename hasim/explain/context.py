@@ -13,6 +13,7 @@ from hasim.engine import EventRecord
 from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.linux.time_formats import get_timezone
+from hasim.replay.episodes import Fencing, Outcome, list_fencings, list_outcomes
 
 
 class Context:
@@ -38,3 +39,13 @@ class Context:
     def facts(self) -> RuntimeFacts:
         """The facts that the CIB lacks."""
         return collect_runtime_facts(self.world, self.viewpoint.node, self.records)
+
+    @cached_property
+    def outcomes(self) -> list[Outcome]:
+        """What the cluster has done to its resources, oldest first."""
+        return list(list_outcomes(self.records))
+
+    @cached_property
+    def fencings(self) -> dict[str, Fencing]:
+        """The last fencing of each node."""
+        return {fencing.node: fencing for fencing in list_fencings(self.records)}

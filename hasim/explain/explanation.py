@@ -13,7 +13,6 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
     AGENT_ERROR,
-    FENCING,
     HIDDEN_CAUSE,
     MISTAKE,
     NOTE,
@@ -25,6 +24,7 @@ from hasim.explain.statement import (
 )
 from hasim.i18n import get_template, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
+from hasim.replay.effects import Effect
 
 MAX_HEADLINE_LENGTH = 240
 """The maximum length of the causes in the first line, in characters."""
@@ -41,6 +41,28 @@ _OUTDATED_MESSAGES = {
     "stop-blocked": "stop-blocked.reported",
     "stopping.impossible": "stop-blocked.reported",
 }
+
+
+@dataclass(frozen=True, slots=True)
+class Reaction:
+    """The recorded reaction of the cluster that led to a state.
+
+    Attributes
+    ----------
+    event : str
+        A sentence that says what happened and what set it off.
+    decider : str
+        A sentence that names the deciding setting or constraint, or "" if that is not known.
+    settings : tuple of str
+        The Pacemaker options that decided.
+    triggers : tuple of hasim.replay.effects.Effect
+        What set it off. A single trigger is stated as the cause, and several only as what came before.
+    """
+
+    event: str
+    decider: str = ""
+    settings: tuple[str, ...] = ()
+    triggers: tuple[Effect, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -76,6 +98,8 @@ class Explanation:
         The options that decided something other than the causes, such as a fence race. They lead `settings`.
     is_outdated : bool
         Whether the situation rests on a status that differs from what runs, so it is worded as the cluster's view.
+    reaction : Reaction or None
+        How the subject came into this state, if that happened during the session.
 
     Examples
     --------
@@ -100,6 +124,7 @@ class Explanation:
     lasting_cause: Cause | None = None
     event_settings: tuple[Setting, ...] = ()
     is_outdated: bool = False
+    reaction: Reaction | None = None
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
 
@@ -137,11 +162,6 @@ class Explanation:
     def actual_state(self) -> str:
         """The facts that the cluster's status does not show."""
         return join_sentences(self._describe(ACTUAL_STATE), self.lang)
-
-    @property
-    def fencing(self) -> str:
-        """The fencing of the missing node in the first cause. Only the summary shows it."""
-        return join_sentences(self._describe(FENCING), self.lang)
 
     @property
     def warnings(self) -> tuple[str, ...]:
@@ -183,7 +203,8 @@ class Explanation:
     @property
     def settings(self) -> tuple[str, ...]:
         """The names of the options that decided, such as "migration-threshold", most decisive first."""
-        return tuple(dict.fromkeys(setting.name for setting in self._list_settings()))
+        past = self.reaction.settings if self.reaction else ()
+        return tuple(dict.fromkeys([*past, *(setting.name for setting in self._list_settings())]))
 
     def _list_settings(self) -> list[Setting]:
         return [*self.event_settings, *(setting for cause in self.causes for setting in cause.settings)]
@@ -199,8 +220,12 @@ class Explanation:
     def headline(self) -> list[Statement]:
         """The statements of the first line."""
         statements = select_statements(self, SYMPTOM, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
+        if self.reaction:
+            statements.insert(0, Statement(SITUATION, "reaction.text", {"text": self.reaction.event}))
+        if self.reaction and self.reaction.decider and self.situation == "running":
+            statements.insert(1, Statement(SITUATION, "reaction.text", {"text": self.reaction.decider}))
         # In these situations, the mistake is all that there is to say.
-        if not (self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")):
+        elif not (self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")):
             statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
         if self.situation.startswith("running") and not self.mistake:
             statements += select_statements(self, WARNING)[:1]
@@ -218,6 +243,8 @@ class Explanation:
         settings = (item for item in self._list_settings() if item.key)
         effects = (Statement(NOTE, f"setting.{item.key}", {"name": item.name, **item.fields}) for item in settings)
         statements = select_statements(add_statements(self, *effects), WARNING, NOTE)
+        if self.reaction:  # The first line may have given the past instead of the present.
+            statements = [self._state_situation(), *select_statements(self, ACTUAL_STATE), *statements]
         return [item.describe(self.lang) for item in statements if item not in headline]
 
     def _state_situation(self) -> Statement:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import Final
 
 from hasim.explain.explanation import Explanation, describe_links
@@ -32,23 +33,28 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
 
 
 def summarize_explanation(explanation: Explanation) -> str:
-    """Return one sentence for the state of the subject and one for its main cause.
+    """Return one sentence for what happened to the subject, or else its state, and one for the main cause.
 
     >>> from hasim import Session
     >>> session = Session("tutorial")
     >>> session.kill("httpd")
-    >>> summarize_explanation(session.why("httpd"))
-    'httpd runs on node1. The cluster restarted it there after it failed.'
+    >>> summarize_explanation(session.why("httpd"))  # doctest: +ELLIPSIS
+    'The cluster restarted httpd on node1 at ... because httpd was killed on node1. The monitor operation, ...'
     """
-    lang, key = explanation.lang, f"summary.{explanation.situation}"
+    lang, reaction = explanation.lang, explanation.reaction
+    if reaction and reaction.decider:
+        return join_sentences([reaction.event, reaction.decider], lang)
+    key = f"summary.{explanation.situation}"
     if not has_message(key):
-        lead = split_lead(explanation.cause, lang)[0]
-        return join_sentences([lead, explanation.fencing if len(split_sentences(lead)) == 1 else ""], lang)
-    state = translate(key, lang, subject=explanation.subject, **explanation.fields)
+        present = replace(explanation, reaction=None).cause.removeprefix(explanation.symptom).strip()
+        if reaction:
+            return join_sentences([reaction.event, split_sentences(present)[0]], lang)
+        return split_lead(present, lang)[0]
+    state = reaction.event if reaction else translate(key, lang, subject=explanation.subject, **explanation.fields)
     # What the cluster cannot see, or was told by mistake, matters more than the scheduler's reason.
     decisive = explanation.hidden_cause or explanation.agent_error or explanation.mistake
     decisive = decisive or ("" if explanation.lasting_cause else explanation.actual_state)
-    reason = split_sentences(decisive)[0] if decisive else explanation.fencing or _summarize_cause(explanation)
+    reason = split_sentences(decisive)[0] if decisive else _summarize_cause(explanation)
     return join_sentences([state, reason], lang)
 
 

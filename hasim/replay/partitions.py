@@ -35,12 +35,13 @@ def read_sides(world: World) -> Sides:
 def find_partition_changes(steps: Sequence[Step]) -> Iterator[PartitionChange]:
     """Yield each run of several link faults that leaves the network partitioned or intact."""
     end = 0
-    for is_link_fault, run in groupby(steps, _is_link_fault):
+    for is_fault, run in groupby(steps, is_link_fault):
         start, end = end, end + len(list(run))
-        if is_link_fault and end - start > 1 and (sides := read_sides(steps[end - 1].world)):
+        if is_fault and end - start > 1 and (sides := read_sides(steps[end - 1].world)):
             yield PartitionChange(range(start, end), sides)
 
 
-def _is_link_fault(step: Step) -> bool:
+def is_link_fault(step: Step) -> bool:
+    """Return whether a step cuts or heals a link."""
     action = step.input.action
     return isinstance(action, FaultAction) and action.kind in PATH_FAULTS

@@ -47,6 +47,7 @@ from hasim.tools.runtime.shell_runner import CommandResult
 
 if TYPE_CHECKING:
     from hasim.engine import EventRecord
+    from hasim.replay.episodes import Episode
     from hasim.replay.state_sampling import StateSampler
     from hasim.replay.timeline import Timeline, TimelineBuilder
 
@@ -890,9 +891,18 @@ class Replay:
         from hasim.replay.timeline import TimelineBuilder
 
         self._timeline = self._timeline or TimelineBuilder()
-        if not self._setup_steps and (count := count_initial(self._steps)):
-            return self._timeline.build(self._steps[count - 1].world, (), self._steps[count:], actions)
-        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps, actions)
+        world, setup, history = self._scenario_world, self._setup_steps, self._steps
+        if not setup and (count := count_initial(history)):
+            world, history = history[count - 1].world, history[count:]
+        return self._timeline.build(world, setup, history, actions)
+
+    def _list_episodes(self, moment: int | None = None) -> tuple[Episode, ...]:
+        """Return the episodes of the history after the initial configuration, optionally of the first inputs only."""
+        from hasim.replay.episodes import list_episodes
+
+        steps = self._steps[:moment]
+        count = count_initial(steps)
+        return list_episodes(steps[count - 1].world if count else self._initial_world, steps[count:])
 
     def _check_node(self, node: str) -> None:
         check_name("node", node, self.world.machines, self.lang)

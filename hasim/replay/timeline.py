@@ -15,6 +15,7 @@ from hasim.cluster.status.http_client import OK
 from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServicePartKind
 from hasim.replay.action_markers import ActionMarker, mark_action, mark_partition
+from hasim.replay.episodes import Episode, list_episodes
 from hasim.replay.inputs import RunAction
 from hasim.replay.partitions import find_partition_changes
 from hasim.replay.state_sampling import SampledConfiguration, StateSample, StateSampler
@@ -112,6 +113,8 @@ class Timeline:
         The resource that `service_spans` describes, or `WEBSITE`.
     placement, fail_counts, thresholds, outages, actions, node_states, fencings : tuple
         The rows, ordered by time.
+    episodes : tuple of Episode
+        All episodes of the session, even if the rows cover only a recent part. Their times are in milliseconds.
     initial_placement : frozenset of tuple of str
         The (primitive, node) pairs that ran before any action at `start`.
     workers : tuple of PlacementInterval
@@ -144,6 +147,7 @@ class Timeline:
     actions: tuple[ActionMarker, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
+    episodes: tuple[Episode, ...] = ()
     initial_placement: frozenset[tuple[str, str]] = frozenset()
     workers: tuple[PlacementInterval, ...] = ()
     outage_reasons: tuple[OutageInterval, ...] = ()
@@ -220,7 +224,8 @@ class TimelineBuilder:
                 position = 1 + len(setup) + index
                 traces[position] = traces[position]._replace(action=marker if index == run.start else None)
         start = 0 if actions is None else _find_recent_start(traces, actions)
-        self._cached[actions] = world, _assemble(traces[start:], world)
+        episodes = list_episodes(setup[-1].world if setup else self._origin, history)
+        self._cached[actions] = world, replace(_assemble(traces[start:], world), episodes=episodes)
         return self._cached[actions][1]
 
     def _trace(self, before: World, step: Step, earlier: _StepTrace, *, is_marked: bool) -> _StepTrace:

@@ -27,12 +27,11 @@ from hasim.cluster.daemons.daemon_state import (
 )
 from hasim.cluster.daemons.scheduler_inputs import save_input
 from hasim.cluster.daemons.scheduler_log import choose_input_series, log_decision, log_terminated
-from hasim.cluster.status.records import BanRecord, TransitionEndRecord, TransitionRecord
+from hasim.cluster.status.records import BanRecord, TransitionEndRecord, TransitionRecord, format_actions
 from hasim.cluster.world import Simulation
 from hasim.core.failcount import get_fail_count
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision, schedule
-from hasim.core.scheduler.summary import ResourceRow
 from hasim.core.scheduler.transition import GraphAction, Synapse
 from hasim.core.scheduler.unpack.cib import charge_cluster
 from hasim.core.scheduler.working_set import WorkingSet
@@ -177,11 +176,11 @@ def _decide(sim: Simulation, dc: str) -> None:
     source = save_input(sim, dc, choose_input_series(decision), cib)
     run = create_active_transition(number, decision.graph, source)
     set_controller(sim, dc, run=run, transitions=number + 1)
-    summary = [_describe_row(row) for row in decision.summary.resources if row.runnable]
+    rows = tuple(row for row in decision.summary.resources if row.runnable)
     log_decision(sim, dc, decision, number, source)
-    if summary or decision.graph.synapses:
-        text = f"transition {number}: {'; '.join(' '.join(line.split()) for line in summary) or 'monitors and probes'}"
-        sim.record(TransitionRecord(sim.time, dc, text, number=number, actions=summary, cib=cib))
+    if rows or decision.graph.synapses:
+        text = f"transition {number}: {format_actions(rows) or 'monitors and probes'}"
+        sim.record(TransitionRecord(sim.time, dc, text, number=number, actions=rows, cib=cib))
     _record_bans(sim, dc, decision.cluster)
     set_state(sim, dc, "S_TRANSITION_ENGINE")
     plan_recheck(sim, dc, decision.cluster)
@@ -203,15 +202,6 @@ def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
             sim.record(BanRecord(sim.time, name, text, resource=resource, fail_count=count))
     if controller.banned != bans.keys():
         set_controller(sim, dc, banned=frozenset(bans))
-
-
-def _describe_row(row: ResourceRow) -> str:
-    """Describe a row of the transition summary in words."""
-    where = row.origin if row.verb == "Stop" else row.destination or row.origin
-    if row.origin and row.destination and row.origin != row.destination:
-        where = f"{row.origin} -> {row.destination}"
-    reason = f"  due to {row.reason}" if row.reason else ""
-    return f"{row.verb:<10} {row.resource} ( {where} ){reason}"
 
 
 @on(events.GraphExecutionDue)

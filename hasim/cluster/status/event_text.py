@@ -67,7 +67,7 @@ def _select_message(record: EventRecord, lang: str) -> tuple[str, dict[str, str]
         case records.FenceSuccessRecord():
             key, values = key if record.delegate else "fenced.unknown", {"by": record.delegate}
         case records.TransitionRecord():
-            actions = "; ".join(" ".join(line.split()) for line in record.actions)
+            actions = records.format_actions(record.actions)
             key, values = key if actions else "transition.monitors_only", {"actions": actions}
         case records.TransitionEndRecord():
             key = f"transition-end.{record.end}"

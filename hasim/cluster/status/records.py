@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from hasim.cib import Cib
 from hasim.cluster.observation import Observation
+from hasim.core.scheduler.summary import ResourceRow
 from hasim.engine import EventRecord
 
 
@@ -101,12 +103,24 @@ class NodeLossRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class TransitionRecord(EventRecord):
-    """The DC calculated a transition from ``cib``; ``actions`` is its summary."""
+    """The DC calculated a transition from ``cib``; ``actions`` are the runnable rows of its summary."""
 
     kind = "transition"
     number: int
-    actions: list[str]
+    actions: tuple[ResourceRow, ...]
     cib: Cib
+
+
+def format_actions(rows: Iterable[ResourceRow]) -> str:
+    """Return the actions of a transition on one line, such as "Move web ( node1 -> node2 )"."""
+    parts = []
+    for row in rows:
+        where = row.origin if row.verb == "Stop" else row.destination or row.origin
+        if row.origin and row.destination and row.origin != row.destination:
+            where = f"{row.origin} -> {row.destination}"
+        reason = f" due to {row.reason}" if row.reason else ""
+        parts.append(f"{row.verb} {row.resource} ( {where} ){reason}")
+    return "; ".join(parts)
 
 
 @dataclass(frozen=True, slots=True)

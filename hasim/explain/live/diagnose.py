@@ -275,7 +275,7 @@ def _detect_lost_preferences(context: Context, commands: Sequence[PastCommand]) 
         name = leaves[0].configured_id
         if before is None or node in find_running(before).get(name, ()):
             continue
-        if (start := find_last_placement(context.records, name, [node])) is None or start.completed_ms < before.time:
+        if (start := find_last_placement(context.outcomes, name, [node])) is None or start.time < before.time:
             placement = explain_in_context(context, name)
             if any(cause.key in ("outweighed", "tied") and node in cause.nodes for cause in placement.causes):
                 yield Finding(Rank.LOST_PREFERENCE, placement)

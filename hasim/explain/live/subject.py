@@ -33,7 +33,6 @@ from hasim.explain.causes.storage import add_storage_fault
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.live import history
-from hasim.explain.live.settings import add_event_settings
 from hasim.explain.remedies import Remedy
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
@@ -63,8 +62,6 @@ def explain_in_context(context: Context, name: str) -> Explanation:
     explanation = add_device_fault(explanation, world, context.records, context.cib, view.members)
     explanation = add_storage_fault(explanation, context)
     explanation = add_machine_facts(explanation, world, context.records)
-    explanation = add_statements(explanation, history.find_fenced_absence(explanation, context))
-    explanation = add_event_settings(explanation, context)
     if name in world.nodes:
         explanation = add_statements(explanation, *note_omitted(explanation, merge_causes(diagnose_pcsd(world))))
     if not view.is_partitioned:
@@ -103,7 +100,7 @@ def _explain_resource(context: Context, name: str) -> Explanation:
     hidden = unnoticed.find_hidden_cause(context, name) or _find_stray_copy(explanation, context)
     explanation = add_statements(explanation, hidden)
     if not explanation.actual_state:  # Otherwise, the cluster's reasons matter less than what it does not know.
-        explanation = history.add_history(explanation, context)
+        explanation = history.add_past_mistakes(explanation, context)
     return add_statements(explanation, *history.find_fenced_instances(context, explanation.primitive))
 
 

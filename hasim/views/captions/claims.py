@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
+from hasim.replay.effects import Effect
 from hasim.views.captions.context import CaptionContext, abbreviate, format_nodes
 
 CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
@@ -51,6 +52,12 @@ class Claim:
     event_count: int | None = None
     is_spread: bool = False
     side: str = ""
+
+    @classmethod
+    def from_effect(cls, effect: Effect, step: int) -> Claim:
+        """Create the claim of what the input of step number `step` changed."""
+        subject = effect.resources, effect.nodes, effect.values
+        return cls(effect.kind, CAUSE, *subject, effect.time, step, effect.event_count, side=effect.side)
 
     def format_fields(self, context: CaptionContext, lang: str) -> dict[str, Any]:
         """Return the fields of the message. `count` selects its plural form."""

@@ -29,7 +29,6 @@ class CaptionContext:
 
     kinds: Mapping[str, str] = field(default_factory=dict)
     groups: Mapping[str, str] = field(default_factory=dict)
-    gateways: frozenset[str] = frozenset()
     attributes: frozenset[str] = frozenset()
     max_names: int = MAX_NAMES
 
@@ -68,13 +67,11 @@ def _format_names(names: Iterable[str], noun: str, lang: str, max_names: int) ->
 
 def build_caption_context(*sources: World | Cib) -> CaptionContext:
     """Build the context from worlds or CIBs. Later sources take precedence."""
-    worlds = [source for source in sources if isinstance(source, World)]
     cibs = [get_current_cib(source) if isinstance(source, World) else source for source in sources]
     constraints = (element for cib in cibs if cib is not None for element in cib.constraints.walk())
     primitives = [resource for cib in cibs if cib is not None for resource in list_primitives(cib)]
     return CaptionContext(
         {resource.id: resource.kind for resource in primitives},
         {resource.id: resource.parents[-1].id for resource in primitives if resource.parents},
-        frozenset(machine.gateway for world in worlds for machine in world.machines.values()),
         frozenset(element.get("attribute") or "" for element in constraints if element.tag == "expression"),
     )

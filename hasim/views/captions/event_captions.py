@@ -166,7 +166,7 @@ class EventCaptioner:
         )
 
     def on_fault(self, record: records.FaultRecord) -> Claim | None:
-        """Track a node failure, and caption a crash. The claims of injected faults come from `input_captions`."""
+        """Track a node failure, and caption a crash. The claims of injected faults come from their effects."""
         if record.fault in ("power-off", "broken", "crash"):
             self._mark_off(record.node)
         return Claim("fault.crash", CAUSE, (), (record.node,)) if record.fault == "crash" else None

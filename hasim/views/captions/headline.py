@@ -20,9 +20,8 @@ from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.context import MAX_NAMES, CaptionContext
-from hasim.views.captions.episodes import find_last_episode, find_origin
 from hasim.views.captions.event_captions import drop_outdated_count
-from hasim.views.captions.narrative import Narrative, build_narrative
+from hasim.views.captions.narrative import Narrative, build_narrative, find_last_episode
 from hasim.views.captions.results import (
     DOWN_KEYS,
     find_client_impact,
@@ -98,9 +97,6 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     causes, results, is_abridged = _list_causes(episode), list_results(episode, narrative), episode is not narrative
     if not causes and not results:
         return Headline("", (), ())
-    origin, has_earlier = find_origin(episode, narrative)
-    if origin:
-        causes = [replace(origin, priority=ESSENTIAL), *causes]
     has_input = any(claim.priority == CAUSE for claim in episode.claims)
     if has_input and not is_abridged and not is_only_monitoring(Simulation(narrative.before)):
         # The cluster was still reacting to something else, which may be the real cause.
@@ -113,7 +109,7 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     for wording, (across_nodes, max_names) in product((results, unify_moves(results)), layouts):
         merged = merge_results(wording, across_nodes=across_nodes)
         context = replace(narrative.context, max_names=max_names)
-        headline = _fit_headline(Headline("", causes, merged, impact, has_earlier), starts, context, lang)
+        headline = _fit_headline(Headline("", causes, merged, impact, is_abridged), starts, context, lang)
         omitted = sum(len(result.resources) for result in merged if result not in headline.results)
         essential = sum(cause.priority >= RESULT for cause in headline.causes)
         candidates.append(((measure_width(headline.text) > MAX_WIDTH, max_names == 1, omitted, -essential), headline))

@@ -6,8 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from hasim.cluster import World
-from hasim.cluster.status.records import AttributeRecord, FailCountRecord
-from hasim.replay.steps import Step
+from hasim.cluster.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord
+from hasim.replay.effects import list_effects
+from hasim.replay.episodes import OBSERVATIONS, list_episodes
+from hasim.replay.steps import Step, replay_snapshots
 from hasim.views.captions.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
 from hasim.views.captions.context import CaptionContext, build_caption_context
 from hasim.views.captions.event_captions import EventCaptioner
@@ -29,23 +31,19 @@ class Narrative:
 
 def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     """Caption all inputs and events of one or more steps."""
-    # This import is slow and is not needed for the first view.
-    from hasim.views.captions.input_captions import caption_input, caption_partitions
-
     context, first = build_caption_context(before, steps[-1].world), build_cluster_view(before)
     last = build_cluster_view(steps[-1].world)
     captioner, world = EventCaptioner(before, context, first), before
     claims: list[Claim] = []
     shutdowns: list[Claim] = []
-    partitions = caption_partitions(before, steps)
-    for number, step in enumerate(steps):
-        causes = partitions[number] if number in partitions else list(caption_input(world, step, context, number))
-        causes = [
-            cause
-            for cause in causes
-            # Skip restarts that the user did not request.
-            if cause.key != "machine.restarted" or cause.nodes[0] not in captioner.rebooting
-        ]
+    for number, (step, effects) in enumerate(zip(steps, list_effects(before, steps), strict=True)):
+        causes = []
+        for effect in effects:
+            if effect.kind == "machine.restarted" and effect.nodes[0] in captioner.rebooting:
+                continue  # The user did not request this restart.
+            if effect.is_transient and effect.kind != "move_requested":
+                continue  # Only a request for a move stays true after its constraint is gone.
+            causes.append(Claim.from_effect(effect, number))
         captioner.leaving |= {node for claim in causes if claim.key in SHUTDOWN_KEYS for node in claim.nodes}
         if any(cause.time == world.time and not cause.key.startswith(("fault", "killed")) for cause in causes):
             captioner.failures.clear()  # The command may be the reason for the next move.
@@ -69,6 +67,27 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
         claims.append(Claim("rebooted", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
     claims = sorted((_move_to_shutdown(claim, shutdowns) for claim in claims), key=lambda claim: claim.time)
     return Narrative(before, steps, claims, first, last, context)
+
+
+def find_last_episode(narrative: Narrative) -> Narrative:
+    """Return the part of a narrative from the last input that followed a visible reaction, or else all of it."""
+    last, has_reacted = None, False
+    for episode in list_episodes(narrative.before, narrative.steps):
+        is_input = any(each.kind not in OBSERVATIONS and each.time >= episode.start for each in episode.triggers[:1])
+        if has_reacted and is_input:
+            last, has_reacted = episode, False
+        changed = (outcome.resource for outcome in episode.outcomes)
+        has_reacted = has_reacted or bool(episode.fencings) or not all(map(narrative.context.is_background, changed))
+    if last is None:
+        return narrative
+    before, steps = last.before, narrative.steps
+    number = next((count for count, step in enumerate(steps, 1) if step.world is before), 0)
+    claims = [claim for claim in narrative.claims if claim.step >= number and claim.time >= last.start]
+    # An episode can begin in the middle of a command line.
+    earlier = [record for record in steps[number].records if record.time < last.start]
+    if ends := [count for count, record in enumerate(earlier, 1) if isinstance(record, TransitionEndRecord)]:
+        before = replay_snapshots(before, steps[number].input, ends[-1:]).get(ends[-1], before)
+    return replace(narrative, before=before, steps=steps[number:], claims=claims, first=build_cluster_view(before))
 
 
 def _move_to_shutdown(claim: Claim, shutdowns: Sequence[Claim]) -> Claim:

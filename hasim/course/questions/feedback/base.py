@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from hasim.cluster.status.records import TransitionRecord
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.course.questions import measurements
@@ -12,7 +13,6 @@ from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation, describe_links
-from hasim.explain.live.history import PastTransition
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.linux.time_formats import get_timezone
@@ -56,12 +56,12 @@ class Explainer:
         events = (event for event in self.events if isinstance(event, kinds))
         return [event for event in events if all(getattr(event, name) == value for name, value in fields.items())]
 
-    def _search(self, node: str = "", past: PastTransition | None = None) -> BlockerSearch:
+    def _search(self, node: str = "", past: TransitionRecord | None = None) -> BlockerSearch:
         """Run the scheduler on the input of a past transition, or on the present CIB as `node` sees it."""
         node = node if node in self.after.nodes and self.after.cib(node) else ""
         if (cib := past.cib if past else self.after.cib(node or None)) is None:
             raise LookupError("no cluster is running")
-        now = int(self.world.start + past.decided_ms / 1000 if past else self.world.now)
+        now = int(self.world.start + past.time / 1000 if past else self.world.now)
         decision = schedule(cib, now, explain=True, zone=self.zone)
         return BlockerSearch(decision) if past else BlockerSearch(decision, collect_runtime_facts(self.world, node))
 

@@ -10,7 +10,6 @@ from hasim.course.questions import measurements
 from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import MANUAL
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
-from hasim.explain.live.history import PastTransition
 from hasim.explain.scheduling.reason_text import TIMED_OUT
 from hasim.i18n.display import format_seconds
 
@@ -155,7 +154,7 @@ class FailureExplainer(Explainer):
         ]
         if not (own := [each for each in earlier if not is_outside_partition(each.cib, stop.node)]):
             return ""
-        search = self._search(past=PastTransition("", own[-1].time, own[-1].time, own[-1].cib))
+        search = self._search(past=own[-1])
         state = self._diagnose(search, self.resource)
         if not state.situation.startswith(("stopping", "moves", "restarts", "instance.", "failed")):
             return ""

@@ -1,37 +1,33 @@
-"""Caption input effects that emit no event, such as faults and configuration, software, or power changes.
+"""What an input changed: faults, kills, and changes to the configuration, the software, or the power.
 
 The worlds before and after the input are compared. Commands are never interpreted.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Final
+from typing import Any, Final
 
 from hasim.cib import Cib, Element
 from hasim.cib.secrets import mask_value
 from hasim.cib.value_parsing import parse_boolean
 from hasim.cluster import World, primitive_lookup
 from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import find_running, get_current_cib, get_node_cib
+from hasim.cluster.status.cluster_status import find_running, get_current_cib, get_node_cib, read_statuses
 from hasim.cluster.status.service_availability import read_part
-from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.cluster.status.viewpoint import find_viewpoint, is_outside_partition
 from hasim.cluster.support.settings import SettingScope, SettingUse
 from hasim.data import load_table, split_toml
 from hasim.linux.events import ShutdownCheckDue
 from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
-from hasim.replay.partitions import find_partition_changes
+from hasim.replay.partitions import Sides, find_partition_changes
 from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.tools.equivalents import changes
 from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
-from hasim.views.captions.claims import CAUSE, Claim
-from hasim.views.captions.context import CaptionContext
-from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.resource_hierarchy import list_primitives
 
 MAX_DESCRIBED_CHANGES: Final = 2
 """The maximum number of configuration changes to describe. Beyond this, none is described."""
@@ -42,14 +38,14 @@ AUTOMATIC_PROPERTIES: Final = frozenset(
 )
 """Properties that the cluster sets itself."""
 SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
-"""The units outside the cluster software that claims mention, with their display names."""
+"""The units outside the cluster software that effects mention, with their display names."""
 SWITCHES: Final = {
     (changes.AttributeKind.NODE_ATTRIBUTE, "standby"): (False, ("node.standby.off", "node.standby.on")),
     (changes.AttributeKind.NODE_ATTRIBUTE, "maintenance"): (False, ("node.maintenance.off", "node.maintenance.on")),
     (changes.AttributeKind.PROPERTY, "maintenance-mode"): (False, ("maintenance.off", "maintenance.on")),
     (changes.AttributeKind.META, "is-managed"): (True, ("unmanaged.enabled", "managed")),
 }
-"""The Boolean options that have their own claims, with the default value and the keys for false and true."""
+"""The Boolean options that have their own effects, with the default value and the keys for false and true."""
 SCOPES: Final = {
     changes.AttributeKind.PROPERTY: SettingScope.CLUSTER,
     changes.AttributeKind.RSC_DEFAULT: SettingScope.RESOURCE,
@@ -59,33 +55,79 @@ SCOPES: Final = {
 """The kinds of attribute whose names Pacemaker defines."""
 
 
-def caption_input(before: World, step: Step, context: CaptionContext, step_index: int) -> Iterator[Claim]:
-    """Caption the effects of one step's input."""
-    make = partial(Claim, priority=CAUSE, time=before.time, step=step_index, event_count=1 if step.records else None)
-    claims = list(_caption_changes(before, step, context, make))
-    # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
-    yield from claims or _caption_kills(before, step, make)
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """A change that the cluster may react to. ``caption.<kind>`` is its message.
+
+    Attributes
+    ----------
+    kind : str
+        The type of the change, such as "fault.power-off" or "node.standby.on".
+    resources, nodes : tuple of str
+        What it concerns.
+    values : mapping
+        The other fields of the message. A tuple lists nodes.
+    time : int
+        Simulated milliseconds.
+    event_count : int or None
+        The number of the step's records after which the change is visible, or None for the end of the step.
+    side : str
+        For a configuration change that other running nodes did not receive, a node that did.
+    is_transient : bool
+        Whether the same input also reverted it, as ``pcs resource move`` does with its constraint.
+    """
+
+    kind: str
+    resources: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()
+    values: Mapping[str, Any] = field(default_factory=dict)
+    time: int = 0
+    event_count: int | None = None
+    side: str = ""
+    is_transient: bool = False
 
 
-def _caption_kills(before: World, step: Step, make: Callable[..., Claim]) -> Iterator[Claim]:
-    """Caption the resources that a command took down without the cluster's knowledge, unless an event reports it."""
+def list_effects(before: World, steps: Sequence[Step]) -> list[Sequence[Effect]]:
+    """Return the effects of each step. The link faults of a partition have one effect, which the last of them gets."""
+    worlds = [before, *(step.world for step in steps)]
+    effects = [_get_step_effects(world, step) for world, step in zip(worlds, steps, strict=False)]
+    for run, sides in find_partition_changes(steps):
+        if partition := _describe_partition(worlds[run.start], worlds[run.stop], sides):
+            for index in run:
+                effects[index] = ()
+            effects[run[-1]] = (partition,)
+    return effects
+
+
+def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
+    if "effects" not in step._derived:
+        make = partial(Effect, time=before.time, event_count=1 if step.records else None)
+        # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
+        step._derived["effects"] = tuple(_find_changes(before, step, make)) or tuple(_find_kills(before, step, make))
+    effects: Sequence[Effect] = step._derived["effects"]
+    return effects
+
+
+def _find_kills(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Yield the resources that a command took down without the cluster's knowledge, unless a record reports it."""
     after = step.world
     if not isinstance(step.input.action, RunAction):
         return
-    was_running, running = find_running(before), find_running(after)
-    ended = {(name, node) for name, nodes in running.items() for node in was_running.get(name, ()) if node not in nodes}
-    if not ended or any(isinstance(record, records.KillRecord) for record in step.records):
+    if any(isinstance(record, records.KillRecord) for record in step.records):
         return
-    for instance in build_cluster_view(after).instances:
-        name, node = instance.resource.id, instance.node.name
-        if instance.state != "dead" or (name, node) not in ended or not _has_died(before, after, name, node):
-            continue
-        time, count = before.time, None
-        if after.time - before.time > MAX_COMMAND_MS:  # The kill may have followed a pause.
-            samples, _ = StateSampler().sample_step(before, step)
-            time = next((round(1000 * each.time) for each in samples if (name, node) not in each.roles), after.time)
-            count = next((count for count, record in enumerate(step.records, 1) if record.time > time), None)
-        yield make("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
+    was_running = find_running(before)
+    for name, nodes in find_running(after).items():
+        for node in was_running.get(name, ()):
+            if node in nodes or not _has_died(before, after, name, node):
+                continue
+            if not any(node in status.settled.get(name, ()) for status in read_statuses(after).values()):
+                continue  # The cluster has stopped it, or is doing so.
+            time, count = before.time, None
+            if after.time - before.time > MAX_COMMAND_MS:  # The kill may have followed a pause.
+                samples, _ = StateSampler().sample_step(before, step)
+                time = next((round(1000 * each.time) for each in samples if (name, node) not in each.roles), after.time)
+                count = next((count for count, record in enumerate(step.records, 1) if record.time > time), None)
+            yield make("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
 
 
 def _has_died(before: World, after: World, resource: str, node: str) -> bool:
@@ -98,12 +140,12 @@ def _has_died(before: World, after: World, resource: str, node: str) -> bool:
     return not any(part.is_serving(new) for part in parts if part)
 
 
-def _caption_changes(before: World, step: Step, context: CaptionContext, make: Callable[..., Claim]) -> Iterator[Claim]:
-    """Caption a fault, or the changes to the machines and the configuration."""
+def _find_changes(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe a fault, or the changes to the machines and the configuration."""
     action, after = step.input.action, step.world
     if isinstance(action, FaultAction) and _has_effect(before, action, after):
-        yield from _caption_fault(before, action, after, context, make)
-    yield from _caption_restarts(before, step, make)
+        yield from _describe_fault(before, action, after, make)
+    yield from _find_restarts(before, step, make)
     if not isinstance(action, RunAction):
         return
     died = {record.node for record in step.records if isinstance(record, records.KillRecord) and record.pid is None}
@@ -111,11 +153,11 @@ def _caption_changes(before: World, step: Step, context: CaptionContext, make: C
     shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
     for name in after.nodes:
         if before.machines[name] is not after.machines[name] and name not in shutting_down:
-            for claim in _caption_machine(name, before.machines[name], after.machines[name], make):
-                if claim.key != "service.stopped" or (name, claim.values["service"]) not in killed:
-                    yield claim
+            for effect in _find_machine_changes(name, before.machines[name], after.machines[name], make):
+                if effect.kind != "service.stopped" or (name, effect.values["service"]) not in killed:
+                    yield effect
         old, new = before.stacks[name].launcher, after.stacks[name].launcher
-        if name in died:  # The exit is already captioned, and systemd may restart the service.
+        if name in died:  # The exit has its own record, and systemd may restart the service.
             continue
         if (old is None) != (new is None) and after.machines[name].on:
             yield make("software.started" if old is None else "software.stopped", nodes=(name,))
@@ -132,26 +174,20 @@ def _caption_changes(before: World, step: Step, context: CaptionContext, make: C
             break
 
 
-def caption_partitions(before: World, steps: Sequence[Step]) -> dict[int, list[Claim]]:
-    """Return the claims of the steps that partition or heal the network, by index. Only the last of a run has one."""
-    claims: dict[int, list[Claim]] = {}
-    for run, sides in find_partition_changes(steps):
-        start, end = steps[run.start - 1].world if run.start else before, steps[run[-1]].world
-        links = zip(start.network.links, end.network.links, strict=True)
-        changed = [(new, pair) for old, new in links for pair in old.cuts ^ new.cuts]
-        if len({pair for _, pair in changed}) < 2:
-            continue  # The claims of one pair name its nodes.
-        make = partial(Claim, priority=CAUSE, time=end.time, step=run[-1])
-        if len(sides) > 2:
-            claim = make("fault.cut.multiple", values={"number": len(sides)})
-        elif len(sides) == 2:
-            claim = make("fault.cut.sides", values={"one": sides[0], "other": sides[1]})
-        elif all(link.is_connected(*pair) for link, pair in changed):
-            claim = make("fault.heal.all")
-        else:
-            claim = make("fault.heal.all.masked")
-        claims |= {index: [] for index in run} | {run[-1]: [claim]}
-    return claims
+def _describe_partition(before: World, after: World, sides: Sides) -> Effect | None:
+    """Return the effect of simultaneous link faults, or None if they concern one pair of nodes, which they name."""
+    links = zip(before.network.links, after.network.links, strict=True)
+    changed = [(new, pair) for old, new in links for pair in old.cuts ^ new.cuts]
+    if len({pair for _, pair in changed}) < 2:
+        return None
+    make = partial(Effect, time=after.time)
+    if len(sides) > 2:
+        return make("fault.cut.multiple", values={"number": len(sides)})
+    if len(sides) == 2:
+        return make("fault.cut.sides", values={"one": sides[0], "other": sides[1]})
+    if all(link.is_connected(*pair) for link, pair in changed):
+        return make("fault.heal.all")
+    return make("fault.heal.all.masked")
 
 
 def _is_cut_off(world: World, node: str) -> bool:
@@ -161,26 +197,34 @@ def _is_cut_off(world: World, node: str) -> bool:
 
 
 def _date_changes(
-    before: World, step: Step, node: str, cibs: tuple[Cib, Cib], make: Callable[..., Claim]
-) -> Iterator[Claim]:
-    """Caption the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it."""
+    before: World, step: Step, node: str, cibs: tuple[Cib, Cib], make: Callable[..., Effect]
+) -> Iterator[Effect]:
+    """Describe the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it."""
     old, new = cibs
-    seen, waiting = old.configuration, caption_config_changes(old, new, make)
+    seen, waiting = old.configuration, _find_config_changes(old, new, make)
+    told: list[Effect] = []
     for count, record in enumerate(step.records, 1):
-        if not (waiting and isinstance(record, records.TransitionRecord)) or record.cib.configuration is seen:
+        if not isinstance(record, records.TransitionRecord) or record.cib.configuration is seen:
+            continue
+        if is_outside_partition(record.cib, node):
             continue
         seen = record.cib.configuration
-        is_late = record.time - waiting[0].time > MAX_COMMAND_MS
-        visible = caption_config_changes(old, record.cib, make)
-        for claim in [claim for claim in waiting if claim in visible]:
-            waiting.remove(claim)
-            yield replace(claim, time=record.time, event_count=count) if is_late else claim
+        is_late = record.time - before.time > MAX_COMMAND_MS
+        for effect in _find_config_changes(old, record.cib, make):
+            if effect in told:
+                continue
+            told.append(effect)
+            if effect in waiting:
+                waiting.remove(effect)
+            else:
+                effect = replace(effect, is_transient=True)
+            yield replace(effect, time=record.time, event_count=count) if is_late else effect
     count, end = len(step.records), step.world.time
     if waiting and count and end - before.time > MAX_COMMAND_MS:
         # No transition saw these changes, so they may have followed the last event.
         last = _read_cib(replay_snapshots(before, step.input, [count]).get(count, step.world), node)
-        visible = caption_config_changes(old, last or new, make)
-        waiting = [claim if claim in visible else replace(claim, time=end, event_count=count) for claim in waiting]
+        visible = _find_config_changes(old, last or new, make)
+        waiting = [effect if effect in visible else replace(effect, time=end, event_count=count) for effect in waiting]
     yield from waiting
 
 
@@ -195,15 +239,14 @@ def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
     return old is not None and new is not None and old.members == new.members and new.quorate and not old.quorate
 
 
-def _caption_fault(
-    before: World, fault: FaultAction, after: World, context: CaptionContext, make: Callable[..., Claim]
-) -> Iterator[Claim]:
-    """Caption a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that."""
+def _describe_fault(before: World, fault: FaultAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that."""
     where, key, values = fault.where, f"fault.{fault.kind}", {}
     nodes, link = tuple(where.get("between") or ([where["node"]] if "node" in where else [])), where.get("link") or 0
     if "host" in where:
         values["host"] = where["host"]
-        key += ".gateway" if where["host"] in context.gateways else ""
+        if any(machine.gateway == where["host"] for machine in after.machines.values()):
+            key += ".gateway"
     elif fault.kind in ("cut", "heal", "unplug", "plug") and before.network.second is not None:
         values["link"] = link
         key += ".link"
@@ -225,27 +268,35 @@ def _can_reach(world: World, node: str, host: str) -> bool:
     return world.network.is_connected(node, other) if other else world.network.is_host_reachable(node, host)
 
 
-def caption_config_changes(before: Cib, after: Cib, make: Callable[..., Claim]) -> list[Claim]:
-    """Caption the differences between two configurations. `make` constructs the claims."""
-    old, new = ({item.id: item for item in list_primitives(cib)} for cib in (before, after))
-    claims = [
-        make(key, resources=names)
-        for key, first, second in (("removed", old, new), ("added", new, old))
-        if (names := tuple(name for name in first if name not in second))
-    ]
-    for container in after.resources.walk():
-        members = tuple(
-            name
-            for name, item in new.items()
-            if name in old
-            and item.parents[-1:] == (container,)
-            and container.id not in (each.id for each in old[name].parents)
-        )
-        claims += [make("nested", resources=members, values={"id": container.id})] if members else []
-    others = [claim for item in diff_configurations(before, after) if (claim := _caption_change(item, after, make))]
-    if len(others) > MAX_DESCRIBED_CHANGES:
+def _find_config_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -> list[Effect]:
+    """Describe the differences between two configurations. `make` constructs the effects."""
+    old, new = _find_parents(before), _find_parents(after)
+    effects = []
+    if removed := tuple(name for name in old if name not in new):
+        effects.append(make("removed", resources=removed))
+    if added := tuple(name for name in new if name not in old):
+        effects.append(make("added", resources=added))
+    nested: dict[str, list[str]] = {}
+    for name, parents in new.items():
+        if name in old and parents and parents[-1] not in old[name]:
+            nested.setdefault(parents[-1], []).append(name)
+    effects += [make("nested", resources=tuple(members), values={"id": id}) for id, members in nested.items()]
+    others = [effect for item in diff_configurations(before, after) if (effect := _describe_change(item, after, make))]
+    can_be_counted = {effect.kind for effect in others} in ({"constraint.added"}, {"constraint.removed"})
+    if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
         others = [make("changed")]
-    return claims + [claim for claim in others if claim.key != "changed" or not claims]
+    return effects + [effect for effect in others if effect.kind != "changed" or not effects]
+
+
+def _find_parents(cib: Cib) -> dict[str, list[str]]:
+    """Return the groups, clones, and bundles around each primitive, outermost first."""
+    parents: dict[str, list[str]] = {each.id: [] for each in cib.resources.walk() if each.tag == "primitive"}
+    for container in cib.resources.walk():
+        if container.tag in ("group", "clone", "master", "bundle"):
+            for member in container.walk():
+                if member.tag == "primitive":
+                    parents[member.id].append(container.id)
+    return parents
 
 
 def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
@@ -259,8 +310,8 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     return (before.machines[fault.where["node"]].power == "off") != (fault.kind == "power-off")
 
 
-def _caption_restarts(before: World, step: Step, make: Callable[..., Claim]) -> Iterator[Claim]:
-    """Caption reboots and shutdowns by the user, which take effect some time after the command."""
+def _find_restarts(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe reboots and shutdowns by the user, which take effect some time after the command."""
     forced = {
         record.node
         for record in step.records
@@ -284,8 +335,8 @@ def _caption_restarts(before: World, step: Step, make: Callable[..., Claim]) -> 
             yield make(key, nodes=(name,), time=step.records[left_index].time, event_count=left_index + 1)
 
 
-def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., Claim]) -> Iterator[Claim]:
-    """Caption installed packages, switched interfaces, and started or stopped services."""
+def _find_machine_changes(name: str, old: Machine, new: Machine, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe installed packages, switched interfaces, and started or stopped services."""
     was_up = {interface.name: interface.up for interface in old.interfaces}
     for interface in new.interfaces if old.on and new.on and new.booted == old.booted else ():
         if was_up.get(interface.name, interface.up) != interface.up:
@@ -302,15 +353,15 @@ def _caption_machine(name: str, old: Machine, new: Machine, make: Callable[..., 
             yield make(f"service.{'started' if is_active else 'stopped'}", nodes=(name,), values={"service": service})
 
 
-def _caption_change(change: changes.Change, after: Cib, make: Callable[..., Claim]) -> Claim | None:
-    """Caption one change of an option or a constraint. Any other change is reported without details."""
+def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Effect]) -> Effect | None:
+    """Describe one change of an option or a constraint. Any other change is reported without details."""
     match change:
         case changes.AttributeChange():
-            return _caption_option(change, after, make)
+            return _describe_option(change, after, make)
         case changes.ObjectCreation("constraints", element) | changes.ObjectDeletion("constraints", element):
-            return _caption_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
+            return _describe_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
         case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
-            return _caption_constraint(element, make, new=True)
+            return _describe_constraint(element, make, new=True)
         case changes.ConstraintClearing(resource):
             return make("cleared", resources=(resource,))
         case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):
@@ -318,8 +369,8 @@ def _caption_change(change: changes.Change, after: Cib, make: Callable[..., Clai
     return make("changed")
 
 
-def _caption_constraint(element: Element, make: Callable[..., Claim], *, new: bool) -> Claim:
-    """Caption an added or removed constraint."""
+def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: bool) -> Effect:
+    """Describe an added or removed constraint."""
     rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
     resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
     is_ban = element.id.startswith("cli-ban")
@@ -331,8 +382,8 @@ def _caption_constraint(element: Element, make: Callable[..., Claim], *, new: bo
     return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})
 
 
-def _caption_option(change: changes.AttributeChange, after: Cib, make: Callable[..., Claim]) -> Claim | None:
-    """Caption a changed option, or return None if it is not worth mentioning."""
+def _describe_option(change: changes.AttributeChange, after: Cib, make: Callable[..., Effect]) -> Effect | None:
+    """Describe a changed option, or return None if it is not worth mentioning."""
     kinds, name = changes.AttributeKind, change.name
     if name in AUTOMATIC_PROPERTIES:
         return None
@@ -342,7 +393,7 @@ def _caption_option(change: changes.AttributeChange, after: Cib, make: Callable[
     if (change.kind, name) == (kinds.META, "target-role"):
         old, new = ((value or "").lower() for value in (change.old, change.new))
         if not new and old != "stopped":
-            return None  # The parent's value applies and has its own claim.
+            return None  # The parent's value applies and has its own effect.
         if new == "stopped" or (old == "stopped" and new in ("", "started")):
             return make("role.stopped" if new == "stopped" else "role.started", resources=resources)
     if switch := SWITCHES.get((change.kind, name)):

@@ -1,0 +1,377 @@
+"""The cluster's reaction in an episode, as two sentences: what set it off, and what decided how it ended.
+
+The episode names the trigger and the transition. The scheduler's explanation of that transition names the decider.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Final, NamedTuple
+
+from hasim.cib.score import INFINITY
+from hasim.cluster.status import records
+from hasim.cluster.status.cluster_status import find_running, get_current_cib, unpack_cached
+from hasim.cluster.status.viewpoint import is_outside_partition
+from hasim.cluster.world import World
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.explain import categories
+from hasim.explain.cause import Cause, CauseDepth, format_names
+from hasim.explain.causes.resource import explain_resource
+from hasim.explain.explanation import Explanation, Reaction, describe_links
+from hasim.explain.live.history import describe_fencing_reason, format_time, to_epoch
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.i18n import has_message, translate
+from hasim.linux.time_formats import get_timezone
+from hasim.replay.effects import Effect
+from hasim.replay.episodes import Episode, Fencing, Outcome
+
+MAX_TRIGGERS: Final = 2
+MAX_CLAUSES: Final = 2
+DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
+"""The situations of a resource that does not come back by itself."""
+_NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shutting-down", "pending"}
+"""The causes that only repeat a trigger such as "node1 lost power"."""
+_PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
+_ORIGINAL_WORDING: Final = re.compile(r" ?\[[a-z][^]]*\]")
+"""Pacemaker's own words for a reason, which only the details need."""
+
+
+class Clause(NamedTuple):
+    """A part of the second sentence, and the Pacemaker option that it is about."""
+
+    text: str
+    setting: str = ""
+
+
+def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: World) -> Explanation:
+    """Start the explanation of a resource or node with the reaction that led to its state, if one was recorded."""
+    explainer = ReactionExplainer(episodes, world, explanation.lang)
+    if not explanation.primitive:
+        reaction = explainer.explain_fencing(explanation.subject)
+    elif explanation.situation == "running":
+        reaction = explainer.explain_placement(explanation)
+    elif explanation.situation in DOWN_SITUATIONS:
+        reaction = explainer.explain_loss(explanation)
+    else:
+        reaction = None
+    return replace(explanation, reaction=reaction)
+
+
+def describe_trigger(trigger: Effect, lang: str) -> str:
+    """Return a trigger as a clause, in the words of the captions."""
+    fields = dict(trigger.values)
+    for name, value in fields.items():
+        if isinstance(value, tuple):
+            fields[name] = format_names(value, lang)
+    what, node = format_names(trigger.resources, lang), format_names(trigger.nodes, lang)
+    count = len(trigger.resources or trigger.nodes)
+    clause = translate(f"caption.{trigger.kind}", lang, **{"what": what, "node": node, "count": count, **fields})
+    return clause.replace("|", "")
+
+
+@dataclass(frozen=True, slots=True)
+class ReactionExplainer:
+    """Words the outcomes of the episodes that led to `world`."""
+
+    episodes: Sequence[Episode]
+    world: World
+    lang: str
+
+    def explain_placement(self, present: Explanation) -> Reaction | None:
+        """Explain how a running resource came to be where it is."""
+        name = present.primitive
+        running = find_running(self.world).get(name, [])
+        placements = [
+            (episode, outcome)
+            for episode in self.episodes
+            for outcome in episode.outcomes
+            if outcome.resource == name and outcome.kind not in ("stopped", "demoted")
+        ]
+        if not placements or placements[-1][1].node not in running:
+            return None
+        episode, outcome = placements[-1]
+        if self._is_clone(outcome):
+            if episode is not self._find_last_reaction():
+                return None  # The instances were placed at different times.
+        elif len(running) > 1:
+            return self._explain_duplicate(episode, outcome, running)
+        if present.actual_state or present.hidden_cause:
+            return None  # The cluster's reasons matter less than what it does not know.
+        if episode is self.episodes[-1] or self._is_clone(outcome):
+            return self.explain_outcome(episode, outcome)
+        # The reason of that time may be gone, so the present one follows.
+        clauses = self.list_reasons_to_stay(present)
+        if not clauses:
+            return self._tell_outcome(episode, outcome, [])
+        stays = self._say("stays", reason=self._join(clauses))
+        return self._tell_outcome(episode, outcome, [Clause(stays, clauses[0].setting)])
+
+    def explain_outcome(self, episode: Episode, outcome: Outcome) -> Reaction:
+        """Explain an outcome with the reason that the scheduler had for it."""
+        return self._tell_outcome(episode, outcome, self._list_deciders(episode, outcome))
+
+    def explain_loss(self, present: Explanation) -> Reaction | None:
+        """Say what took a resource down in the last episode, and what keeps it down."""
+        name = present.primitive
+        if not self.episodes or find_running(self.world).get(name):
+            return None
+        episode = self.episodes[-1]
+        if not episode.triggers or not find_running(episode.before).get(name):
+            return None
+        obstacles = self.list_obstacles(present)
+        stops = [outcome for outcome in episode.outcomes if (outcome.resource, outcome.kind) == (name, "stopped")]
+        if stops:
+            return self._tell_outcome(episode, stops[0], obstacles)
+        return self.tell(self._say("event.down", resource=name), episode.triggers, obstacles, about=(name,))
+
+    def explain_fencing(self, node: str) -> Reaction | None:
+        """Explain why a node was fenced in the cluster's last reaction, if it was."""
+        if (episode := self._find_last_reaction()) is None:
+            return None
+        fencing = next((each for each in reversed(episode.fencings) if each.node == node), None)
+        if fencing is None or fencing.request is None:
+            return None
+        event = self._say("event.fenced", node=node, when=format_time(self.world, fencing.time))
+        triggers = [trigger for trigger in episode.triggers if trigger.time <= fencing.request.time]
+        clause = self._describe_race(episode, fencing)
+        if any(trigger.kind == "fence_requested" for trigger in triggers):
+            clause = Clause(self._say("fenced.requested"))
+        elif clause is None and (reason := describe_fencing_reason(fencing, self.world, self.lang)):
+            clause = Clause(self._say("fenced.reason", node=node, reason=reason), "stonith-enabled")
+        return self.tell(event, triggers, [clause] if clause else [], about=(node,))
+
+    def explain_membership(self, event: str, node: str, kinds: tuple[str, ...]) -> Reaction:
+        """Explain the last change of a node's membership or quorum by the triggers with these prefixes."""
+        triggers = []
+        for episode in reversed(self.episodes):
+            changes = [each.time for each in episode.select(records.MembershipRecord) if each.node == node]
+            if changes:
+                triggers = [
+                    each for each in episode.triggers if each.kind.startswith(kinds) and each.time <= changes[-1]
+                ]
+                break
+        return self.tell(event, triggers, self.describe_quorum(node), about=(node,))
+
+    def _find_last_reaction(self) -> Episode | None:
+        return next((episode for episode in reversed(self.episodes) if episode.has_reacted), None)
+
+    # Sentences
+
+    def tell(
+        self, event: str, triggers: Sequence[Effect], clauses: Sequence[Clause], about: Sequence[str] = ()
+    ) -> Reaction:
+        """Compose the two sentences. Of many triggers, those that concern the names in `about` are kept."""
+        ranked = sorted(triggers, key=lambda each: (not {*each.resources, *each.nodes}.isdisjoint(about), each.time))
+        named = [trigger for trigger in triggers if trigger in ranked[-MAX_TRIGGERS:]]
+        texts = list(dict.fromkeys(describe_trigger(trigger, self.lang) for trigger in named))
+        if not texts:
+            first = self._say("without_trigger", event=event)
+        elif len(triggers) == 1:
+            first = self._say("because", event=event, trigger=texts[0])
+        else:  # Which of them was necessary is not known, so only the order is stated.
+            both = self._say("both", first=texts[0], second=texts[1]) if texts[1:] else texts[0]
+            first = self._say("after", event=event, trigger=both)
+        clauses = clauses[:MAX_CLAUSES]
+        settings = [clause.setting for clause in clauses if clause.setting]
+        if any(trigger.kind == "expired" for trigger in named):
+            settings.insert(0, "failure-timeout")
+        return Reaction(self._capitalize(first), self.format_sentence(clauses), tuple(settings), tuple(triggers))
+
+    def format_sentence(self, clauses: Sequence[Clause]) -> str:
+        """Join clauses into a sentence, which is empty if there are none."""
+        if not clauses:
+            return ""
+        return self._capitalize(self._join(clauses)) + translate("sentence.end", self.lang)
+
+    def _tell_outcome(self, episode: Episode, outcome: Outcome, clauses: Sequence[Clause]) -> Reaction:
+        when = format_time(self.world, outcome.time)
+        event = self._say(f"event.{outcome.kind}", resource=outcome.resource, node=outcome.node, when=when)
+        about = (outcome.resource, outcome.node, outcome.origin)
+        return self.tell(event, episode.find_triggers(outcome), clauses, about)
+
+    def _say(self, key: str, **fields: object) -> str:
+        return translate(f"reaction.{key}", self.lang, **fields)
+
+    def _join(self, clauses: Sequence[Clause]) -> str:
+        texts = (_ORIGINAL_WORDING.sub("", clause.text) for clause in clauses)
+        return translate("why.separator", self.lang).join(texts)
+
+    def _capitalize(self, text: str) -> str:
+        """Capitalize the first word, unless it is the name of a node, resource, or option."""
+        word, cib = text.partition(" ")[0].rstrip(","), get_current_cib(self.world)
+        is_name = word in self.world.machines or (cib is not None and cib.by_id(word) is not None)
+        if is_name or not word.isalpha() or self.lang == "ja":
+            return text
+        return text[0].upper() + text[1:]
+
+    def _describe_cause(self, cause: Cause) -> Clause:
+        """Describe a cause without its scores, together with the dependency through which it applies."""
+        text = cause.describe(self.lang)
+        if has_message(key := f"reaction.cause.{cause.key}"):
+            text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
+        texts = [*describe_links([cause], self.lang)[:1], text]
+        if cause.links and cause.key in categories.EQUAL_SCORES:  # How a tie placed the other resource is a detail.
+            return Clause(texts[0])
+        setting = cause.settings[0].name if cause.settings else ""
+        return Clause(translate("why.separator", self.lang).join(texts), setting)
+
+    # Deciders
+
+    def list_reasons_to_stay(self, present: Explanation) -> list[Clause]:
+        """Return what keeps a running resource on its node. A preference that loses comes with what beats it."""
+        causes = [cause for cause in present.causes if cause.key not in _PAST_FAILURES]
+        contested = [cause for cause in causes[1:2] if cause.key in ("tied", "outweighed")]
+        return [self._describe_cause(cause) for cause in (*causes[:1], *contested)]
+
+    def list_obstacles(self, present: Explanation) -> list[Clause]:
+        """Return what keeps a resource down, unless a fault outside the cluster's view explains that better."""
+        causes = [cause for cause in present.causes if cause.depth is not CauseDepth.DETAIL]
+        if causes and causes[0].key in categories.LACKS_QUORUM:  # This stops a resource whatever else is wrong.
+            return [self._describe_cause(causes[0])]
+        if present.hidden_cause or present.agent_error or present.mistake:
+            return []
+        return [self._describe_cause(cause) for cause in causes]
+
+    def _unpack(self, transition: records.TransitionRecord) -> WorkingSet:
+        return unpack_cached(transition.cib, to_epoch(self.world, transition.time), self.world.timezone)
+
+    def _is_clone(self, outcome: Outcome) -> bool:
+        leaves = resolve_primitives(self._unpack(outcome.decision), outcome.resource)
+        return any(leaf.in_clone or leaf.bundle for leaf in leaves)
+
+    def _list_deciders(self, episode: Episode, outcome: Outcome) -> list[Clause]:
+        name, decision = outcome.resource, outcome.decision
+        if outcome.kind == "restarted" and (recovery := self._describe_recovery(episode, outcome)):
+            return [recovery]
+        if outcome.kind == "started" and self._is_clone(outcome):
+            return [Clause(self._say("clone", resource=name))]
+        hosts = [outcome.origin] if outcome.origin else find_running(episode.before).get(name, [])
+        hosts = [node for node in hosts if node != outcome.node]
+        for fencing in episode.fencings:
+            if fencing.node in hosts and decision.time <= fencing.time <= outcome.time:
+                return [self._describe_takeover(episode, fencing)]
+        now, zone = to_epoch(self.world, decision.time), get_timezone(self.world.timezone)
+        then = explain_resource(decision.cib, now, name, lang=self.lang, zone=zone)
+        if then.situation.startswith("restarts"):
+            return [Clause(then.fields["reason"])]
+        if then.is_problem or outcome.kind == "restarted":
+            return []
+        causes = [cause for cause in then.causes if cause.key not in _PAST_FAILURES | _NODE_STATES]
+        causes.sort(key=lambda cause: set(hosts).isdisjoint(cause.nodes))  # Why it left comes before where it went.
+        choice = [self._describe_cause(cause) for cause in causes[:1]]
+        if lost := [node for node in hosts if is_outside_partition(decision.cib, node)]:
+            return self._list_takeover_deciders(outcome, lost[0], choice)
+        if any(trigger.kind == "quorum.gained" for trigger in episode.triggers):
+            return self.describe_quorum(outcome.node)
+        if not choice and then.cause_keys & _NODE_STATES:
+            return [Clause(self._say("only_node", node=outcome.node))]
+        if then.situation == "moves" and causes and self._lacked_stickiness(outcome, causes[0]):
+            choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
+        return choice
+
+    def _lacked_stickiness(self, outcome: Outcome, cause: Cause) -> bool:
+        """Return whether a resource without stickiness moved for a mere preference."""
+        is_preference = cause.depth is CauseDepth.DETAIL or cause.key == "preferred"
+        is_forced = bool(cause.links) or cause.fields.get("score") == "INFINITY"
+        leaves = resolve_primitives(self._unpack(outcome.decision), outcome.resource)
+        is_sticky = any(member.stickiness for leaf in leaves for member in leaf.top.leaves())
+        return is_preference and not is_forced and not is_sticky
+
+    def _describe_recovery(self, episode: Episode, outcome: Outcome) -> Clause | None:
+        """Say why a failed resource could restart on its node."""
+        failures, counts = [], []
+        for record in episode.select(records.MonitorFailureRecord):
+            if (record.resource.partition(":")[0], record.node) == (outcome.resource, outcome.node):
+                failures.append(record)
+        for change in episode.select(records.FailCountRecord):
+            if (change.resource.partition(":")[0], change.node) == (outcome.resource, outcome.node):
+                counts += [change.value] if change.cause == "failure" else []
+        leaves = resolve_primitives(self._unpack(outcome.decision), outcome.resource)
+        if not (failures and counts and leaves):
+            return None
+        threshold = leaves[0].migration_threshold or INFINITY
+        if counts[-1] >= threshold:
+            return None
+        key = "recovered" if threshold < INFINITY else "recovered.no_threshold"
+        text = self._say(key, seconds=f"{failures[-1].interval / 1000:g}", failures=counts[-1], limit=threshold)
+        return Clause(text, "migration-threshold")
+
+    def _describe_takeover(self, episode: Episode, fencing: Fencing) -> Clause:
+        if race := self._describe_race(episode, fencing):
+            return race
+        reason = describe_fencing_reason(fencing, self.world, self.lang)
+        is_requested = any(trigger.kind == "fence_requested" for trigger in episode.triggers)
+        key = "takeover.fenced" if reason and not is_requested else "takeover.confirmed"
+        return Clause(self._say(key, node=fencing.node, reason=reason), "stonith-enabled")
+
+    def _describe_race(self, episode: Episode, fencing: Fencing) -> Clause | None:
+        """Say who won, if two nodes tried to fence each other."""
+        won, lost = fencing.request, fencing.rival
+        if won is None or won.asker == fencing.node:
+            return None
+        names = {"node": fencing.node, "other": won.asker}
+        completed = [(each.request.asker, each.node) for each in episode.fencings if each.request]
+        if (fencing.node, won.asker) in completed:
+            return Clause(self._say("fenced.both", **names), "no-quorum-policy")
+        if lost is None:
+            return None
+        short, long = Counter(dict(won.delays)), Counter(dict(lost.delays))
+        # A delay that ended before the winner's did not hold the loser back.
+        if long.total() > short.total() and lost.time + long.total() > won.time + short.total():
+            option, delay_ms = (long - short).most_common(1)[0]
+            return Clause(self._say("fenced.delayed", **names, option=option, seconds=f"{delay_ms / 1000:g}"), option)
+        return Clause(self._say("fenced.race", **names))
+
+    def _list_takeover_deciders(self, outcome: Outcome, lost: str, choice: list[Clause]) -> list[Clause]:
+        """Say what allowed a takeover from a node that was not fenced."""
+        options = self._unpack(outcome.decision).options
+        clauses = []
+        ring = self.world.stacks[outcome.node].corosync
+        if ring is not None and lost not in ring.members:
+            is_partitioned = self.world.machines[lost].on and self.world.stacks[lost].corosync is not None
+            has_majority = 2 * ring.total > ring.expected and not ring.has_device_vote
+            is_irrelevant = ring.quorate and options.no_quorum_policy == "ignore"
+            if (is_partitioned or not has_majority) and not is_irrelevant:
+                clauses += self.describe_quorum(outcome.node)
+        if not choice and not options.fencing_enabled:
+            clauses.append(
+                Clause(self._say("takeover.unfenced", resource=outcome.resource, node=lost), "stonith-enabled")
+            )
+        return clauses + choice
+
+    def _explain_duplicate(self, episode: Episode, outcome: Outcome, running: Sequence[str]) -> Reaction | None:
+        """Explain a split brain: why the old node has kept its copy, and why nothing has stopped it."""
+        old = next(node for node in running if node != outcome.node)
+        options = self._unpack(outcome.decision).options
+        ring = self.world.stacks[old].corosync
+        if options.fencing_enabled or ring is None or outcome.node in ring.members:
+            return None
+        clauses = [Clause(self._say("split_brain", node=old), "stonith-enabled")]
+        if ring.quorate and options.no_quorum_policy == "ignore":
+            return self._tell_outcome(episode, outcome, clauses)  # Quorum would not have stopped it either way.
+        return self._tell_outcome(episode, outcome, [*clauses, *self.describe_quorum(old)])
+
+    def describe_quorum(self, node: str) -> list[Clause]:
+        """Count the present votes of a node's partition, and name the rule that decides its quorum (votequorum(5))."""
+        ring, cib = self.world.stacks[node].corosync, get_current_cib(self.world)
+        if ring is None or not ring.expected or cib is None:
+            return []
+        policy = unpack_cached(cib, int(self.world.now), self.world.timezone).options.no_quorum_policy
+        is_tie = 2 * ring.total == ring.expected and ring.conf.auto_tie_breaker
+        if ring.quorate and ring.two_node and ring.total == 1:
+            key = "two_node"
+        elif ring.quorate and is_tie:
+            key = "tie_won"
+        elif ring.quorate:
+            key = "device" if ring.has_device_vote else "majority"
+        elif policy in ("ignore", "freeze"):
+            key = policy
+        elif ring.waiting:
+            key = "waiting"
+        else:
+            key = "tie_lost" if is_tie else "minority"
+        text = self._say(f"votes.{key}", node=node, total=ring.total, expected=ring.expected, needed=ring.quorum)
+        return [Clause(text, "" if ring.quorate else "no-quorum-policy")]
