@@ -53,11 +53,13 @@ from hasim.replay.dataframes import build_frame
 from hasim.replay.fault_arguments import build_fault, build_partition_faults
 from hasim.replay.inputs import DEFAULTS_KEY, INITIAL_KEY, PAUSE_KEY, FaultAction, RunAction, SettleAction
 from hasim.replay.node_states import NodeStateReader
+from hasim.replay.outage_phases import PHASES
 from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
 from hasim.replay.settings import convert_settings, get_settings, write_setting
 from hasim.replay.share_link import decode_link, encode_link
 from hasim.replay.steps import Step
+from hasim.replay.timeline import OutageInterval
 from hasim.tools.equivalents.verbs import CRM
 from hasim.tools.runtime.shell_runner import CommandResult
 from hasim.views.graph_export import flatten_attributes
@@ -1183,7 +1185,14 @@ class Session(Replay):
         pandas.DataFrame
             One row per outage of a resource. The columns are ``resource``, ``reason`` ("not running", "not promoted",
             "unreachable", or "multiple active", at the start), ``start``, ``end``, and ``seconds`` (float, simulated
-            seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far.
+            seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far. ``trigger`` says what
+            set the outage off, and is empty if that is unknown. Four more columns of seconds add up to ``seconds``:
+
+            * ``detection``: until the cluster noticed the failure. A planned stop has none.
+            * ``fencing``: from each request to fence a node until its result.
+            * ``recovery``: electing a DC, scheduling, and stopping and starting resources.
+            * ``waiting``: the cluster was at rest or not running, so it needed a person, quorum, or a timer. The time
+              before you received the cluster of an exercise also counts as waiting.
 
         Raises
         ------
@@ -1196,13 +1205,63 @@ class Session(Replay):
         >>> session.kill("httpd")
         >>> session.downtime("web")["reason"].tolist()
         ['not running']
+        >>> session.downtime("web")[["detection", "fencing", "recovery", "waiting"]].round().to_numpy().tolist()
+        [[5.0, 0.0, 0.0, 0.0]]
+        """
+        from hasim.explain.live.reactions import describe_triggers
+
+        timeline = self.timeline()
+        rows = []
+        for outage in self._select_outages(resource):
+            seconds = round(timeline.resolve_end(outage.end) - outage.start, 3)
+            phases = timeline.split_outage(outage.resource, outage.start, outage.end)
+            rows.append((*outage, seconds, describe_triggers(phases.triggers, self.lang), *phases.seconds.values()))
+        dtypes = {"resource": str, "reason": str, "start": float, "end": float, "seconds": float, "trigger": str}
+        return build_frame(rows, dtypes | dict.fromkeys(PHASES, float))
+
+    def availability(self, resource: str | None = None) -> float:
+        """Return the fraction of the history in which a service was up, as `downtime` defines that.
+
+        Parameters
+        ----------
+        resource : str, optional
+            A primitive, group, clone, or bundle. By default, the time counts as up only while none of the resources
+            that `downtime` lists by default is down.
+
+        Returns
+        -------
+        float
+            From 0 to 1. It is 1 if no time has passed.
+
+        Raises
+        ------
+        UnknownNameError
+            If the resource was never configured.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.wait(3600)
+        >>> round(session.availability("web"), 3)
+        0.999
         """
         timeline = self.timeline()
-        if resource is not None:
-            check_name("resource", resource, timeline.resources, self.lang)
-        outages = timeline.select_outages(timeline.services if resource is None else [resource])
-        rows = [(*outage, round(timeline.resolve_end(outage.end) - outage.start, 3)) for outage in outages]
-        return build_frame(rows, {"resource": str, "reason": str, "start": float, "end": float, "seconds": float})
+        down_seconds, counted_until = 0.0, timeline.start
+        for outage in self._select_outages(resource):  # The outages of several resources may overlap.
+            end = max(timeline.resolve_end(outage.end), counted_until)
+            down_seconds += end - max(outage.start, counted_until)
+            counted_until = end
+        if not down_seconds:
+            return 1.0
+        return max(0.0, 1 - down_seconds / (timeline.end - timeline.start))
+
+    def _select_outages(self, resource: str | None) -> list[OutageInterval]:
+        timeline = self.timeline()
+        if resource is None:
+            return timeline.select_outages(timeline.services)
+        check_name("resource", resource, timeline.resources, self.lang)
+        return timeline.select_outages([resource])
 
     def scores(self, seen_from: str | None = None) -> pd.DataFrame:
         """Return the scores that the scheduler computes for the current CIB, as ``crm_simulate -s`` lists them.

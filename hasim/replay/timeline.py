@@ -17,6 +17,7 @@ from hasim.cluster.status.service_availability import Service, ServicePartKind
 from hasim.replay.action_markers import ActionMarker, mark_action, mark_partition
 from hasim.replay.episodes import Episode, list_episodes
 from hasim.replay.inputs import RunAction
+from hasim.replay.outage_phases import OutagePhases, split_outage
 from hasim.replay.partitions import find_partition_changes
 from hasim.replay.state_sampling import SampledConfiguration, StateSample, StateSampler
 from hasim.replay.steps import Step
@@ -170,6 +171,17 @@ class Timeline:
     def select_outages(self, resources: Collection[str]) -> list[OutageInterval]:
         """Return the outages of these resources."""
         return [outage for outage in self.outages if outage.resource in resources]
+
+    def list_members(self, service: str) -> Sequence[str]:
+        """Return the primitives of a resource, or of `WEBSITE`."""
+        members = self.configuration.members
+        if service == WEBSITE:
+            return [name for each in self.configuration.website_services for name in members[each]]
+        return members.get(service, (service,))
+
+    def split_outage(self, service: str, start: float, end: float | None) -> OutagePhases:
+        """Return the phases and the triggers of an outage of a resource, or of `WEBSITE`."""
+        return split_outage(self.episodes, self.list_members(service), start, self.resolve_end(end))
 
 
 class _StepTrace(NamedTuple):
