@@ -1185,8 +1185,8 @@ class Session(Replay):
         pandas.DataFrame
             One row per outage of a resource. The columns are ``resource``, ``reason`` ("not running", "not promoted",
             "unreachable", or "multiple active", at the start), ``start``, ``end``, and ``seconds`` (float, simulated
-            seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far. ``trigger`` says what
-            set the outage off, and is empty if that is unknown. Four more columns of seconds add up to ``seconds``:
+            seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far. ``trigger`` says
+            what set the outage off, and is empty if that is unknown. Four more columns add up to ``seconds``:
 
             * ``detection``: until the cluster noticed the failure. A planned stop has none.
             * ``fencing``: from each request to fence a node until its result.

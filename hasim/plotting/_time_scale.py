@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 _MIN_GAP_EM: Final = 0.08
 _LEAD_IN_EM: Final = 2.0
 _MAX_SQUEEZE: Final = 1.6
-"""By how much the labels since the last action may exceed the width before the axis begins after that action."""
+"""By how much the labels since the last action or outage may exceed the width before the axis begins after it."""
 _REACTION_SECONDS: Final = 120
 """The time after an action within which changes are drawn as the cluster's reaction to it."""
 _MIN_DISTANCE_RATIO: Final = 1.5
@@ -61,19 +61,26 @@ class TimeScale(NamedTuple):
 
 
 def compress_time(
-    changes: Iterable[float], spans: Sequence[Span], actions: Sequence[float], end: float, width: float
+    changes: Iterable[float],
+    spans: Sequence[Span],
+    actions: Sequence[float],
+    end: float,
+    width: float,
+    outage: tuple[float, float] = (inf, inf),
 ) -> TimeScale:
     """Return a scale that ends at `end` and begins at the earliest of the `actions` for which all `spans` fit.
 
     `changes` are the times at which anything is drawn. An action at -inf stands for the whole history. The space that
     no label needs goes mostly to the state that each action led to, so that an effect stays next to its cause.
+    The labels are squeezed to show the start of `outage`, and its end is shown in any case.
     """
     times = sorted({time for time in (*changes, *actions) if -inf < time <= end})
     starts = sorted({bisect_left(times, time) for time in actions}, reverse=True)
     first = len(times)
     for index in starts:
         widths = _allocate(times[index:], spans, actions, end) if len(times) - index < 20 * width else [inf]
-        if sum(widths) > width * (_MAX_SQUEEZE if index == starts[0] else 1):
+        may_squeeze = index == starts[0] or (first < len(times) and times[first] > outage[0])
+        if sum(widths) > width * (_MAX_SQUEEZE if may_squeeze else 1):
             break
         first = index
     for index in range(len(times) - 1, -1, -1) if first == len(times) else ():
@@ -81,6 +88,8 @@ def compress_time(
         if sum(widths) > width and first < len(times):
             break
         first = index
+    if outage[1] <= end:
+        first = min(first, max(bisect_left(times, outage[1]) - 1, 0))
     return fit_time(times[first:], spans, actions, end, width)
 
 

@@ -27,6 +27,7 @@ from hasim.plotting._axes import (
     shorten_text,
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene
+from hasim.plotting._outage_details import list_outage_details
 from hasim.plotting._time_axis import (
     NAME_GAP_EM,
     PADDING_EM,
@@ -41,6 +42,7 @@ from hasim.plotting._time_axis import (
     shorten_node_names,
 )
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, compress_time
+from hasim.plotting.rendering import OutageDetails
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import WEBSITE, Timeline
 from hasim.views.alt_text import describe_failcounts
@@ -55,6 +57,7 @@ from hasim.views.timeline_series import (
     StepSeries,
     build_resource_series,
     choose_resource,
+    find_latest_outage,
     format_threshold,
     list_failed,
 )
@@ -102,6 +105,8 @@ class Page(NamedTuple):
     moments: list[int]
     top: float
     bottom: float
+    strip_bottom: float
+    outages: list[OutageDetails]
 
 
 def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
@@ -184,7 +189,8 @@ def plot_recent_failcounts(
         distinct = {moment: chart.list_marks(scale, moment) + links for moment in set(shown.values())}
         for index, moment in shown.items():
             marks[index] = distinct[moment] + chart.list_cursor(scale, times[index])
-        pages.append(Page(scale, list(shown), *chart.get_extent()))
+        outages = list_outage_details(chart.timeline, chart.series.client, scale, lang)
+        pages.append(Page(scale, list(shown), *chart.get_extent(), outages))
     chart.draw(marks)
     _add_title(ax, resource, alt_text, lang, indent, controls)
     return pages
@@ -265,7 +271,11 @@ class LaneChart(TimeChart):
         series = self.series.crop(starts[0] if starts else -inf, end)
         changes = self.list_changes(series)
         spans = self.list_spans(series)
-        return compress_time([*changes, *(action.time for action in series.actions)], spans, starts, end, self.width)
+        changes += [action.time for action in series.actions]
+        outage = find_latest_outage(self.timeline, series.client)
+        if outage is None or end < self.timeline.end:
+            return compress_time(changes, spans, starts, end, self.width)
+        return compress_time(changes, spans, starts, end, self.width, outage[:2])
 
     def list_spans(self, series: ResourceSeries) -> list[Span]:
         """Return the room that the labels need."""
@@ -353,10 +363,11 @@ class LaneChart(TimeChart):
         rows = self.key_rows + self.duration_rows + self.action_rows
         return self.height - rows * LINE_HEIGHT - STRIP_HEIGHT_EM - _LANE_GAP_EM - 0.6
 
-    def get_extent(self) -> tuple[float, float]:
-        """Return the top of the strip and the bottom of the actions, as fractions of the height from the top."""
-        top = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM
-        return top / self.height, min(1, (self.lanes_bottom + 0.3 + self.action_rows * LINE_HEIGHT) / self.height)
+    def get_extent(self) -> tuple[float, float, float]:
+        """Return the top of the strip, the bottom of the actions, and that of the strip, as fractions of the height."""
+        strip_bottom = self.lanes_top - _LANE_GAP_EM
+        bottom = min(self.height, self.lanes_bottom + 0.3 + self.action_rows * LINE_HEIGHT)
+        return (strip_bottom - STRIP_HEIGHT_EM) / self.height, bottom / self.height, strip_bottom / self.height
 
     def list_key(self, scale: TimeScale, series: ResourceSeries, failed: Sequence[str]) -> list[KeyEntry]:
         """Return the notes, and an entry for each color that may appear without a label."""

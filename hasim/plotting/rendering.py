@@ -35,6 +35,27 @@ _LAST_FIGURE: Final[dict[object, Figure]] = {}
 """The figure of `render_moments`, which is reused because creating Axes and ticks takes a third of the time."""
 
 
+class PhaseDetails(TypedDict):
+    """A phase of an outage. `phase` is its untranslated name."""
+
+    phase: str
+    seconds: float
+    label: str
+    duration: str
+    meaning: str
+
+
+class OutageDetails(TypedDict):
+    """An outage that began at `start` seconds, and lies between the positions `left` and `right` from 0 to 1."""
+
+    start: float
+    left: float
+    right: float
+    title: str
+    trigger: str
+    phases: list[PhaseDetails]
+
+
 class TimeAxis(TypedDict):
     """The time axis of some moments, which are given by their indexes.
 
@@ -49,6 +70,8 @@ class TimeAxis(TypedDict):
     right: float
     top: float
     bottom: float
+    strip_bottom: float
+    outages: list[OutageDetails]
 
 
 class RenderedPlot(NamedTuple):
@@ -126,6 +149,8 @@ def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
         "right": right,
         "top": 1 - top + page.top * (top - bottom),
         "bottom": 1 - top + page.bottom * (top - bottom),
+        "strip_bottom": 1 - top + page.strip_bottom * (top - bottom),
+        "outages": page.outages,
     }
 
 

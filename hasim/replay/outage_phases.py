@@ -46,6 +46,8 @@ class OutagePhases:
         What set the outage off. It is empty if that is unknown.
     detected_by : EventRecord or None
         The event that ended the detection.
+    is_planned : bool
+        Whether an operation by the cluster began the outage.
     """
 
     detection: float = 0.0
@@ -54,6 +56,7 @@ class OutagePhases:
     waiting: float = 0.0
     triggers: tuple[Effect, ...] = ()
     detected_by: EventRecord | None = None
+    is_planned: bool = False
 
     @property
     def seconds(self) -> dict[str, float]:
@@ -84,13 +87,13 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
 
     triggers: Sequence[Effect] = ()
     detected_ms, sign = start_ms, None
-    if first >= 0:
-        triggers = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
-        if _is_planned(episodes[first], primitives, start_ms):
-            triggers = _find_plan_triggers(episodes[first], primitives, start_ms) or triggers
-        else:
-            triggers = [trigger for trigger in triggers if trigger.time == triggers[-1].time]
-            detected_ms, sign = _find_detection(overlapping, primitives, start_ms, end_ms)
+    is_planned = first >= 0 and _is_planned(episodes[first], primitives, start_ms)
+    if is_planned:
+        triggers = _find_plan_triggers(episodes[first], primitives, start_ms)
+    elif first >= 0:
+        earlier = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
+        triggers = [trigger for trigger in earlier if trigger.time == earlier[-1].time]
+        detected_ms, sign = _find_detection(overlapping, primitives, start_ms, end_ms)
 
     lengths_ms = dict.fromkeys(PHASES, 0)
     lengths_ms["detection"] = detected_ms - start_ms
@@ -98,7 +101,7 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     for (since, phase), (until, _) in pairwise([(start_ms, "waiting"), *changes, (end_ms, "")]):
         lengths_ms[phase] += max(0, min(until, end_ms) - max(since, detected_ms))
     detection, fencing, recovery, waiting = (length / 1000 for length in lengths_ms.values())
-    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), sign)
+    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), sign, is_planned)
 
 
 def _acts_on(record: EventRecord, primitives: Collection[str]) -> bool:
@@ -126,7 +129,7 @@ def _find_plan_triggers(episode: Episode, primitives: Collection[str], start_ms:
     for outcome in episode.outcomes:
         if outcome.resource in primitives and outcome.decision.time <= start_ms <= outcome.time:
             return episode.find_triggers(outcome)
-    return []
+    return [trigger for trigger in episode.triggers if trigger.time <= start_ms]
 
 
 def _find_detection(

@@ -6,15 +6,16 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
 from math import inf
 from operator import itemgetter
 from typing import Final, Generic, NamedTuple, Self, TypeVar
 
+from hasim.cluster.status.records import FailCountRecord
 from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.action_markers import ActionMarker
+from hasim.replay.episodes import Episode
 from hasim.replay.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.views.cluster import ClusterView
 
@@ -178,54 +179,61 @@ class ResourceSelection(NamedTuple):
 
 
 def choose_resource(timeline: Timeline, selection: ResourceSelection | None = None) -> str:
-    """Return the primitive that the latest action concerned, or "" if there are no resources.
+    """Return the primitive that the latest episode concerned, or "" if there are no resources.
 
-    An action that concerned none, such as a change of a property, keeps the previous choice. A `selection` applies
-    until a later action concerns another primitive.
+    An episode that concerned none, such as a change of a property, keeps the previous choice. A `selection` applies
+    until a later episode concerns another primitive.
     """
-    configuration = timeline.configuration
-    members, selected = configuration.members, configuration.members.get(selection.resource if selection else "", ())
-    with_clients = {name for service in configuration.services for name in members[service]}
-    failed = list_failed(timeline)
-    order = {name: rank for rank, name in enumerate(_list_by_importance(timeline))}
-    ongoing = (row.resource for row in timeline.select_outages(configuration.services) if row.end is None)
-    down = {name for service in ongoing for name in members[service]}
+    primitives, failed = _list_by_importance(timeline), list_failed(timeline)
+    services = timeline.configuration.services
+    selected = timeline.list_members(selection.resource) if selection and selection.resource else ()
+    down = _collect_members(timeline, (row.resource for row in timeline.select_outages(services) if row.end is None))
+    # Among equally concerned primitives, the first of this ranking is shown.
+    ranking = sorted(primitives, key=lambda name: (name not in selected, name not in down, name not in failed))
 
-    def choose(names: Collection[str]) -> str:
-        return min(
-            names,
-            key=lambda name: (name not in selected, name not in down, name not in failed, order[name]),
-            default="",
-        )
-
-    is_complete = len(timeline.actions) < RECENT_ACTIONS
-    actions = [ActionMarker(-inf, "")] * is_complete + list(timeline.actions[-RECENT_ACTIONS:])
-    for action, following in reversed(list(pairwise([*actions, ActionMarker(inf, "")]))):
-        if selection and selected and action.time < selection.time:
+    since = -inf
+    if len(timeline.actions) >= RECENT_ACTIONS:
+        since = timeline.actions[-RECENT_ACTIONS].time
+    if selection and ranking and ranking[0] in selected:
+        since = max(since, selection.time)
+    for episode in reversed(timeline.episodes):
+        if max([episode.start, *(trigger.time for trigger in episode.triggers)]) / 1000 < since:
             break
-        start, end = max(action.time, timeline.start + _EPSILON_SECONDS), following.time
-        counts = [row for row in timeline.fail_counts if start <= row.time < end]
-        moved = {
-            row.resource
-            for row in timeline.placement
-            if start <= row.start < end or (row.end is not None and action.time <= row.end < end)
-        }
-        failing = {row.resource for row in counts if row.cause == "failure"}
-        cleared = {row.resource for row in counts if row.cause in ("cleanup", "expired")}
-        named = {name for target in action.targets for name in members.get(target, ())}
-        for names in (
-            failing & with_clients,
-            with_clients.intersection(action.targets[:1]),
-            cleared & with_clients,
-            moved & with_clients & named,
-            moved & with_clients,
-            named & with_clients,
-            failing | cleared,  # These are fence devices and the like, which matter less than a service.
-        ):
-            if candidates := names & order.keys():
-                return choose(candidates)
-    initially_failed = with_clients.intersection(failed, order)
-    return choose([name for name in selected if name in order] or initially_failed) or next(iter(order), "")
+        concerned = _find_concerned(timeline, episode)
+        if name := next((name for name in ranking if name in concerned), ""):
+            return name
+    with_clients = _collect_members(timeline, services)
+    return next((name for name in ranking if name in selected or name in with_clients), next(iter(primitives), ""))
+
+
+def _find_concerned(timeline: Timeline, episode: Episode) -> set[str]:
+    """Return the primitives that an episode is about."""
+    services = timeline.configuration.services
+    counts = (each for each in episode.select(FailCountRecord) if each.cause in ("failure", "cleanup", "expired"))
+    failed_or_cleared = {each.resource.partition(":")[0] for each in counts}
+    named = _collect_members(timeline, (name for trigger in episode.triggers for name in trigger.resources))
+    # What is lost together with its node has no outcome until it starts elsewhere.
+    lost = {row.resource for row in timeline.placement if row.end is not None and row.end >= episode.start / 1000}
+    affected = lost | {outcome.resource for outcome in episode.outcomes}
+
+    with_clients = _collect_members(timeline, services)
+    for names in (failed_or_cleared, named & affected, affected, named):
+        if names & with_clients:
+            return names & with_clients
+    return failed_or_cleared  # These are fence devices and the like, which matter less than a service.
+
+
+def _collect_members(timeline: Timeline, resources: Iterable[str]) -> set[str]:
+    return {name for resource in resources for name in timeline.list_members(resource)}
+
+
+def find_latest_outage(timeline: Timeline, client: ClientSeries) -> Period[str] | None:
+    """Return the last outage of a service, unless the cluster has reacted to something else since it ended."""
+    outages = [period for period in client.status.list_periods() if period.value == "down"]
+    reaction_ms = next((episode.start for episode in reversed(timeline.episodes) if episode.outcomes), 0)
+    if outages and outages[-1].end >= reaction_ms / 1000:
+        return outages[-1]
+    return None
 
 
 def _list_by_importance(timeline: Timeline) -> list[str]:

@@ -33,6 +33,9 @@ RULES = (
     "In a tie, Pacemaker picks",
 )
 """The beginnings of the sentences that state a rule of Pacemaker and no fact about the session."""
+REACTION = re.compile(r"(The cluster stopped \S+ on \S+|\S+ was fenced) at")
+"""The first sentence of a reaction, without its trigger. The tests of `hasim.explain` check triggers and deciders."""
+STATEMENTS_AFTER_REACTION = ("Nothing required", "No node requested", "The event log")
 TOLERANCE_SECONDS = 0.11
 
 
@@ -55,9 +58,14 @@ class VerdictEvidence:
 
     def check(self, text: str) -> None:
         """Assert that every fact in a text holds, and that each of its sentences has a fact or is a rule."""
+        is_about_decision = False
         for sentence in split_sentences(text):
-            # What follows this phrase describes the input of a past transition.
-            present = sentence.partition("(reason at that time")[0]
+            reaction = REACTION.match(sentence)
+            if is_about_decision and not reaction and not sentence.startswith(STATEMENTS_AFTER_REACTION):
+                is_about_decision = False  # It describes the input of a past transition.
+                continue
+            is_about_decision = bool(reaction)
+            present = reaction[0] if reaction else sentence
             found = [(match, check) for pattern, check in self.facts for match in pattern.finditer(present)]
             assert found or sentence.startswith(RULES), f"nothing checks: {sentence}"
             for match, check in found:
@@ -111,10 +119,12 @@ class VerdictEvidence:
     def _can_ping(self, node: str, host: str) -> bool:
         return self.after.fork("").run(node, f"ping -c 1 {host}").exit == 0
 
-    def _has_votes(self, nodes: str, total: str, expected: str) -> bool:
-        rings = [self._get_ring(node) for node in read_names(nodes)]
-        claimed = read_names(nodes), int(total), int(expected)
-        return any(ring and (set(ring.members), ring.total, ring.expected) == claimed for ring in rings)
+    def _has_votes(self, node: str, total: str, expected: str) -> bool:
+        ring = self._get_ring(node)
+        return bool(ring) and (ring.total, ring.expected) == (int(total), int(expected))
+
+    def _has_lasted(self, seconds: str) -> bool:
+        return float(seconds) < self.after.time - self.before.time + TOLERANCE_SECONDS
 
     def _was_detected(self, records: list[Any], seconds: str) -> bool:
         """Return whether one of the records follows the start of an outage by some seconds."""
@@ -158,7 +168,7 @@ class VerdictEvidence:
             "The cluster is split": lambda: (
                 len({*map(frozenset, map(self._list_members, machines))} - {frozenset()}) > 1
             ),
-            "partition with <nodes> has <number> of <number> votes": self._has_votes,
+            "(?:partition of|lets|half with|^) ?(node\\d)[a-z ,(]* ?(\\d) of (\\d) votes": self._has_votes,
             "this partition has no quorum|there is no quorum yet": lambda: any(
                 not view.quorate for view in self._list_views()
             ),
@@ -270,10 +280,7 @@ class VerdictEvidence:
             "<name> went down on <name> without a stop": lambda resource, node: (
                 not select("operation", resource=resource, node=node, operation="stop")
             ),
-            "The cluster fenced <name> because": lambda node: select("fencing", target=node),
-            "<name> also tried to fence <name>": lambda asker, node: (
-                select("fencing", asker=asker, target=node) and select("fenced", target=asker)
-            ),
+            "<name> was fenced at": lambda node: select("fenced", target=node),
             "No node requested fencing of <name>|does not fence <name>": lambda *found: (
                 not select("fencing", target=found[0] or found[1])
             ),
@@ -284,9 +291,7 @@ class VerdictEvidence:
             "total of <number> separate outages": lambda count: int(count) > 1,
             "The outage had begun before": lambda: not asked or self._is_down(self.before, asked),
             "will recover in another": lambda: not asked or self._is_down(self.after, asked),
-            "began when the cluster stopped the service": lambda: any(
-                select("operation-begin", operation=name) for name in ("stop", "demote")
-            ),
+            "began with an operation by the cluster": lambda: select("operation"),
             "monitor operation of <name>, which runs every <number> s, .* after <number> s": lambda name, every, time: (
                 self._was_detected(select("monitor-failed", resource=name, interval=int(float(every) * 1000)), time)
             ),
@@ -298,10 +303,11 @@ class VerdictEvidence:
                 + select("node-lost", node=nodes),
                 seconds,
             ),
-            "detected the loss of <name> at once": lambda node: self._was_detected(select("node-lost", node=node), "0"),
-            "fencing of <name> was complete": lambda node: select("fenced", target=node),
-            "The outage ended <number> s after that": lambda seconds: (
-                float(seconds) < self.after.time - self.before.time
+            "Fencing took <number> s": lambda seconds: (
+                self._has_lasted(seconds) and (select("fenced") or select("fencing-failed") or select("fencing"))
+            ),
+            "Recovery took <number> s|For <number> s, the cluster could only": lambda *found: self._has_lasted(
+                found[0] or found[1]
             ),
         }
 

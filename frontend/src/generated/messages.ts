@@ -273,11 +273,28 @@ export interface NodeData {
   restrictions: RestrictionData[];
 }
 
+export interface OutageDetails {
+  start: number;
+  left: number;
+  right: number;
+  title: string;
+  trigger: string;
+  phases: PhaseDetails[];
+}
+
 export interface PartitionData {
   nodes: string[];
   members: string[];
   votes: VotesData | null;
   countdown: CountdownData | null;
+}
+
+export interface PhaseDetails {
+  phase: string;
+  seconds: number;
+  label: string;
+  duration: string;
+  meaning: string;
 }
 
 export interface PlotReply {
@@ -474,6 +491,8 @@ export interface TimeAxis {
   right: number;
   top: number;
   bottom: number;
+  strip_bottom: number;
+  outages: OutageDetails[];
 }
 
 export interface VotesData {

@@ -4,6 +4,7 @@
 import { createBox, createButton, createElement } from "../dom";
 import type { PlotReply, PlotRequest, PlotWidgetState, TimeAxis } from "../generated/messages";
 import { MOMENT_EVENT, SEEK_EVENT, type Seek, type Stage } from "./moment";
+import { createOutageLayer } from "./outage_layer";
 import { computePlotSize, computeZoom } from "./plot_size";
 import { findTime } from "./time_axis";
 import type { ViewContext } from "./view";
@@ -25,7 +26,8 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   const getStage = () => el.closest(".hasim-controls")?.querySelector<Stage>("[data-hasim-stage]");
   const seek = (detail: Seek) => getStage()?.dispatchEvent(new CustomEvent(SEEK_EVENT, { detail }));
   const [image, scrubber] = ["hasim-plot-image", "hasim-scrubber"].map((name) => createElement("div", name));
-  const figure = createBox("hasim-plot-figure", image, scrubber);
+  const outages = createOutageLayer(labels.outage, signal);
+  const figure = createBox("hasim-plot-figure", image, scrubber, outages.element);
   const plot = createBox("hasim-plot", figure);
   const back = createButton("hasim-step-back", "‹", () => seek({ offset: -1 }));
   const next = createButton("hasim-step-next", "›", () => seek({ offset: 1 }));
@@ -102,6 +104,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
     if (shown?.revision === moment.revision) {
       for (const layer of layers) layer.style.display = layer.dataset.moments?.[moment.index] === "1" ? "" : "none";
       showAxis(shown.axes.find(({ moments }) => moments.includes(moment.index)));
+      outages.show(axis, position < count ? moment.time / 1000 : Infinity);
       image.ariaLabel = position < count ? `${labels.placement}, ${labels.failcounts}: ${moment.clock}` : shown.alt;
     }
     plot.ariaBusy = String(shown?.revision !== moment.revision || getKey(shown.request) !== key);
@@ -147,16 +150,18 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
     seek(shown && time >= shown.time ? { to: "result" } : { time });
   }
 
-  /** Follow a link to another page of the timeline, or select the resource that was clicked. */
-  function followLink({ target }: MouseEvent) {
+  /** Follow a link to another page of the timeline or to an outage, or select the resource that was clicked. */
+  function followLink({ target, clientX }: MouseEvent) {
     const gid = (target as Element).closest<SVGElement>("[data-gid]")?.dataset.gid ?? "";
     const [, kind, value] = gid.match(/^(seek|select|resource):(.+)/) ?? [];
-    if (kind === "seek") seekTime(Number(value));
+    if (gid === "duration" || gid === "reason") outages.openNearest(clientX);
+    else if (kind === "seek") seekTime(Number(value));
     else if (kind) model.send({ select: value });
   }
 
   function handleKey(event: KeyboardEvent) {
     if (!event.composedPath().includes(el) || event.shiftKey || event.ctrlKey || event.altKey || event.metaKey) return;
+    if (event.key === "Escape" && outages.close()) return event.stopImmediatePropagation();
     const leavesEvent = event.key === "Escape" && getStage()?.dataset.hasimStepping === "true";
     const wanted = KEYS[leavesEvent ? "End" : event.key];
     // JupyterLab and the Board have their own shortcuts for these keys.

@@ -99,12 +99,12 @@ def measure_outage(session: Session, before: Session | None, resource: str = "")
 
     Without `resource`, measure the main service: the website, or else the resource that clients most likely use.
     """
-    total = sum(end - start for start, end in find_outages(session, before, resource)[1])
+    total = sum(end - start for start, end in find_outages(session, before, resource))
     return total if total < inf else None
 
 
-def find_outages(session: Session, before: Session | None, resource: str) -> tuple[Session, list[tuple[float, float]]]:
-    """Return the session, advanced if necessary, and the disjoint outages after `before`, as seconds from and to."""
+def find_outages(session: Session, before: Session | None, resource: str) -> list[tuple[float, float]]:
+    """Return the disjoint outages after `before`, as seconds from and to. An ongoing one is continued on a copy."""
     if is_down(session, resource):
         session = session.fork("")
         session.wait(RECOVERY_WAIT_SECONDS)
@@ -113,7 +113,7 @@ def find_outages(session: Session, before: Session | None, resource: str) -> tup
         if (until := inf if end is None else end) > counted_until:
             outages.append((max(start, counted_until), until))
             counted_until = until
-    return session, outages
+    return outages
 
 
 def is_down(session: Session, resource: str) -> bool:

@@ -61,6 +61,7 @@ class PlotsPanel(ObservingView):
         labels |= {
             "placement": translate("placement.title", lang),
             "failcounts": translate("plot.failcounts.title", lang),
+            "outage": translate("plot.outage.hint", lang),
         }
         self.widget = PlotWidget(labels=labels).add_class("hasim-plots")
         self.widget.on_msg(lambda _, content, __: self._receive(content))

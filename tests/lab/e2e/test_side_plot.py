@@ -1,6 +1,7 @@
 """Tests that the Board's plots are up to date and visible after every step."""
 
 import json
+from contextlib import nullcontext
 
 import pytest
 
@@ -98,3 +99,26 @@ def test_wide_plot_scrolls_instead_of_shrinking(lab_page: LabPage) -> None:
     assert image.bounding_box()["width"] == pytest.approx(width, abs=1)
     assert page.locator(".hasim-plot").bounding_box()["width"] < width
     assert page.locator(".hasim-more-plots option:checked").last.text_content().split() == ["current", "or", "latest"]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("lang", "is_dark", "phase"), [("en", False, "detection"), ("ja", True, "検知")])
+def test_click_on_an_outage_shows_its_phases(lab_page: LabPage, lang: str, is_dark: bool, phase: str) -> None:
+    page = lab_page.page
+    cell = next(iter(open_lesson(lab_page, "01", lang)))
+    page.set_viewport_size({"width": 1366, "height": 680})
+    with lab_page.use_theme("Dark") if is_dark else nullcontext():
+        lab_page.run_cell(cell)
+        read_plot(lab_page)
+        lab_page.click(".hasim-action-kill")
+        read_plot(lab_page)
+        card = page.locator(".hasim-outage-card")
+        page.click(".hasim-plot [data-gid=duration]:visible text")
+        assert phase in card.inner_text()
+        lab_page.save_screenshot(f"outage-phases-{lang}")
+        plot, box = page.locator(".hasim-plot").bounding_box(), card.bounding_box()
+        assert box["y"] + box["height"] <= plot["y"] + plot["height"]
+        page.keyboard.press("Escape")
+        assert card.is_hidden()
+        page.keyboard.press("Enter")
+        assert card.is_visible()

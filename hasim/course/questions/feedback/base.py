@@ -16,6 +16,7 @@ from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.linux.time_formats import get_timezone
+from hasim.replay.episodes import Episode, Outcome
 from hasim.session import Session
 
 LASTING_PROBLEMS = ("stopped", "blocked", "waiting", "stop-blocked", "unmanaged", "unpromoted")
@@ -29,6 +30,7 @@ class Explainer:
         self.question, self.answer, self.truth, self.lang = question, answer, truth, lang
         self.before, self.after, self.world, self.resource = before, after, after.world, question.resource
         self.events, self.zone = after.records()[len(before.records()) :], get_timezone(after.world.timezone)
+        self.episodes = after.timeline().episodes
         self.chosen, self.actual = ([] if names == NOWHERE else names.split(",") for names in (answer, truth))
         if answer == SEVERAL or answer.startswith("#"):
             names = measurements.list_running_services(before) if question.kind == "restarted" else after.machines
@@ -55,6 +57,10 @@ class Explainer:
         """List the events since the question that have one of these types and all of these field values."""
         events = (event for event in self.events if isinstance(event, kinds))
         return [event for event in events if all(getattr(event, name) == value for name, value in fields.items())]
+
+    def _list_outcomes(self, episode: Episode) -> list[Outcome]:
+        """List the outcomes of an episode that followed the question."""
+        return [outcome for outcome in episode.outcomes if outcome.time > self.before.world.time]
 
     def _search(self, node: str = "", past: TransitionRecord | None = None) -> BlockerSearch:
         """Run the scheduler on the input of a past transition, or on the present CIB as `node` sees it."""

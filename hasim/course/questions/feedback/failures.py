@@ -1,17 +1,19 @@
 """The reasons for the answers about fail counts, downtime and stopped resources."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Mapping
 
 from hasim.cluster.status import records
 from hasim.cluster.status.service_availability import ServicePartKind
-from hasim.cluster.status.viewpoint import is_outside_partition
 from hasim.course.questions import measurements
 from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import MANUAL
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
+from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.scheduling.reason_text import TIMED_OUT
 from hasim.i18n.display import format_seconds
+from hasim.replay.outage_phases import OutagePhases, split_outage
+
+_MIN_PHASE_SECONDS = 0.1
 
 
 class FailureExplainer(Explainer):
@@ -59,23 +61,27 @@ class FailureExplainer(Explainer):
 
     def _explain_downtime(self, _: str) -> Iterator[str]:
         kinds = measurements.find_service_parts(self.after, self.resource)
-        parts = list(kinds)
         if self.truth == MANUAL:
             yield self._describe_lasting_outage(kinds)
             return
-        session, outages = measurements.find_outages(self.after, self.before, self.resource)
-        if len(outages) != 1:
-            is_up = parts and all(each.running().get(name) for each in (self.before, self.after) for name in parts)
-            yield self._say("total", count=len(outages)) if outages else self._say("no_outage") if is_up else ""
+        outages = measurements.find_outages(self.after, self.before, self.resource)
+        if not outages:
+            if kinds and all(each.running().get(name) for each in (self.before, self.after) for name in kinds):
+                yield self._say("no_outage")
             return
-        start, end = (round(time * 1000) for time in outages[0])
-        if end > self.world.time:  # The rest of the outage has been simulated on a copy.
-            yield self._say("recovers", seconds=format_seconds((end - self.world.time) / 1000))
-        elif start == round(self.before.time * 1000) and measurements.is_down(self.before, self.resource):
+        start, end = outages[0]
+        if len(outages) > 1:
+            yield self._say("total", count=len(outages))
+        elif end > self.after.time:  # The rest of the outage has been simulated on a copy.
+            yield self._say("recovers", seconds=format_seconds(end - self.after.time))
+        elif start == self.before.time and measurements.is_down(self.before, self.resource):
             yield self._say("already_down")  # Its cause precedes the question, so later events do not explain it.
         else:
-            self.events = [event for event in session.records() if event.time <= end]
-            yield from self._explain_outage(parts, start, end)
+            phases = split_outage(self.episodes, kinds, start, end)
+            yield self._describe_detection(phases)
+            for phase in ("fencing", "recovery", "waiting"):
+                if phases.seconds[phase] >= _MIN_PHASE_SECONDS:
+                    yield self._say(f"phase.{phase}", seconds=format_seconds(phases.seconds[phase]))
 
     def _describe_lasting_outage(self, parts: Mapping[str, ServicePartKind]) -> str:
         running, timeline = self.after.running(), self.after.timeline()
@@ -87,52 +93,16 @@ class FailureExplainer(Explainer):
         problems = (self._describe_problem(self._search(), name) for name in parts if not running.get(name))
         return next(filter(None, problems), "")
 
-    def _explain_outage(self, parts: Sequence[str], start: int, end: int) -> Iterator[str]:
-        """Tell the consecutive phases of an outage, which is given in milliseconds."""
-        results = [each for each in self._select(records.OperationRecord) if each.resource in parts]
-        begun = [each for each in self._select(records.OperationStartRecord) if each.resource in parts]
-        stops = [each for each in begun if each.operation in ("stop", "demote") and each.time <= start]
-        is_stopping = any(
-            not any((each.resource, each.node) == (stop.resource, stop.node) for each in done)
-            for stop in stops[-len(parts) :]
-            if self.before.time * 1000 <= stop.time + 1
-            for done in [[each for each in results if stop.time < each.time < start]]
-        )
-        self.events = [event for event in self.events if event.time >= start]
-        faults = self._select(records.FaultRecord, records.KillRecord)
-        if is_stopping and not any(fault.time == start for fault in faults):
-            yield self._say("phase.planned")
-        elif (sign := self._find_detection(parts, start)) and not any(
-            start < each.time <= sign.time for each in faults
-        ):
-            details = {"left": sign.node, **sign.details, "period": f"{sign.details.get('interval', 0) / 1000:g}"}
-            key = "timeout" if details.get("status") == TIMED_OUT else sign.kind
-            key = key if key != "node-lost" else "membership" if sign.time - start >= 50 else "instant"
-            yield self._say(f"phase.{key}", **details, seconds=format_seconds((sign.time - start) / 1000))
-            time = sign.time
-            for fenced in self._select(records.FenceSuccessRecord)[:1]:
-                if fenced.time > time and fenced.target in sign.details.get("left", [sign.node]):
-                    time, seconds = fenced.time, format_seconds((fenced.time - time) / 1000)
-                    yield self._say("phase.fencing", node=fenced.target, seconds=seconds)
-            yield self._say("phase.end", seconds=format_seconds((end - time) / 1000)) if end - time >= 100 else ""
-        for failed in [each for each in results if each.failed and each.time >= start and each.operation == "start"][
-            :1
-        ]:
-            yield self._say("phase.failed", **failed.details, node=failed.node)
-
-    def _find_detection(self, parts: Sequence[str], start: int) -> Any:
-        """Return the first record with which the cluster noticed the loss of a part or of its node, or None."""
-        rows = [row for row in self.after.timeline().placement if row.resource in parts and row.role != "Unpromoted"]
-        hosts = {row.node for row in rows if row.start * 1000 < start - 0.5 < (row.end or self.after.time) * 1000}
-        is_killed = any(event.pid for event in self._select(records.KillRecord))
-        signs = [each for each in self._select(records.MonitorFailureRecord) if each.resource in parts]
-        signs = [each for each in signs if each.node in hosts and each.interval]
-        if hosts and not is_killed:
-            signs += [each for each in self._select(records.MembershipRecord) if hosts <= {*each.left}]
-            signs += [each for each in self._select(records.NodeLossRecord, orderly=False) if hosts == {each.node}]
-        sign = min(signs, key=lambda sign: (sign.time, -len(getattr(sign, "members", ()))), default=None)
-        acted = [each.time for each in self._select(records.OperationStartRecord) if each.resource in parts]
-        return sign if sign and all(time >= sign.time for time in acted) else None
+    def _describe_detection(self, phases: OutagePhases) -> str:
+        seconds = format_seconds(phases.detection)
+        match phases.detected_by:
+            case records.MonitorFailureRecord(resource=resource, status=status) if status == TIMED_OUT:
+                return self._say("phase.timeout", resource=resource, seconds=seconds)
+            case records.MonitorFailureRecord(resource=resource, interval=interval) if interval:
+                return self._say("phase.monitor", resource=resource, period=f"{interval / 1000:g}", seconds=seconds)
+            case records.MembershipRecord(left=left) | records.NodeLossRecord(node=left):
+                return self._say("phase.membership", left=left, seconds=seconds)
+        return self._say("phase.planned") if phases.is_planned else ""
 
     def _explain_restarted(self, resource: str) -> Iterator[str]:
         self.resource = resource
@@ -140,28 +110,16 @@ class FailureExplainer(Explainer):
             yield self._describe_survival()
             return
         rows = measurements.find_stops(self.after) - measurements.find_stops(self.before)
-        first = min((row for row in rows if row.resource == resource), key=lambda row: (row.end, row.node))
-        stops = self._select(records.OperationStartRecord, records.OperationRecord, resource=resource, operation="stop")
-        if not (stops := [stop for stop in stops if stop.node == first.node]):
-            yield self._say("stopped.outside", node=first.node)
-        elif stops[0].kind == "operation-begin" and any(stop.kind == "operation" and not stop.failed for stop in stops):
-            yield self._describe_stop(stops[0])
-
-    def _describe_stop(self, stop: records.OperationStartRecord) -> str:
-        """Give the reason of the transition that began a stop operation."""
-        earlier = [
-            each for each in self.events[: self.events.index(stop)] if isinstance(each, records.TransitionRecord)
-        ]
-        if not (own := [each for each in earlier if not is_outside_partition(each.cib, stop.node)]):
-            return ""
-        search = self._search(past=own[-1])
-        state = self._diagnose(search, self.resource)
-        if not state.situation.startswith(("stopping", "moves", "restarts", "instance.", "failed")):
-            return ""
-        # Why a resource went to its next node does not explain why it left this one.
-        causes = [each for each in state.causes if stop.node in (each.nodes or [stop.node])]
-        reason = state.fields.get("reason") if state.situation.startswith("restarts") else self._join(causes[:1])
-        return self._say("stopped", node=stop.node, reason=reason) if reason else ""
+        _, node = min((row.end, row.node) for row in rows if row.resource == resource)
+        for episode in self.episodes:
+            for outcome in self._list_outcomes(episode):
+                if (outcome.resource, outcome.kind, outcome.node) == (resource, "stopped", node):
+                    reaction = ReactionExplainer([episode], self.world, self.lang).explain_outcome(episode, outcome)
+                    yield from (reaction.event, reaction.decider)
+                    return
+        operations = (records.OperationStartRecord, records.OperationRecord)
+        if not self._select(*operations, resource=resource, node=node, operation="stop"):
+            yield self._say("stopped.outside", node=node)
 
     def _describe_survival(self) -> str:
         """Explain why a resource that ran before the question has not stopped."""

@@ -1,13 +1,13 @@
 """The reasons for the answers about quorum, the DC, online nodes and fencing."""
 
 from collections.abc import Iterator
-from typing import Any
 
 from hasim.cluster.status import records
 from hasim.cluster.status.event_text import translate_record
 from hasim.course.questions.feedback.base import Explainer
 from hasim.explain.causes.membership import diagnose_link
-from hasim.explain.causes.node import explain_fencing
+from hasim.explain.explanation import Reaction
+from hasim.explain.live.reactions import ReactionExplainer
 from hasim.i18n import translate
 
 
@@ -16,18 +16,13 @@ class MembershipExplainer(Explainer):
 
     def _explain_quorum(self, node: str) -> Iterator[str]:
         state = self.world.stacks[node].corosync if self.world.machines[node].on else None
-        if state is None or not state.expected:
-            has_no_provider = state and not state.conf.provider
-            yield self._say("votes.none", node=node) if has_no_provider else self._describe_absence(node)
-            return
-        key = "waiting" if state.waiting and not state.quorate else "two_node" if state.two_node else "majority"
-        is_tie = state.quorate and state.conf.auto_tie_breaker and state.total < state.quorum
-        if key == "waiting" or is_tie or state.quorate == (state.total >= state.quorum):
-            votes = {"total": state.total, "expected": state.expected, "needed": state.quorum}
-            yield self._say(f"votes.{key}", nodes=sorted(state.members), **votes)
-            if state.device_connected:
-                yield self._say("votes.device" if state.has_device_vote else "votes.no_device")
-            yield self._say("votes.tie") if is_tie else ""
+        if state is None:
+            yield self._describe_absence(node)
+        elif not state.conf.provider:
+            yield self._say("votes.none", node=node)
+        else:
+            explainer = ReactionExplainer(self.episodes, self.world, self.lang)
+            yield explainer.format_sentence(explainer.describe_quorum(node))
 
     def _explain_dc(self, node: str) -> Iterator[str]:
         view, members = self.after.view(node), self._list_members(node)
@@ -69,37 +64,23 @@ class MembershipExplainer(Explainer):
             yield self._say("online.not", node=node, causes=causes) if causes else ""
 
     def _explain_fenced(self, node: str) -> Iterator[str]:
-        requests = self._select(records.FenceRequestRecord, target=node)
-        results = self._select(records.FenceResultRecord, target=node)
-        outcomes = self._select(records.WatchdogRecord, records.PanicRecord, node=node)
-        outcomes += self._select(records.FenceSuccessRecord, target=node)
-        if outcomes:
-            first = min(outcomes, key=lambda event: event.time)
-            success = next(iter(self._select(records.FenceSuccessRecord, target=node)), None)
-            earlier = [
-                each for each in requests if success and each.time <= first.time and each.client == success.client
-            ]
-            yield (earlier and self._describe_request(earlier[-1])) or self._describe_event(first)
-        elif requests and not results and self._select(records.FenceSuccessRecord, target=requests[-1].asker):
-            lost = self._select(records.FenceSuccessRecord, target=requests[-1].asker)[-1].time >= requests[-1].time
-            yield self._say("fenced.race", node=node, other=requests[-1].asker) if lost else ""
-        elif requests or results:
-            yield self._describe_event(max([*requests, *results], key=lambda event: event.time))
+        resets = self._select(records.WatchdogRecord, records.PanicRecord, node=node)
+        attempts = self._select(records.FenceRequestRecord, records.FenceResultRecord, target=node)
+        views = [view for name in self.before.nodes if (view := self.before.view(name))]
+        if reaction := self._find_fencing(node):
+            yield from (reaction.event, reaction.decider)
+        elif events := resets[:1] or attempts[-1:]:
+            yield self._say("event", event=translate_record(events[0], self.lang))
         elif not any(self._search(name).cluster.options.fencing_enabled for name in self.after.nodes):
             yield self._say("fenced.off", node=node)
-        elif not any(
-            (view := self.before.view(name)) and view.nodes.get(node) == "unclean" for name in self.before.nodes
-        ):
+        elif all(view.nodes.get(node) != "unclean" for view in views):
             yield self._say("fenced.not", node=node)
 
-    def _describe_event(self, event: Any) -> str:
-        return self._say("event", event=translate_record(event, self.lang))
-
-    def _describe_request(self, request: records.FenceRequestRecord) -> str:
-        """Give the reason of the transition that requested fencing, or "" if a command requested it."""
-        own = [each for each in self._select(records.TransitionRecord, node=request.asker) if each.time <= request.time]
-        if not own or not request.client.startswith(("pacemaker-controld", "crmd")):
-            return ""
-        now = int(self.world.start + own[-1].time / 1000)
-        reason = explain_fencing(own[-1].cib, now, request.target, self.lang, zone=self.zone)
-        return reason and self._say("fenced", node=request.target, reason=reason)
+    def _find_fencing(self, node: str) -> Reaction | None:
+        """Explain the fencing of a node after the question or, if it was spared, that of the node that it beat."""
+        for episode in self.episodes:
+            for fencing in episode.fencings:
+                has_won = node not in self.actual and fencing.rival is not None and fencing.rival.target == node
+                if fencing.time > self.before.world.time and (fencing.node == node or has_won):
+                    return ReactionExplainer([episode], self.world, self.lang).explain_fencing(fencing.node)
+        return None

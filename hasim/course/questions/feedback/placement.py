@@ -15,7 +15,6 @@ from hasim.course.questions.question import ClusterQuestion
 from hasim.explain import describe_score_cause
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.live.history import find_colocation_root, find_last_placement
-from hasim.replay.episodes import list_outcomes
 
 POLICY_CAUSES = ("no-quorum", "maintenance", "unmanaged")
 """The prefixes of the keys of the causes that keep a resource from starting without lowering any score."""
@@ -113,7 +112,8 @@ class PlacementExplainer(Explainer):
     def _compare(self, search: BlockerSearch, node: str) -> Iterator[str]:
         """Compare an eligible node with the chosen one, at the time when the scheduler chose."""
         host = self.actual[0]
-        placement = find_last_placement(list_outcomes(self.events), self.resource, [host])
+        outcomes = (outcome for episode in self.episodes for outcome in self._list_outcomes(episode))
+        placement = find_last_placement(outcomes, self.resource, [host])
         past = placement.decision if placement else None
         search = self._search(past=past) if past else search
         if past and (ban := self._describe_ban(search, node, "banned.then")):
