@@ -6,7 +6,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from hasim import Session
-from hasim.course import Question, get_exercise, load_incident, load_task
+from hasim.course import load_incident, load_task
 from hasim.course.lessons.checkpoints import FOLDER, SUFFIX, get_builtin_path, parse_cells
 from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
@@ -35,8 +35,6 @@ def list_cards(lesson: str, tools: str = "crm") -> Iterator[Card]:
         if cell.inputs:
             yield Card(f"{lesson}/{cell.id}", session.fork(), range(start, len(session.history)))
         if match := re.match(r'(exercise|incident)\("([\w/-]+)"', cell.source):
-            if match[1] == "exercise" and isinstance(get_exercise(match[2]), Question):
-                continue
             task = load_task(match[2]) if match[1] == "exercise" else load_incident(match[2])
             task.solve()
             yield Card(f"{lesson}/{cell.id}", task.session, range(len(task.session.history)))
