@@ -1511,6 +1511,7 @@ class Session(Replay):
         []
         """
         from hasim.explain.live.diagnose import diagnose_cluster
+        from hasim.explain.live.reactions import add_reaction
         from hasim.explain.live.refusals import PastCommand
 
         lang = self._choose_language(lang)
@@ -1522,7 +1523,8 @@ class Session(Replay):
         ]
         viewpoint = choose_viewpoint(self.world, seen_from, lang)
         findings = diagnose_cluster(self.world, self.records(), commands, viewpoint, lang)
-        return [finding.with_tools(self.tools) for finding in findings]
+        episodes = self._list_episodes()
+        return [add_reaction(finding, episodes, self.world).with_tools(self.tools) for finding in findings]
 
     def remedies(
         self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""

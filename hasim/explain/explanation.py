@@ -220,12 +220,14 @@ class Explanation:
     def headline(self) -> list[Statement]:
         """The statements of the first line."""
         statements = select_statements(self, SYMPTOM, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
-        if self.reaction:
-            statements.insert(0, Statement(SITUATION, "reaction.text", {"text": self.reaction.event}))
-        if self.reaction and self.reaction.decider and self.situation == "running":
-            statements.insert(1, Statement(SITUATION, "reaction.text", {"text": self.reaction.decider}))
+        reaction = self.reaction or Reaction("")
+        # The situation of a resource that is down already names the obstacle.
+        is_placed = self.situation == "running"
+        sentences = [reaction.event, reaction.decider] if is_placed or not self.primitive else [reaction.event]
+        statements += [Statement(SITUATION, "reaction.text", {"text": text}) for text in sentences if text]
         # In these situations, the mistake is all that there is to say.
-        elif not (self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")):
+        is_mistake = self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")
+        if not (is_mistake or (is_placed and reaction.decider)):
             statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
         if self.situation.startswith("running") and not self.mistake:
             statements += select_statements(self, WARNING)[:1]

@@ -53,6 +53,12 @@ SCOPES: Final = {
     changes.AttributeKind.OP_DEFAULT: SettingScope.OPERATION,
 }
 """The kinds of attribute whose names Pacemaker defines."""
+WATCHDOG_RESETS: Final = {
+    **dict.fromkeys(("quorum", "alone"), "reset.quorum"),
+    "disks": "reset.disks",
+    **dict.fromkeys(("corosync", "pacemaker", "killed"), "reset.software"),
+}
+"""The kind of effect for each reason why sbd stops feeding the watchdog."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +103,13 @@ def list_effects(before: World, steps: Sequence[Step]) -> list[Sequence[Effect]]
                 effects[index] = ()
             effects[run[-1]] = (partition,)
     return effects
+
+
+def classify_reset(record: records.PanicRecord | records.WatchdogRecord) -> str:
+    """Return the kind of effect for a node that has reset itself."""
+    if isinstance(record, records.PanicRecord):
+        return "reset" if record.message is None else "reset.message"
+    return WATCHDOG_RESETS.get(str(record.why), "reset")
 
 
 def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
@@ -217,7 +230,8 @@ def _date_changes(
             if effect in waiting:
                 waiting.remove(effect)
             else:
-                effect = replace(effect, is_transient=True)
+                kind = "restart_requested" if effect.kind == "role.stopped" else effect.kind
+                effect = replace(effect, kind=kind, is_transient=True)
             yield replace(effect, time=record.time, event_count=count) if is_late else effect
     count, end = len(step.records), step.world.time
     if waiting and count and end - before.time > MAX_COMMAND_MS:
@@ -362,6 +376,11 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
             return _describe_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
         case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
             return _describe_constraint(element, make, new=True)
+        case changes.OperationChange(resource, old, new) if old is not None and new is not None:
+            edited = sorted(item for item in new.attributes.items() - old.attributes.items() if item[0] != "id")
+            if len(edited) == 1:
+                values = {"operation": new.get("name"), "name": edited[0][0], "value": edited[0][1]}
+                return make("operation.set", resources=(resource,), values=values)
         case changes.ConstraintClearing(resource):
             return make("cleared", resources=(resource,))
         case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):

@@ -17,7 +17,7 @@ from hasim.cluster.status import records
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.engine import EventRecord
-from hasim.replay.effects import Effect, list_effects
+from hasim.replay.effects import Effect, classify_reset, list_effects
 from hasim.replay.partitions import is_link_fault
 from hasim.replay.steps import Step
 
@@ -43,8 +43,6 @@ NODE_LOSSES: Final = (
     *("interface.down", "killed.daemon", "died", "contact_lost", *SHUTDOWNS),
 )
 """The prefixes of the triggers that Corosync detects."""
-OBSERVATIONS: Final = ("monitor_failed", "attribute", "contact_lost", "joined", "expired", "reset")
-"""The triggers that are not the effect of an input, but the first sign of something that the cluster found itself."""
 _LATE_TRIGGERS: Final = ("expired", "fenced.confirmed")
 """The triggers that are recorded after the transition that finds them or waits for them."""
 _ONE_COMMAND_MS: Final = 1000
@@ -351,7 +349,7 @@ class _EpisodeBuilder:
             case records.MembershipRecord():
                 self._add_membership(record)
             case records.PanicRecord() | records.WatchdogRecord() if not self._has_node_loss():
-                self._add_trigger(Effect("reset", (), here, time=time), time)
+                self._add_trigger(Effect(classify_reset(record), (), here, time=time), time)
             case records.TransitionRecord() if record.actions:
                 latest = max([current.start, *(each.time for each in (*current.records[-1:], *current.triggers[-1:]))])
                 if current.is_closed or time - latest > QUIET_MS:
@@ -416,15 +414,20 @@ class _EpisodeBuilder:
         rules = (element for element in cib.constraints.walk()) if cib else ()
         if record.value is None or all(element.get("attribute") != record.name for element in rules):
             return
-        starts = current.select(records.OperationStartRecord)
-        if not current.is_closed and any((each.node, each.operation) == (record.node, "start") for each in starts):
-            return  # An agent sets its attributes when it starts.
+        if not current.is_closed and any(each.joined for each in current.select(records.MembershipRecord)):
+            return  # Nodes exchange their attributes when they meet.
         faults = [each for each in current.triggers if each.kind.startswith(NETWORK_FAULTS)]
-        if any(record.node in each.nodes or not each.nodes for each in faults):
-            self._continue()
+        starts = [each.node for each in current.select(records.OperationStartRecord) if each.operation == "start"]
+        if record.node in starts and not (faults or current.is_closed):
+            return  # An agent sets its attributes when it starts.
+        values = {"name": record.name, "value": record.value}
+        trigger = Effect("attribute", (), (record.node,), values, record.time)
+        if not any(record.node in each.nodes or not each.nodes for each in faults):
+            self._add_trigger(trigger, record.time)
+        elif current.outcomes:  # The fault has had another consequence first, which the attribute did not cause.
+            self._continue(trigger)
         else:
-            values = {"name": record.name, "value": record.value}
-            self._add_trigger(Effect("attribute", (), (record.node,), values, record.time), record.time)
+            self._continue()
 
     def _has_node_loss(self) -> bool:
         current = self.episodes[-1]

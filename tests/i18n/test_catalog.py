@@ -108,6 +108,7 @@ def test_japanese_messages_contain_japanese_text() -> None:
         "check.colon",
         "plot.count_of_threshold",
         "placement_reason.reason",
+        "reaction.text",
     }
     japanese = read_entries("ja")
     assert [] == [key for key in read_entries("en").keys() - same if japanese[key][0].isascii()]

@@ -512,6 +512,9 @@ def _is_configured(claim: Claim, name: str, node: str, old: Cib, new: Cib) -> bo
     if key.endswith((".on", ".off")):
         option = "maintenance-mode" if key.startswith("maintenance") else key.split(".")[1]
         return switch(option) == ([False, True] if key.endswith(".on") else [True, False])
+    if key == "operation.set":
+        setting = values["operation"], values["value"]
+        return count(lambda item: item.tag == "op" and (item.get("name"), item.get(values["name"])) == setting) > 0
     if "name" in values:
         before, after = read(values["name"])
         if key.endswith("unset"):

@@ -16,6 +16,7 @@ from hasim.cluster.status import records
 from hasim.cluster.status.cluster_status import find_running, get_current_cib, unpack_cached
 from hasim.cluster.status.viewpoint import is_outside_partition
 from hasim.cluster.world import World
+from hasim.core.roles import OnFail
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, format_names
@@ -26,7 +27,7 @@ from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.i18n import has_message, translate
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.effects import Effect
-from hasim.replay.episodes import Episode, Fencing, Outcome
+from hasim.replay.episodes import NODE_LOSSES, Episode, Fencing, Outcome
 
 MAX_TRIGGERS: Final = 2
 MAX_CLAUSES: Final = 2
@@ -34,7 +35,9 @@ DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
 """The situations of a resource that does not come back by itself."""
 _NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shutting-down", "pending"}
 """The causes that only repeat a trigger such as "node1 lost power"."""
+_DEPARTURES: Final = (*NODE_LOSSES, "node.standby.on")
 _PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
+_PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
 _ORIGINAL_WORDING: Final = re.compile(r" ?\[[a-z][^]]*\]")
 """Pacemaker's own words for a reason, which only the details need."""
 
@@ -49,8 +52,10 @@ class Clause(NamedTuple):
 def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: World) -> Explanation:
     """Start the explanation of a resource or node with the reaction that led to its state, if one was recorded."""
     explainer = ReactionExplainer(episodes, world, explanation.lang)
-    if not explanation.primitive:
-        reaction = explainer.explain_fencing(explanation.subject)
+    if explanation.situation.startswith(("node", "missing")):
+        if reaction := explainer.explain_fencing(explanation.subject):
+            others = (each for each in explanation.statements if each.key not in _PAST_FENCINGS)
+            explanation = replace(explanation, statements=tuple(others))
     elif explanation.situation == "running":
         reaction = explainer.explain_placement(explanation)
     elif explanation.situation in DOWN_SITUATIONS:
@@ -72,6 +77,19 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
     return clause.replace("|", "")
 
 
+def _merge_triggers(triggers: Sequence[Effect]) -> list[Effect]:
+    """Merge consecutive triggers that differ only in their nodes, such as the start of the cluster on each."""
+    merged: list[Effect] = []
+    for trigger in triggers:
+        is_alike = merged and (merged[-1].kind, merged[-1].resources) == (trigger.kind, trigger.resources)
+        is_pair = trigger.kind.startswith(("fault.cut", "fault.heal"))
+        if is_alike and merged[-1].values == trigger.values and not is_pair:
+            merged[-1] = replace(trigger, nodes=tuple(sorted({*merged[-1].nodes, *trigger.nodes})))
+        else:
+            merged.append(trigger)
+    return merged
+
+
 @dataclass(frozen=True, slots=True)
 class ReactionExplainer:
     """Words the outcomes of the episodes that led to `world`."""
@@ -84,6 +102,12 @@ class ReactionExplainer:
         """Explain how a running resource came to be where it is."""
         name = present.primitive
         running = find_running(self.world).get(name, [])
+        last = self._find_last_reaction()
+        changes = [outcome for outcome in last.outcomes if outcome.resource == name] if last else []
+        if last and changes and changes[-1].kind == "stopped" and self._is_clone(changes[-1]):
+            causes = [cause for cause in present.causes if changes[-1].node in cause.nodes] or present.causes
+            if changes[-1].node not in running:
+                return self._tell_outcome(last, changes[-1], [self._describe_cause(cause) for cause in causes[:1]])
         placements = [
             (episode, outcome)
             for episode in self.episodes
@@ -94,7 +118,7 @@ class ReactionExplainer:
             return None
         episode, outcome = placements[-1]
         if self._is_clone(outcome):
-            if episode is not self._find_last_reaction():
+            if episode is not last:
                 return None  # The instances were placed at different times.
         elif len(running) > 1:
             return self._explain_duplicate(episode, outcome, running)
@@ -139,8 +163,10 @@ class ReactionExplainer:
         clause = self._describe_race(episode, fencing)
         if any(trigger.kind == "fence_requested" for trigger in triggers):
             clause = Clause(self._say("fenced.requested"))
+        elif any(reset.node == node for reset in episode.select(records.WatchdogRecord)):
+            clause = Clause(self._say("takeover.watchdog", node=node))
         elif clause is None and (reason := describe_fencing_reason(fencing, self.world, self.lang)):
-            clause = Clause(self._say("fenced.reason", node=node, reason=reason), "stonith-enabled")
+            clause = Clause(self._say("fenced.reason", node=node, reason=reason), self._name_setting(fencing))
         return self.tell(event, triggers, [clause] if clause else [], about=(node,))
 
     def explain_membership(self, event: str, node: str, kinds: tuple[str, ...]) -> Reaction:
@@ -149,9 +175,8 @@ class ReactionExplainer:
         for episode in reversed(self.episodes):
             changes = [each.time for each in episode.select(records.MembershipRecord) if each.node == node]
             if changes:
-                triggers = [
-                    each for each in episode.triggers if each.kind.startswith(kinds) and each.time <= changes[-1]
-                ]
+                earlier = (trigger for trigger in episode.triggers if trigger.time <= changes[-1])
+                triggers = [trigger for trigger in earlier if trigger.kind.startswith(kinds)]
                 break
         return self.tell(event, triggers, self.describe_quorum(node), about=(node,))
 
@@ -164,12 +189,13 @@ class ReactionExplainer:
         self, event: str, triggers: Sequence[Effect], clauses: Sequence[Clause], about: Sequence[str] = ()
     ) -> Reaction:
         """Compose the two sentences. Of many triggers, those that concern the names in `about` are kept."""
-        ranked = sorted(triggers, key=lambda each: (not {*each.resources, *each.nodes}.isdisjoint(about), each.time))
-        named = [trigger for trigger in triggers if trigger in ranked[-MAX_TRIGGERS:]]
-        texts = list(dict.fromkeys(describe_trigger(trigger, self.lang) for trigger in named))
+        merged = _merge_triggers(triggers)
+        ranked = sorted(merged, key=lambda each: (not {*each.resources, *each.nodes}.isdisjoint(about), each.time))
+        named = [trigger for trigger in merged if trigger in ranked[-MAX_TRIGGERS:]]
+        texts = [describe_trigger(trigger, self.lang) for trigger in named]
         if not texts:
             first = self._say("without_trigger", event=event)
-        elif len(triggers) == 1:
+        elif len(merged) == 1:
             first = self._say("because", event=event, trigger=texts[0])
         else:  # Which of them was necessary is not known, so only the order is stated.
             both = self._say("both", first=texts[0], second=texts[1]) if texts[1:] else texts[0]
@@ -213,7 +239,10 @@ class ReactionExplainer:
         if has_message(key := f"reaction.cause.{cause.key}"):
             text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
         texts = [*describe_links([cause], self.lang)[:1], text]
-        if cause.links and cause.key in categories.EQUAL_SCORES:  # How a tie placed the other resource is a detail.
+        if cause.links and cause.key in (
+            *categories.EQUAL_SCORES,
+            "allowed",
+        ):  # How a tie placed the other resource is a detail.
             return Clause(texts[0])
         setting = cause.settings[0].name if cause.settings else ""
         return Clause(translate("why.separator", self.lang).join(texts), setting)
@@ -223,7 +252,7 @@ class ReactionExplainer:
     def list_reasons_to_stay(self, present: Explanation) -> list[Clause]:
         """Return what keeps a running resource on its node. A preference that loses comes with what beats it."""
         causes = [cause for cause in present.causes if cause.key not in _PAST_FAILURES]
-        contested = [cause for cause in causes[1:2] if cause.key in ("tied", "outweighed")]
+        contested = [replace(cause, links=()) for cause in causes[1:2] if cause.key in ("tied", "outweighed")]
         return [self._describe_cause(cause) for cause in (*causes[:1], *contested)]
 
     def list_obstacles(self, present: Explanation) -> list[Clause]:
@@ -253,6 +282,8 @@ class ReactionExplainer:
         for fencing in episode.fencings:
             if fencing.node in hosts and decision.time <= fencing.time <= outcome.time:
                 return [self._describe_takeover(episode, fencing)]
+        if outcome.kind == "promoted":
+            return [Clause(self._say("promotion", node=outcome.node))]
         now, zone = to_epoch(self.world, decision.time), get_timezone(self.world.timezone)
         then = explain_resource(decision.cib, now, name, lang=self.lang, zone=zone)
         if then.situation.startswith("restarts"):
@@ -264,10 +295,13 @@ class ReactionExplainer:
         choice = [self._describe_cause(cause) for cause in causes[:1]]
         if lost := [node for node in hosts if is_outside_partition(decision.cib, node)]:
             return self._list_takeover_deciders(outcome, lost[0], choice)
-        if any(trigger.kind == "quorum.gained" for trigger in episode.triggers):
+        is_quorum_news = any(trigger.kind == "quorum.gained" for trigger in episode.triggers)
+        if is_quorum_news or not self._unpack(decision).quorate:
             return self.describe_quorum(outcome.node)
         if not choice and then.cause_keys & _NODE_STATES:
-            return [Clause(self._say("only_node", node=outcome.node))]
+            told = {node for each in episode.triggers if each.kind.startswith(_DEPARTURES) for node in each.nodes}
+            states = [cause for cause in then.causes if cause.key in _NODE_STATES and told.isdisjoint(cause.nodes)]
+            return [*map(self._describe_cause, states[:1]), Clause(self._say("only_node", node=outcome.node))]
         if then.situation == "moves" and causes and self._lacked_stickiness(outcome, causes[0]):
             choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
         return choice
@@ -302,10 +336,18 @@ class ReactionExplainer:
     def _describe_takeover(self, episode: Episode, fencing: Fencing) -> Clause:
         if race := self._describe_race(episode, fencing):
             return race
+        if any(reset.node == fencing.node for reset in episode.select(records.WatchdogRecord)):
+            return Clause(self._say("takeover.watchdog", node=fencing.node))
         reason = describe_fencing_reason(fencing, self.world, self.lang)
         is_requested = any(trigger.kind == "fence_requested" for trigger in episode.triggers)
         key = "takeover.fenced" if reason and not is_requested else "takeover.confirmed"
-        return Clause(self._say(key, node=fencing.node, reason=reason), "stonith-enabled")
+        return Clause(self._say(key, node=fencing.node, reason=reason), self._name_setting(fencing))
+
+    def _name_setting(self, fencing: Fencing) -> str:
+        """Return the option that called for a fencing."""
+        failures = self._unpack(fencing.decision).failures if fencing.decision else []
+        is_policy = any(each.node.name == fencing.node and each.on_fail is OnFail.FENCE for each in failures)
+        return "on-fail" if is_policy else "stonith-enabled"
 
     def _describe_race(self, episode: Episode, fencing: Fencing) -> Clause | None:
         """Say who won, if two nodes tried to fence each other."""

@@ -124,7 +124,9 @@ class _CaptionExplainer:
         matching = [claim for claim in claims if claim.key.startswith(prefixes)]
         matching.sort(key=lambda claim: claim.key not in ("promoted", "failed_over"))
         names = [name for claim in matching for name in claim.resources]
-        named = [name for cause in reversed(self.causes) for name in cause.resources if name in names]
+        members = self.session.timeline(actions=1).configuration.members
+        targets = (target for cause in reversed(self.causes) for target in self._list_targets(cause))
+        named = [name for target in targets for name in members.get(target, ()) if name in names]
         explanation = self._ask_why((named or names)[0]) if names else None
         return _summarize(explanation) if explanation else None
 
@@ -158,7 +160,8 @@ class _CaptionExplainer:
         if all(claim.key != "result.unchanged" for claim in self.results) or not self.triggers:
             return None
         trigger = self.triggers[-1]
-        if trigger.values.get("kind") == "order" or (present := self._ask_why(self._choose_resource(trigger))) is None:
+        names = self._list_targets(trigger) or [choose_resource(self.session.timeline(actions=1))]
+        if trigger.values.get("kind") == "order" or (present := self._ask_why(names[0])) is None:
             return None
         if present.situation != "running" or present.hidden_cause or present.actual_state or not present.nodes:
             return _summarize(present)
@@ -172,13 +175,13 @@ class _CaptionExplainer:
         settings = tuple(clause.setting for clause in clauses if clause.setting)
         return self._answer(Reaction(first, self.reactions.format_sentence(clauses), settings), present.subject)
 
-    def _choose_resource(self, trigger: Effect) -> str:
-        """Return the resource that a trigger or its constraint names, or else the one that the timeline follows."""
-        names = list(trigger.resources)
+    def _list_targets(self, cause: Claim | Effect) -> list[str]:
+        """Return the resources that a cause or its constraint names."""
         for cib in (self.session.cib(), get_current_cib(self.narrative.before)):
-            if cib and (constraint := cib.by_id(trigger.values.get("id", ""))) is not None:
-                names.append(constraint.get("rsc") or "")
-        return next(filter(None, names), "") or choose_resource(self.session.timeline(actions=1))
+            constraint = cib.by_id(cause.values.get("id", "")) if cib else None
+            if constraint is not None and (name := constraint.get("rsc")):
+                return [name]
+        return list(cause.resources)
 
     def _explain_join(self) -> CaptionAnswer | None:
         for claim in self.results:
@@ -197,7 +200,7 @@ class _CaptionExplainer:
         is_running = any(resource.running for resource in self.narrative.last.resources)
         if is_running and not has_acted and is_only_monitoring(Simulation(self.session.world)):
             sentences.append(translate("reaction.idle", self.lang))
-        for cause in reversed(self.causes):
+        for cause in (*self.results, *reversed(self.causes)):
             if cause.side:
                 sentences.append(translate("meaning.one_side", self.lang, node=cause.side))
                 break
@@ -212,7 +215,7 @@ class _CaptionExplainer:
 def _find_meaning(cause: Claim) -> str:
     """Return the key of the most specific message about what an input means, or ""."""
     key = f"meaning.{cause.key}"
-    if cause.key in ("set", "unset", "resource.set", "resource.unset"):
+    if cause.key in ("set", "unset", "resource.set", "resource.unset", "operation.set"):
         key = f"meaning.option.{cause.values['name']}"
     variant = str(cause.values.get("value") or cause.values.get("kind") or cause.values.get("process")).lower()
     return next((each for each in (f"{key}.{variant}", key) if has_message(each)), "")

@@ -12,6 +12,7 @@ from hasim.cluster.status import records
 from hasim.cluster.status.http_client import OK
 from hasim.engine import EventRecord
 from hasim.linux.storage.drbd import SplitBrainRecord
+from hasim.replay.effects import classify_reset
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, STEP, Claim
 from hasim.views.captions.context import CaptionContext
 from hasim.views.cluster import ClusterView
@@ -175,11 +176,7 @@ class EventCaptioner:
         """Caption a node that resets itself."""
         self._mark_off(record.node)
         self.rebooting.add(record.node)
-        if isinstance(record, records.PanicRecord):
-            reason = "message" if record.message is not None else None
-        else:
-            reason = RESET_REASONS.get(str(record.why))
-        return Claim(f"reset.{reason}" if reason else "reset", RESULT, (), (record.node,))
+        return Claim(classify_reset(record), RESULT, (), (record.node,))
 
     def on_fatal(self, record: records.FatalErrorRecord) -> Claim:
         """Caption a fatal exit of Pacemaker."""
@@ -344,13 +341,6 @@ REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to"
 
 PROBE_STATES: Final = (0, 7, 8)
 """The OCF exit codes with which a probe reports a healthy state, even if the cluster expected another one."""
-
-RESET_REASONS: Final[Mapping[str, str]] = {
-    **dict.fromkeys(("quorum", "alone"), "quorum"),
-    "disks": "disks",
-    **dict.fromkeys(("corosync", "pacemaker", "killed"), "software"),
-}
-"""Maps each reason for an sbd watchdog reset to its message key suffix."""
 
 _HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Claim | None]] = {
     records.KillRecord: EventCaptioner.on_killed,

@@ -33,7 +33,17 @@ from hasim.views.captions.results import (
 from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
-SETTING_KEYS: Final = ("set", "unset", "resource.", "node.set", "node.unset", "constraint.", "changed", "cleanup")
+SETTING_KEYS: Final = (
+    "set",
+    "unset",
+    "resource.",
+    "operation.",
+    "node.set",
+    "node.unset",
+    "constraint.",
+    "changed",
+    "cleanup",
+)
 """The key prefixes of the causes that are left out first."""
 REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
 """The prefixes of the events that explain how a cause led to the result."""
@@ -204,13 +214,17 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
     """Yield the claims that may explain the result. A symptom counts as a cause only if nothing precedes it."""
     has_cause = has_started = False
     down: set[str] = set()
+    triggers = (trigger for episode in narrative.episodes for trigger in episode.triggers)
+    attribute_triggers = {trigger.time for trigger in triggers if trigger.kind == "attribute"}
     for claim in narrative.claims:
         key = MONITOR_KEYS.get(claim.key, claim.key)
         is_secondary = has_cause and any(map(narrative.context.is_background, claim.resources))
         has_started = has_started or key in START_KEYS
-        if key == "attribute" and has_started:
+        if key == "attribute" and claim.time in attribute_triggers:
+            priority = CAUSE
+        elif key == "attribute" and has_started:
             continue  # An agent sets its attributes when it starts.
-        if claim.priority == CAUSE:
+        elif claim.priority == CAUSE:
             priority = STEP if key.startswith(SETTING_KEYS) else CAUSE
         elif claim.resources and down.issuperset(claim.resources):
             continue  # Skip the connection to a remote node that is off.

@@ -4,17 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from itertools import dropwhile
+from typing import Final
 
 from hasim.cluster import World
 from hasim.cluster.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord
 from hasim.replay.effects import list_effects
-from hasim.replay.episodes import OBSERVATIONS, list_episodes
+from hasim.replay.episodes import Episode, list_episodes
 from hasim.replay.steps import Step, replay_snapshots
 from hasim.views.captions.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
 from hasim.views.captions.context import CaptionContext, build_caption_context
 from hasim.views.captions.event_captions import EventCaptioner
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
+
+SYMPTOMS: Final = ("monitor_failed", "contact_lost", "reset", "expired")
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +31,7 @@ class Narrative:
     first: ClusterView
     last: ClusterView
     context: CaptionContext
+    episodes: Sequence[Episode]
 
 
 def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
@@ -66,15 +71,16 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     if rebooted:  # These nodes are not running the cluster software, or they would have rejoined.
         claims.append(Claim("rebooted", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
     claims = sorted((_move_to_shutdown(claim, shutdowns) for claim in claims), key=lambda claim: claim.time)
-    return Narrative(before, steps, claims, first, last, context)
+    return Narrative(before, steps, claims, first, last, context, list_episodes(before, steps))
 
 
 def find_last_episode(narrative: Narrative) -> Narrative:
-    """Return the part of a narrative from the last input that followed a visible reaction, or else all of it."""
+    """Return the part of a narrative from the last cause that followed a visible reaction, or else all of it."""
     last, has_reacted = None, False
-    for episode in list_episodes(narrative.before, narrative.steps):
-        is_input = any(each.kind not in OBSERVATIONS and each.time >= episode.start for each in episode.triggers[:1])
-        if has_reacted and is_input:
+    for episode in narrative.episodes:
+        # A failure or a reset is told together with the input that may have led to it.
+        is_symptom = all(each.time < episode.start or each.kind.startswith(SYMPTOMS) for each in episode.triggers[:1])
+        if has_reacted and not is_symptom:
             last, has_reacted = episode, False
         changed = (outcome.resource for outcome in episode.outcomes)
         has_reacted = has_reacted or bool(episode.fencings) or not all(map(narrative.context.is_background, changed))
@@ -83,6 +89,8 @@ def find_last_episode(narrative: Narrative) -> Narrative:
     before, steps = last.before, narrative.steps
     number = next((count for count, step in enumerate(steps, 1) if step.world is before), 0)
     claims = [claim for claim in narrative.claims if claim.step >= number and claim.time >= last.start]
+    if last.triggers[0].kind != "attribute":  # The previous reaction can end just after the next input has begun.
+        claims = list(dropwhile(lambda claim: claim.priority != CAUSE, claims)) or claims
     # An episode can begin in the middle of a command line.
     earlier = [record for record in steps[number].records if record.time < last.start]
     if ends := [count for count, record in enumerate(earlier, 1) if isinstance(record, TransitionEndRecord)]:

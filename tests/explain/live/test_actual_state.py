@@ -43,7 +43,7 @@ def test_undetected_reboot_is_not_called_powered_off() -> None:
 def test_resource_on_a_dead_node_does_not_need_to_stop() -> None:
     off = [{"fault": "power-off", "node": node} for node in ("node2", "node3")]
     session = play("fenced 2.1", *off, {"wait": 12})
-    assert describe(session, "two").startswith("The cluster still counts two as active on node3")
+    assert "The cluster still counts two as active on node3" in describe(session, "two")
 
 
 @pytest.mark.slow

@@ -40,11 +40,11 @@ def test_anti_colocation_is_named_and_replaced() -> None:
         assert fixed.running()["vip"] == fixed.running()["httpd"] != []
 
 
-def test_scores_of_earlier_move_are_dated() -> None:
+def test_move_names_its_trigger_and_its_constraint() -> None:
     session = Session("two-servers", configure=APP + "property stonith-enabled=false")
     run(session, "crm configure location better app 500: node2")
-    assert "The reason at that time: the constraint better" in session.why("app").cause
-    assert "当時の理由: 制約 better" in session.why("app", lang="ja").cause
+    assert "because the location constraint better was created. The constraint better" in session.why("app").cause
+    assert "制約 better（location）が作成され、その結果" in session.why("app", lang="ja").cause
 
 
 def test_manual_repair_is_not_called_sufficient() -> None:

@@ -54,7 +54,7 @@ def test_promoted_max_of_zero_is_reported() -> None:
     session = build(STATEFUL.format("promoted-max=0"))
     assert session.why("dbs").cause.startswith("dbs is never promoted because its promoted-max is 0.")
     assert "promoted-max is 0" in diagnose(session)
-    assert "promoted on" in play(session, *session.why("dbs").remedies[0].commands).why("dbs").cause
+    assert "promoted db on" in play(session, *session.why("dbs").remedies[0].commands).why("dbs").cause
 
 
 @pytest.mark.parametrize(

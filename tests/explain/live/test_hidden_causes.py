@@ -146,12 +146,12 @@ def test_why_names_changed_parameter_throughout_restart() -> None:
     session.run("node1", "crm resource param vip set cidr_netmask 25")
     situations = set()
     while (explanation := session.why("httpd")).situation != "running":
-        assert "the parameters of vip have changed" in explanation.cause
+        assert "parameters of vip have changed" in explanation.cause
         situations.add(explanation.situation)
         session.wait(0.25)
     assert situations == {"restarts", "starts"}
     session.settle()
-    assert "the parameters of vip have changed" in session.why("vip").cause
+    assert "parameters of vip have changed" in session.why("vip").cause
 
 
 @pytest.mark.exhaustive(sample=2)

@@ -82,7 +82,7 @@ def test_summary_names_the_loser_of_a_fence_race() -> None:
     session.wait(120)
     (fenced,) = {record.node for record in session.records() if record.kind == "fenced"}
     for subject in ("app", fenced):
-        assert f"{fenced} was fenced at" in summarize_explanation(session.why(subject))
+        assert f"pcmk_delay_max made {fenced} wait" in summarize_explanation(session.why(subject))
 
 
 def test_reconfigured_fence_device_is_captioned_as_restarted() -> None:

@@ -54,7 +54,7 @@ class TestFailureTimeout:
         fail(session, 1200)
         explanation = session.why(subject)
         assert explanation.settings[0] == "failure-timeout"
-        assert "failure-timeout of 120 s" in summarize_explanation(explanation)
+        assert "because the failures of job on ash expired" in summarize_explanation(explanation)
 
     @pytest.mark.parametrize(
         ("stickiness", "wait", "commands"),
@@ -125,7 +125,7 @@ class TestPartition:
         session.wait(120)
         finding = session.diagnose()[0]
         assert {name for name in finding.settings if "delay" in name} == names
-        assert all(f"the {name} setting" in str(finding) for name in names)
+        assert all(f"but {name} made" in str(finding) for name in names)
 
     @pytest.mark.parametrize(("nodes", "is_tie"), [("ash elm fir oak", True), ("ash elm fir", False)])
     def test_quorum(self, nodes: str, *, is_tie: bool) -> None:

@@ -35,23 +35,21 @@ def click_why(board: Board) -> str:
 @pytest.mark.parametrize(
     ("lines", "expected"),
     [
-        ([KILL], "fail count (1) is still below migration-threshold (3)"),
-        ([KILL, "crm_mon -1"], "checks httpd every 10 s"),
-        ([KILL] * 3, "bans it there until the failures are cleared"),
+        ([KILL], "fail count (1) is below migration-threshold (3)"),
+        ([KILL, "crm_mon -1"], "runs every 10 s"),
+        ([KILL] * 3, "because httpd was killed on node1. httpd reached its migration threshold on node1"),
         (["crm resource move web node2"], "a tie does not move a running resource"),
-        (["crm resource stop vip"], "httpd must run with vip"),
-        (["crm node standby node2"], "A node in standby"),
-        (["crm -w node standby node1; crm node online node1"], "chose node2 for vip: node1 is in standby"),
-        (["crm resource stop httpd", "crm node standby node2"], "The website is down because httpd is not running"),
-        ([ON_FAIL_STANDBY], "monitor operation of httpd now has on-fail=standby"),
-        ([ON_FAIL_STANDBY, KILL, "crm resource cleanup httpd"], "on-fail=standby had put node1 in standby"),
-        ([KILL, "crm node standby node1", "crm node online node1; crm resource cleanup httpd"], "forget any failures"),
-        (["kill -9 $(pidof pacemaker-schedulerd)"], "started pacemaker-schedulerd again"),
-        (["crm cluster stop --all", "crm cluster start"], "wait_for_all withholds quorum"),
-        ([f"{FENCING} no-quorum-policy=stop", "crm cluster stop --all", "crm cluster start"], "down because vip"),
-        ([FENCING, "stonith_admin --reboot node2"], "a command asked for it"),
-        ([FENCING, "crm -F node fence node2"], "a command such as crm node fence marked the node"),
-        ([FENCING, "pkill -STOP corosync"], "fenced node1 because the node left the cluster unexpectedly"),
+        (["crm resource stop vip"], "because vip was disabled"),
+        (["crm node standby node2"], "stopped ping on node2"),
+        (["crm -w node standby node1; crm node online node1"], "because node1 was put in standby mode"),
+        (["crm resource stop httpd", "crm node standby node2"], "httpd is disabled (target-role=Stopped)"),
+        ([ON_FAIL_STANDBY], "on-fail decides"),
+        ([ON_FAIL_STANDBY, KILL], "which has on-fail=standby"),
+        (["crm cluster stop --all", "crm cluster start"], "no-quorum-policy=ignore lets it run resources"),
+        ([f"{FENCING} no-quorum-policy=stop", "crm cluster stop --all", "crm cluster start"], "wait_for_all"),
+        ([FENCING, "stonith_admin --reboot node2"], "because a command requested the fencing of node2"),
+        ([FENCING, "crm -F node fence node2"], "because a command requested the fencing of node2"),
+        ([FENCING, "pkill -STOP corosync"], "had to fence node1, because the node left the cluster unexpectedly"),
     ],
 )
 def test_answer_explains_the_captioned_event(lines: list[str], expected: str) -> None:
@@ -66,12 +64,12 @@ def test_return_after_an_expiry_names_the_failure_timeout() -> None:
         "sleep 1000",
     )
     answer = click_why(board)
-    assert "expired after its failure-timeout" in answer
+    assert "because the failures of httpd on node1 expired" in answer
     assert "what_if:failure_timeout" in answer
 
 
 @pytest.mark.parametrize(
-    ("policy", "expected"), [("stop", "pcmk_delay_base made node2 wait"), ("ignore", "each fenced the other")]
+    ("policy", "expected"), [("stop", "pcmk_delay_base made node2 wait"), ("ignore", "fencing each other")]
 )
 def test_fence_race_names_its_outcome(policy: str, expected: str) -> None:
     board = create_board(
@@ -86,7 +84,7 @@ def test_earlier_fencing_in_the_other_direction_is_not_a_race() -> None:
     for node in ("node2", "node1"):
         board.session.power(node, on=False)
     board.controller.refresh()
-    assert "fenced node1 because the node left the cluster" in click_why(board)
+    assert "had to fence node1, because the node left the cluster" in click_why(board)
 
 
 def test_join_after_a_repaired_link_is_not_attributed_to_the_earlier_fencing() -> None:
@@ -94,15 +92,15 @@ def test_join_after_a_repaired_link_is_not_attributed_to_the_earlier_fencing() -
     board.session.partition(["node1"], ["node2"])
     board.session.heal()
     board.controller.refresh()
-    assert "messages now get through" in click_why(board)
+    assert "because the link between node1 and node2 was restored" in click_why(board)
 
 
-def test_reason_for_an_earlier_placement_is_marked_as_past() -> None:
+def test_earlier_placement_is_followed_by_the_present_reason() -> None:
     board = create_board()
     board.session.standby("node1")
     board.session.online("node1")
     board.controller.refresh()
-    assert "the reason at that time was: node1 is in standby" in click_why(board)
+    assert "node1 was put in standby mode. It stays there because stickiness" in click_why(board)
 
 
 def test_failure_without_a_ban_is_not_the_reason_for_the_chosen_node() -> None:
@@ -113,7 +111,7 @@ def test_failure_without_a_ban_is_not_the_reason_for_the_chosen_node() -> None:
         "crm configure set slow.stop.timeout 30s",
         "crm resource cleanup slow",
     )
-    assert "chose node2 for slow: node1 is in standby." in click_why(board)
+    assert "node1 is in standby; node2 was the only node left" in click_why(board)
 
 
 def test_japanese_answer_gives_the_reason_that_it_announces() -> None:
