@@ -162,6 +162,7 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
     """Yield the outcome of each successful operation that a transition among the events planned."""
     plans: dict[tuple[str, str, str], tuple[records.TransitionRecord, ResourceRow]] = {}
     stopped_on: dict[str, str] = {}
+    not_started: set[tuple[str, str]] = set()
     for record in events:
         if isinstance(record, records.TransitionRecord):
             planned = {key: (record, row) for row in record.actions for key in _list_planned_operations(row)}
@@ -174,6 +175,8 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
         name = record.resource.partition(":")[0]
         operation = "start" if record.operation == "migrate_from" else record.operation
         plan = plans.pop((name, record.node, operation), None)
+        if record.failed and operation == "start":
+            not_started.add((name, record.node))
         if plan is None or record.failed:
             continue
         decision, row = plan
@@ -182,6 +185,8 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
             stopped_on[name] = record.node
         elif operation == "start" and ":" not in row.resource:  # Another instance of a clone may have been stopped.
             origin = origin or stopped_on.get(name, "")
+        if (name, origin) in not_started:  # It has only been tried there.
+            origin = ""
         if operation != "start":
             kind = {"stop": "stopped", "promote": "promoted", "demote": "demoted"}[operation]
             yield Outcome(name, kind, record.node, record.time, decision)
@@ -424,7 +429,8 @@ class _EpisodeBuilder:
         trigger = Effect("attribute", (), (record.node,), values, record.time)
         if not any(record.node in each.nodes or not each.nodes for each in faults):
             self._add_trigger(trigger, record.time)
-        elif current.outcomes:  # The fault has had another consequence first, which the attribute did not cause.
+        elif current.outcomes and all(each.name != record.name for each in current.select(records.AttributeRecord)):
+            # The fault has had another consequence first, which the attribute did not cause.
             self._continue(trigger)
         else:
             self._continue()

@@ -6,10 +6,11 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from hasim import Session
-from hasim.course import load_incident, load_task
+from hasim.course import load_task
 from hasim.course.lessons.checkpoints import FOLDER, SUFFIX, get_builtin_path, parse_cells
 from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
+from hasim.course.lessons.registry import expand_id, list_ids
 
 LESSON_NAMES = sorted(path.name.removesuffix(f".crm{SUFFIX}") for path in FOLDER.glob(f"*.crm{SUFFIX}"))
 DEMOS = {name: table for lesson in LESSONS for name, table in lesson.demos.items()}
@@ -34,8 +35,9 @@ def list_cards(lesson: str, tools: str = "crm") -> Iterator[Card]:
             session.apply(data)
         if cell.inputs:
             yield Card(f"{lesson}/{cell.id}", session.fork(), range(start, len(session.history)))
-        if match := re.match(r'(exercise|incident)\("([\w/-]+)"', cell.source):
-            task = load_task(match[2]) if match[1] == "exercise" else load_incident(match[2])
+        match = re.match(r'(?:exercise|incident)\("([\w/-]+)"', cell.source)
+        if match and expand_id(match[1]) in list_ids("exercise", "incident"):  # Otherwise, it is a question.
+            task = load_task(match[1])
             task.solve()
             yield Card(f"{lesson}/{cell.id}", task.session, range(len(task.session.history)))
 

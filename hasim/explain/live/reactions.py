@@ -20,6 +20,7 @@ from hasim.core.roles import OnFail
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, format_names
+from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation, Reaction, describe_links
 from hasim.explain.live.history import describe_fencing_reason, format_time, to_epoch
@@ -77,6 +78,15 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
     return clause.replace("|", "")
 
 
+def is_current(cause: Cause, world: World) -> bool:
+    """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
+    if cause.key != "unreachable":
+        return True
+    hosts = cause.fields["hosts"].split()
+    wired = [node for node in cause.nodes if hosts and world.machines[node].addresses]
+    return not any(all(world.network.is_host_reachable(node, host) for host in hosts) for node in wired)
+
+
 def _merge_triggers(triggers: Sequence[Effect]) -> list[Effect]:
     """Merge consecutive triggers that differ only in their nodes, such as the start of the cluster on each."""
     merged: list[Effect] = []
@@ -106,7 +116,7 @@ class ReactionExplainer:
         changes = [outcome for outcome in last.outcomes if outcome.resource == name] if last else []
         if last and changes and changes[-1].kind == "stopped" and self._is_clone(changes[-1]):
             causes = [cause for cause in present.causes if changes[-1].node in cause.nodes] or present.causes
-            if changes[-1].node not in running:
+            if changes[-1].node in set(find_running(last.before).get(name, ())) - set(running):
                 return self._tell_outcome(last, changes[-1], [self._describe_cause(cause) for cause in causes[:1]])
         placements = [
             (episode, outcome)
@@ -122,7 +132,7 @@ class ReactionExplainer:
                 return None  # The instances were placed at different times.
         elif len(running) > 1:
             return self._explain_duplicate(episode, outcome, running)
-        if present.actual_state or present.hidden_cause:
+        if present.actual_state or present.hidden_cause or present.symptom:
             return None  # The cluster's reasons matter less than what it does not know.
         if episode is self.episodes[-1] or self._is_clone(outcome):
             return self.explain_outcome(episode, outcome)
@@ -178,7 +188,11 @@ class ReactionExplainer:
                 earlier = (trigger for trigger in episode.triggers if trigger.time <= changes[-1])
                 triggers = [trigger for trigger in earlier if trigger.kind.startswith(kinds)]
                 break
-        return self.tell(event, triggers, self.describe_quorum(node), about=(node,))
+        clauses, ring = self.describe_quorum(node), self.world.stacks[node].corosync
+        if ring is not None and not ring.quorate:
+            mistakes = [cause for other in self.world.nodes for cause in diagnose_link(self.world, node, other)]
+            clauses = [*map(self._describe_cause, mistakes[:1]), *clauses]
+        return self.tell(event, triggers, clauses, about=(node,))
 
     def _find_last_reaction(self) -> Episode | None:
         return next((episode for episode in reversed(self.episodes) if episode.has_reacted), None)
@@ -292,6 +306,8 @@ class ReactionExplainer:
             return []
         causes = [cause for cause in then.causes if cause.key not in _PAST_FAILURES | _NODE_STATES]
         causes.sort(key=lambda cause: set(hosts).isdisjoint(cause.nodes))  # Why it left comes before where it went.
+        if causes and not is_current(causes[0], self.world):
+            return []
         choice = [self._describe_cause(cause) for cause in causes[:1]]
         if lost := [node for node in hosts if is_outside_partition(decision.cib, node)]:
             return self._list_takeover_deciders(outcome, lost[0], choice)

@@ -97,6 +97,7 @@ class _CaptionExplainer:
         main = [claim for claim in self.results if claim.priority > MINOR]
         answer = (
             self._explain_resource(main, PROBLEM_CLAIMS)
+            or self._explain_separation()
             or self._explain_outage(is_new=True)
             or self._explain_resource(main, PLACEMENT_CLAIMS)
             or self._explain_node()
@@ -122,6 +123,7 @@ class _CaptionExplainer:
     def _explain_resource(self, claims: Sequence[Claim], prefixes: tuple[str, ...]) -> CaptionAnswer | None:
         """Explain one resource of the matching claims. The one that a cause names speaks for those that followed it."""
         matching = [claim for claim in claims if claim.key.startswith(prefixes)]
+        matching = [claim for claim in matching if not claim.key.startswith("result.running")] or matching
         matching.sort(key=lambda claim: claim.key not in ("promoted", "failed_over"))
         names = [name for claim in matching for name in claim.resources]
         members = self.session.timeline(actions=1).configuration.members
@@ -129,6 +131,14 @@ class _CaptionExplainer:
         named = [name for target in targets for name in members.get(target, ()) if name in names]
         explanation = self._ask_why((named or names)[0]) if names else None
         return _summarize(explanation) if explanation else None
+
+    def _explain_separation(self) -> CaptionAnswer | None:
+        """Explain why a web server and its address are on different nodes."""
+        for claim in self.results:
+            if claim.key == "result.apart":
+                server = claim.resources[0]
+                return CaptionAnswer(translate("reaction.apart", self.lang, resource=server), server)
+        return None
 
     def _explain_outage(self, *, is_new: bool) -> CaptionAnswer | None:
         """Explain an ongoing outage. With `is_new`, it must have begun during the captioned steps."""

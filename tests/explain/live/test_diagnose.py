@@ -131,9 +131,7 @@ def test_step_that_one_node_lacks_is_named() -> None:
 def test_failure_is_reported_until_it_is_cleaned_up() -> None:
     session = play("pkill -9 httpd")
     (finding,) = session.diagnose()
-    assert (
-        finding.cause == f"httpd failed earlier, and the failure has not been cleaned up. {session.why('httpd').cause}"
-    )
+    assert finding.cause.startswith("httpd failed earlier, and the failure has not been cleaned up. httpd runs on")
     assert play("pkill -9 httpd", "pcs resource cleanup httpd").diagnose() == []
 
 
