@@ -272,10 +272,8 @@ class LaneChart(TimeChart):
         changes = self.list_changes(series)
         spans = self.list_spans(series)
         changes += [action.time for action in series.actions]
-        outage = find_latest_outage(self.timeline, series.client)
-        if outage is None or end < self.timeline.end:
-            return compress_time(changes, spans, starts, end, self.width)
-        return compress_time(changes, spans, starts, end, self.width, outage[:2])
+        outage = find_latest_outage(self.timeline, series.client) if end == self.timeline.end else None
+        return compress_time(changes, spans, starts, end, self.width, outage)
 
     def list_spans(self, series: ResourceSeries) -> list[Span]:
         """Return the room that the labels need."""

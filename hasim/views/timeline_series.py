@@ -227,13 +227,18 @@ def _collect_members(timeline: Timeline, resources: Iterable[str]) -> set[str]:
     return {name for resource in resources for name in timeline.list_members(resource)}
 
 
-def find_latest_outage(timeline: Timeline, client: ClientSeries) -> Period[str] | None:
-    """Return the last outage of a service, unless the cluster has reacted to something else since it ended."""
+def find_latest_outage(timeline: Timeline, client: ClientSeries) -> tuple[float, float] | None:
+    """Return the start and end of a service's last outage, unless a later episode has acted on any service."""
     outages = [period for period in client.status.list_periods() if period.value == "down"]
-    reaction_ms = next((episode.start for episode in reversed(timeline.episodes) if episode.outcomes), 0)
-    if outages and outages[-1].end >= reaction_ms / 1000:
-        return outages[-1]
-    return None
+    if not outages:
+        return None
+    with_clients = _collect_members(timeline, timeline.configuration.services)
+    for episode in reversed(timeline.episodes):
+        if episode.start / 1000 <= outages[-1].end:
+            break
+        if any(outcome.resource in with_clients for outcome in episode.outcomes):
+            return None
+    return outages[-1].start, outages[-1].end
 
 
 def _list_by_importance(timeline: Timeline) -> list[str]:

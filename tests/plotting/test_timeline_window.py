@@ -4,6 +4,7 @@ import pytest
 
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
+from hasim.views.timeline_series import build_client_series
 from tests.support.lesson_cards import DEMOS, LESSON_NAMES, Card, list_cards, list_scenes
 
 pytestmark = pytest.mark.slow
@@ -16,7 +17,8 @@ def assert_outage_is_shown(card: Card) -> None:
     session = card.session
     worlds = [session.initial_world, *(step.world for step in session.history)]
     timeline, began = session.timeline(), worlds[card.steps.start].time / 1000
-    if not any(timeline.resolve_end(row.end) > began for row in timeline.select_outages(timeline.services)):
+    periods = build_client_series(timeline).status.list_periods()
+    if not any(period.value == "down" and period.end > began for period in periods):
         return
     for only, (width, height) in SIZES_PX.items():
         with open_figure() as figure:

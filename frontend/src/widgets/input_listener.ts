@@ -226,6 +226,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     }
     if (!model.get("known_keys").includes(event.key)) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // the cluster view skips the animation
+    if (event.key === "Escape" && target.closest('.hasim-outage[aria-expanded="true"]')) return; // it closes its card
     const isStepping = findView()?.dataset.hasimStepping === "true";
     if (event.key === "Escape" && isStepping && target.closest(".hasim-cluster-view, .hasim-plots")) return; // they return to the present
     if (event.key === "Escape" && target.closest(".hasim-panels")) leavePanel();
