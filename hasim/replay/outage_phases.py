@@ -137,6 +137,8 @@ def _find_detection(
 ) -> tuple[int, EventRecord | None]:
     """Return when and by which event the cluster noticed a failure, or else when no node was left to notice it."""
     hosts = _find_hosts(episodes[0], primitives, start_ms)
+    if not hosts:  # It was not running, so nothing failed.
+        return start_ms, None
     observers = {node for node, stack in episodes[0].before.stacks.items() if stack.corosync}
     for record in (record for episode in episodes for record in episode.records):
         if record.time > end_ms:

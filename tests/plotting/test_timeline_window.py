@@ -9,7 +9,7 @@ from tests.support.lesson_cards import DEMOS, LESSON_NAMES, Card, list_cards, li
 
 pytestmark = pytest.mark.slow
 
-SIZES_PX = {"failcounts": (330, 300), "": (640, 245)}
+SIZES_PX = {"failcounts": (280, 290), "": (640, 245)}
 """The timeline alone in projector mode, and both plots on a laptop."""
 
 

@@ -155,3 +155,11 @@ def test_availability_counts_overlapping_outages_once():
     cluster.wait(1000)
     assert cluster.availability() == pytest.approx(cluster.availability("web"))
     assert cluster.availability() == pytest.approx(0.5, abs=0.05)
+
+
+def test_resource_that_has_never_run_has_no_detection():
+    session = Session("two-servers", configure="primitive web ocf:pacemaker:Dummy")  # It lacks a fence device.
+    session.wait(30)
+    phases = read_phases(session)
+    assert phases["detection"] == 0
+    assert phases["waiting"] > 20

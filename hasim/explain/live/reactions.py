@@ -80,7 +80,7 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
 
 def describe_triggers(triggers: Sequence[Effect], lang: str) -> str:
     """Return the last triggers as a statement that can stand alone, such as in a table, or "" if there are none."""
-    texts = list(dict.fromkeys(describe_trigger(trigger, lang) for trigger in triggers))[-MAX_TRIGGERS:]
+    texts = list(dict.fromkeys(describe_trigger(each, lang) for each in _merge_triggers(triggers)))[-MAX_TRIGGERS:]
     if len(texts) > 1:
         texts = [translate("reaction.both", lang, first=texts[0], second=texts[1])]
     return translate("reaction.trigger", lang, trigger=texts[0]) if texts else ""

@@ -13,6 +13,7 @@ from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation, describe_links
+from hasim.explain.live.reactions import is_current
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.linux.time_formats import get_timezone
@@ -87,11 +88,7 @@ class Explainer:
         return all(name not in names for name, _ in actual - known)
 
     def _is_current(self, cause: Cause) -> bool:
-        """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
-        hosts = cause.fields["hosts"].split() if cause.key == "unreachable" else ()
-        is_reachable = self.world.network.is_host_reachable
-        wired = [node for node in cause.nodes if hosts and self.world.machines[node].addresses]
-        return not any(all(is_reachable(node, host) for host in hosts) for node in wired)
+        return is_current(cause, self.world)
 
     def _diagnose(self, search: BlockerSearch, resource: str) -> Explanation:
         now = search.cluster.now
