@@ -9,39 +9,25 @@ from copy import copy
 from dataclasses import replace
 from html import escape
 from os import PathLike
-from typing import TYPE_CHECKING, Any, Self, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 
 from hasim.cib import INFINITY
 from hasim.cluster import World
-from hasim.cluster.faults.kill_commands import (
-    RunningPrimitive,
-    build_kill_command,
-    can_kill,
-    index_resources,
-    measure_time_to_mid_interval,
-)
+from hasim.cluster.faults.kill_commands import index_resources
 from hasim.cluster.status import cluster_status
 from hasim.cluster.status.event_text import describe_record
 from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.cluster.support.settings import format_setting_warnings
 from hasim.core import configuration
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
-from hasim.core.resource import Resource
-from hasim.core.roles import Role
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.linux.time_formats import get_timezone
 from hasim.replay import serialization
 from hasim.replay.admin_node import choose_viewpoint
-from hasim.replay.board_actions import (
-    build_admin_command,
-    choose_move_verb,
-    get_movable,
-    get_resource,
-    list_kill_targets,
-)
-from hasim.replay.config_editor import ConfigEditor, run_checked
+from hasim.replay.board_actions import get_movable, get_resource, is_placed
+from hasim.replay.config_editor import ConfigEditor, pause_before_kill
 from hasim.replay.config_summary import (
     ConstraintSummary,
     ResourceSummary,
@@ -51,11 +37,11 @@ from hasim.replay.config_summary import (
 )
 from hasim.replay.dataframes import build_frame
 from hasim.replay.fault_arguments import build_fault, build_partition_faults
-from hasim.replay.inputs import DEFAULTS_KEY, INITIAL_KEY, PAUSE_KEY, FaultAction, RunAction, SettleAction
+from hasim.replay.inputs import CLUSTER_KEY, DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
 from hasim.replay.node_states import NodeStateReader
 from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
-from hasim.replay.settings import convert_settings, get_settings, write_setting
+from hasim.replay.settings import check_setting_name, convert_settings, get_settings
 from hasim.replay.share_link import decode_link, encode_link
 from hasim.replay.steps import Step
 from hasim.tools.equivalents.verbs import CRM
@@ -85,7 +71,6 @@ __all__ = [
     "UnknownNameError",
     "VerbError",
 ]
-_SETTINGS_WITHOUT_CIB_DEFAULT = ("monitor_interval", "preferred_node")
 
 
 class Session(Replay):
@@ -159,6 +144,8 @@ class Session(Replay):
     ['node2']
     """
 
+    _HEADER: ClassVar[Mapping[str, Any]] = {}
+
     def __init__(
         self,
         scenario: str = "tutorial",
@@ -198,6 +185,7 @@ class Session(Replay):
             "hasim": 1,
             "scenario": scenario,
             **{name: value for name, value in options.items() if value is not None},
+            **self._HEADER,
         }
         super().__init__(header)
         if lines := format_setting_warnings(cluster_status.read_unsimulated_settings(self.world), lang):
@@ -312,16 +300,12 @@ class Session(Replay):
         >>> cluster.running()
         {'web': ['a'], 'db': ['b']}
         """
-        table = {name: setting for name, setting in get_settings().items() if setting.scope != "property"}
+        known = [name for name, setting in get_settings().items() if setting.scope != "property"]
         for name in settings:
-            check_name("setting", name, table, self.lang)
+            check_setting_name(name, known, self.lang)
         values = convert_settings(self._read_defaults() | settings, self.nodes, self.lang)
-        interval = values.pop("monitor_interval", configuration.MONITOR_SECONDS)
         with self._edit(new_name=id) as editor:
-            cib = configuration.add_primitive(editor.cib, id, {}, self.lang, interval)
-            for name, value in values.items():
-                cib = write_setting(cib, table[name], value, str(id))
-            editor.create_resource(cib, str(id))
+            editor.perform({"verb": "create", "target": id, "settings": values, "tools": self.tools or CRM})
 
     def add_group(self, id: str, members: Iterable[str]) -> None:
         """Group existing resources, so that they run on one node, start in order, and stop in reverse order.
@@ -348,6 +332,7 @@ class Session(Replay):
         {'vip': ['a'], 'web': ['a']}
         """
         with self._edit(new_name=id) as editor:
+            editor.begin({"verb": "group", "target": id})
             editor.commit(configuration.add_group(editor.cib, id, members, self.lang))
 
     def add_location(self, resource: str, node: str, score: float) -> None:
@@ -380,6 +365,7 @@ class Session(Replay):
         """
         self._check_node(node)
         with self._edit() as editor:
+            editor.begin({"verb": "location", "target": resource, "node": node})
             editor.commit(configuration.add_location(editor.cib, resource, node, score, self.lang))
 
     def add_colocation(self, resource: str, with_resource: str, score: float = INFINITY) -> None:
@@ -411,6 +397,7 @@ class Session(Replay):
         {'vip': ['a'], 'web': ['a']}
         """
         with self._edit() as editor:
+            editor.begin({"verb": "colocation", "target": resource, "other": with_resource})
             editor.commit(configuration.add_colocation(editor.cib, resource, with_resource, score, self.lang))
 
     def add_order(self, first: str, then: str) -> None:
@@ -439,6 +426,7 @@ class Session(Replay):
         ['db', 'web']
         """
         with self._edit() as editor:
+            editor.begin({"verb": "order", "target": first, "other": then})
             editor.commit(configuration.add_order(editor.cib, first, then, self.lang))
 
     def remove_resource(self, id: str) -> None:
@@ -463,6 +451,7 @@ class Session(Replay):
         ({}, ())
         """
         with self._edit() as editor:
+            editor.begin({"verb": "delete", "target": id})
             editor.remove_resource(id)
 
     def remove_constraint(self, name: str | ConstraintSummary, other: str | None = None) -> None:
@@ -494,6 +483,7 @@ class Session(Replay):
             ids = [each.id for each in self.constraints if {name, other} == {*each.resources, each.node} - {None}]
         check_name("constraint", ids[0] if ids else (name, other), [each.id for each in self.constraints], self.lang)
         with self._edit() as editor:
+            editor.begin({"verb": "delete", "target": None})
             editor.commit(configuration.remove_constraints(editor.cib, ids))
 
     def configure(self, resource: str | None = None, **settings: Any) -> None:
@@ -516,7 +506,7 @@ class Session(Replay):
             - ``preferred_node`` (str or None): the node that gets a location score of 100. It replaces earlier
               preferences and takes over the highest of their scores.
             - ``no_quorum_policy`` ("stop", "freeze", "ignore", "demote", or "suicide"; initially "stop"): what a
-              partition without quorum does with its resources.
+              partition without quorum does with its resources. "suicide" requires fencing.
             - ``fencing`` (bool, initially False): whether a lost node is fenced before its resources are recovered.
               If there is no fence device, one is added that powers the node off until you call `power`. Turning
               fencing off keeps the device.
@@ -539,11 +529,7 @@ class Session(Replay):
         """
         values = convert_settings(settings, self.nodes, self.lang)
         with self._edit() as editor:
-            if resource is not None:
-                configuration.get_resource_element(editor.cib, resource, self.lang)
-            elif defaults := {name: values[name] for name in _SETTINGS_WITHOUT_CIB_DEFAULT if name in values}:
-                editor.metadata[DEFAULTS_KEY] = defaults
-            editor.configure(resource, values)
+            editor.perform({"verb": "configure", "target": resource, "settings": values, "tools": self.tools or CRM})
 
     def __setattr__(self, name: str, value: Any) -> None:
         if name in get_settings():  # The assignment would otherwise succeed without any effect.
@@ -560,10 +546,11 @@ class Session(Replay):
     def _edit(self, new_name: str = "") -> Iterator[ConfigEditor]:
         if new_name in self.nodes:  # Graphs and explanations identify both by name.
             raise VerbError(translate("session.name_in_use", self.lang, name=new_name))
-        is_initial = isinstance(self, Cluster) and all(step.input.is_initial for step in self._steps)
+        is_initial = self.header.get(CLUSTER_KEY) and all(step.input.is_initial for step in self._steps)
         with self._open_transaction() as draft:
             editor = ConfigEditor(draft, {INITIAL_KEY: True} if is_initial else {})
             yield editor
+            editor.begin({})
             editor.settle()
 
     # Actions. Each one records ordinary inputs as one undo step, or raises and records nothing.
@@ -582,7 +569,7 @@ class Session(Replay):
         node : str, optional
             Node on which to kill the resource. By default, every node on which it is running.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
 
         Raises
         ------
@@ -598,17 +585,10 @@ class Session(Replay):
         >>> session.view().failcounts
         {'httpd': {'node1': 1}}
         """
-        targets = list_kill_targets(self.world, resource, node, self.lang)
         with self._record(settle) as draft:
             if settle:
-                draft._pause_before_kill(targets[0])
-                targets = list_kill_targets(draft.world, resource, node, self.lang)
-            for target in targets:
-                if can_kill(draft.world, target):  # Killing an earlier target may have stopped this one.
-                    run_checked(draft, *build_kill_command(draft.world, target))
-
-    def _pause_before_kill(self, target: RunningPrimitive) -> None:
-        """Let a subclass choose the moment of a failure."""
+                pause_before_kill(draft, resource, node)
+            ConfigEditor(draft, {}).perform({"verb": "kill", "target": resource, "node": node})
 
     def cleanup(self, resource: str, node: str | None = None, *, settle: bool = True, tools: str = CRM) -> None:
         """Clear the fail counts and failed operations of a resource.
@@ -620,7 +600,7 @@ class Session(Replay):
         node : str, optional
             Node whose failures to clear. By default, all nodes.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
         tools : {"crm", "pcs", "low"}, default "crm"
             Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
@@ -639,10 +619,7 @@ class Session(Replay):
         >>> session.view().failcounts
         {}
         """
-        self._get_resource(resource)
-        if node is not None:
-            self._check_node(node)
-        self._administer("resource.cleanup", settle, tools, target=resource, node=node or "")
+        self._perform("cleanup", resource, settle, node=node, tools=tools)
 
     def move(self, resource: str, node: str, force: bool = False, *, settle: bool = True, tools: str = CRM) -> None:
         """Add a location constraint that moves a resource to a node.
@@ -661,7 +638,7 @@ class Session(Replay):
             Also ban the resource from its current node. This is needed if its stickiness is INFINITY, as in the
             tutorial scenario.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
         tools : {"crm", "pcs", "low"}, default "crm"
             Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
@@ -670,7 +647,7 @@ class Session(Replay):
         UnknownNameError
             If a name does not exist.
         VerbError
-            If the cluster is down or the command fails.
+            If the cluster is down, the resource is already there, or the command fails.
 
         Warns
         -----
@@ -685,17 +662,10 @@ class Session(Replay):
         ['node2']
         """
         movable = get_movable(self.world, resource, self.lang)
-        self._check_node(node)
-        self._administer(choose_move_verb(movable, force), settle, tools, target=movable.id, node=node)
-        if settle and not self._is_placed(movable.id, node):
+        self._perform("move", resource, settle, node=node, force=bool(force), tools=tools)
+        if settle and not is_placed(get_resource(self.world, movable.id, self.lang), node):
             lines = [translate("session.not_moved", self.lang, resource=resource, node=node), str(self.why(movable.id))]
             warnings.warn("\n".join(lines), stacklevel=2)
-
-    def _is_placed(self, name: str, node: str) -> bool:
-        """Return whether a resource runs on a node, in the promoted role if it has one."""
-        resource = self._get_resource(name)
-        leaves = (leaf for leaf in resource.leaves() if leaf.role is Role.PROMOTED or not resource.promotable)
-        return any(host.name == node for leaf in leaves for host in leaf.active_on)
 
     def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Remove the location constraints that `move` added.
@@ -705,7 +675,7 @@ class Session(Replay):
         resource : str
             The resource id that was passed to `move`.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
         tools : {"crm", "pcs", "low"}, default "crm"
             Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
@@ -724,7 +694,7 @@ class Session(Replay):
         >>> session.cib().by_id("cli-prefer-web") is None
         True
         """
-        self._administer("resource.clear", settle, tools, target=get_movable(self.world, resource, self.lang).id)
+        self._perform("unmove", resource, settle, tools=tools)
 
     def standby(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Put a node into standby mode, in which it keeps its vote but runs no resources.
@@ -734,7 +704,7 @@ class Session(Replay):
         node : str
             Node name.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
         tools : {"crm", "pcs", "low"}, default "crm"
             Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
@@ -752,8 +722,7 @@ class Session(Replay):
         >>> session.running()["httpd"]
         ['node2']
         """
-        self._check_node(node)
-        self._administer("node.standby", settle, tools, target=node)
+        self._perform("standby", node, settle, tools=tools)
 
     def online(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Take a node out of standby mode.
@@ -763,7 +732,7 @@ class Session(Replay):
         node : str
             Node name.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
         tools : {"crm", "pcs", "low"}, default "crm"
             Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
 
@@ -782,8 +751,7 @@ class Session(Replay):
         >>> session.view().nodes["node1"]
         'online'
         """
-        self._check_node(node)
-        self._administer("node.online", settle, tools, target=node)
+        self._perform("online", node, settle, tools=tools)
 
     def power(self, node: str, on: bool, *, settle: bool = True) -> None:
         """Switch a machine on, or cut its power without a shutdown.
@@ -795,7 +763,7 @@ class Session(Replay):
         on : bool
             The new power state.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
 
         Raises
         ------
@@ -828,7 +796,7 @@ class Session(Replay):
         *groups : list of str
             The node names of each partition. The nodes that are not listed form one more partition.
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
 
         Raises
         ------
@@ -856,7 +824,7 @@ class Session(Replay):
         Parameters
         ----------
         settle : bool, default True
-            Let the cluster react before returning; see `settle`.
+            Return only when the cluster has reacted.
 
         Examples
         --------
@@ -908,20 +876,16 @@ class Session(Replay):
         """
         return self.apply(build_fault(self.world, kind, where, self.lang))
 
-    def _get_resource(self, name: str) -> Resource:
-        return get_resource(self.world, name, self.lang)
-
     @contextmanager
     def _record(self, settle: bool) -> Iterator[Self]:
         with self._open_transaction() as draft:
             yield draft
             if settle:
-                draft.apply(SettleAction())
+                draft.apply(SettleAction(is_quick=True))
 
-    def _administer(self, verb: str, settle: bool, tools: str, **arguments: str) -> None:
-        node, command = build_admin_command(self.world, verb, tools, self.lang, **arguments)
+    def _perform(self, verb: str, target: str, settle: bool, **arguments: Any) -> None:
         with self._record(settle) as draft:
-            run_checked(draft, node, command)
+            ConfigEditor(draft, {}).perform({"verb": verb, "target": target, **arguments})
 
     # Current state
 
@@ -976,7 +940,7 @@ class Session(Replay):
         >>> cluster.fail_count("web", "a"), cluster.fail_count("web", "b")
         (1, 0)
         """
-        names = {leaf.configured_id for leaf in self._get_resource(resource).leaves()}
+        names = {leaf.configured_id for leaf in get_resource(self.world, resource, self.lang).leaves()}
         self._check_node(node)
         counts = cluster_status.read_fail_counts(self.world)
         return min(sum(counts.get((name, node), 0) for name in names), INFINITY)
@@ -1361,9 +1325,10 @@ class Session(Replay):
     def what_if(self, resource: str | None = None, **settings: Any) -> Comparison[Self]:
         """Repeat everything that was done to this cluster with other settings, and compare the results.
 
-        The settings are in force from the start, or from the creation of the resource. A kill hits the resource
-        wherever it then runs. Waits keep their length, and where this session waited for recovery, so does the
-        alternative. This session is not changed.
+        The settings are in force from the start, or from the creation of the resource, even if a later command changes
+        them. Calls and clicks are repeated as if you had made them on the other cluster, and typed commands as they
+        were typed. A kill hits the resource wherever it then runs. Waits keep their length, and where this session
+        waited for recovery, so does the alternative. This session is not changed.
 
         Parameters
         ----------
@@ -1371,19 +1336,20 @@ class Session(Replay):
             The resource to change. By default, all resources.
         **settings
             The settings of `configure`, and ``node_count`` (1 to 16). Added nodes join the largest side of a
-            partition, or the last of equal sides.
+            partition, or the last of equal sides. For anything else, ``command`` is a shell line that runs before the
+            first action. It runs on one node or, if it only edits that node's files, on every node.
 
         Returns
         -------
         hasim.comparison.Comparison
             Both sessions, with ``plot()`` and ``summary()``. Its ``notes`` name the actions that were no longer
-            possible and the commands that overrode a setting.
+            possible and the commands that would have overridden a setting.
 
         Raises
         ------
         ValueError
-            If a name or value is invalid, or if a setting cannot be applied to this cluster. For example, the number of
-            nodes is fixed if the cluster was imported or installed on bare servers.
+            If a name or value is invalid, the command fails, or a setting cannot be applied to this cluster. For
+            example, the number of nodes is fixed if the cluster was imported or installed on bare servers.
 
         Examples
         --------
@@ -1393,6 +1359,8 @@ class Session(Replay):
         >>> comparison = session.what_if(migration_threshold=1)
         >>> comparison.original.running()["httpd"], comparison.alternative.running()["httpd"]
         (['node2'], [])
+        >>> session.what_if(command="crm node standby node2").alternative.running()["httpd"]
+        []
         """
         from hasim.comparison import Comparison
         from hasim.replay.alternative import AlternativeBuilder, SettingChange
@@ -1803,6 +1771,8 @@ class Cluster(Session):
     >>> figure = cluster.plot()
     """
 
+    _HEADER: ClassVar[Mapping[str, Any]] = {CLUSTER_KEY: True}
+
     def __init__(self, nodes: Iterable[str], *, lang: str = "en", **settings: Any) -> None:
         """Start the nodes."""
         check_name("language", lang, LANGUAGES, "en")
@@ -1810,12 +1780,6 @@ class Cluster(Session):
         super().__init__("two-servers", nodes=names, configure="property stonith-enabled=false", lang=lang)
         if settings:
             self.configure(**settings)
-
-    def _pause_before_kill(self, target: RunningPrimitive) -> None:
-        # Settling ends just after a monitor, so the downtime would depend on the order in which resources were added.
-        if self._steps and isinstance(self._steps[-1].input.action, SettleAction):
-            if seconds := measure_time_to_mid_interval(self.world, target):
-                self.apply({"wait": seconds, PAUSE_KEY: True})
 
     def __repr__(self) -> str:
         places = [f"{id} on {' and '.join(on)}" if on else f"{id} stopped" for id, on in self.running().items()]

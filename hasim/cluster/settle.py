@@ -25,16 +25,23 @@ BACKGROUND_EVENTS = frozenset(
 """The event types that do not count as cluster activity."""
 
 
-def settle(sim: Simulation) -> bool:
+def settle(sim: Simulation, *, quick: bool = False) -> bool:
     """Run until the cluster is idle and every recurring monitor has run once.
 
     Return False if the cluster is still busy at the time limit. Booting machines, unit jobs, agents, membership
     changes, elections, joins, transitions and dampened attributes count as activity. Expiring failures, rechecks and
     clients do not.
+
+    With `quick`, do not wait for monitors that will find nothing new.
     """
     started_at, was_idle = sim.time, False
     halfway = started_at + SETTLE_TIMEOUT_MS // 2
+    next_news = started_at
     while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at):
+        if quick and not busy_now and sim.time >= next_news:
+            if (predicted := _predict_news(sim, started_at)) is None:
+                return True
+            next_news = predicted
         if not busy_now:
             # Wake all recurring operations, because one that ran recently may be dormant.
             sim.wake_dormant()
@@ -49,6 +56,23 @@ def settle(sim: Simulation) -> bool:
             return was_idle and not (sim.records and sim.records[-1].time > halfway)
         sim.step()
     return True
+
+
+def _predict_news(idle: Simulation, started_at: int) -> int | None:
+    """Return the time of the next event record, or None if there is none until every monitor has run once.
+
+    A copy of the idle cluster runs ahead, because only an agent can tell whether a fault concerns it.
+    """
+    sim = Simulation(idle.freeze())
+    sim.logs = False
+    for recheck in sim.list_pending(events.RecheckDue):
+        sim.cancel(recheck.number)  # A failure that expires in the meantime is not a reaction.
+    while not sim.records and ((busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at)):
+        if not busy_now:
+            sim.wake_dormant()
+        if not sim.step() or sim.time > started_at + SETTLE_TIMEOUT_MS:
+            return None
+    return sim.time if sim.records else None
 
 
 def is_busy(sim: Simulation) -> bool:

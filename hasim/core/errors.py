@@ -28,14 +28,14 @@ class VerbError(SessionError):
     """An action such as `Session.move` is not possible in the current state, or its command failed."""
 
 
-def check_name(kind: str, name: object, known: Iterable[object], lang: str) -> None:
+def check_name(kind: str, name: object, known: Iterable[object], lang: str, *, similarity: float = 0.6) -> None:
     """Raise UnknownNameError, with the closest match or the valid choices, unless `name` is known."""
     choices = list(known)
     if name in choices:
         return
     message = translate("session.unknown", lang, kind=translate(f"session.kind.{kind}", lang), name=name)
     by_lowercase = {str(choice).lower(): choice for choice in choices}
-    if matches := get_close_matches(str(name).lower(), by_lowercase, n=1):
+    if matches := get_close_matches(str(name).lower(), by_lowercase, n=1, cutoff=similarity):
         message += translate("session.suggestion", lang, name=by_lowercase[matches[0]])
     if choices:
         names = ", ".join(map(str, choices[:MAX_CHOICES])) + (", …" if len(choices) > MAX_CHOICES else "")

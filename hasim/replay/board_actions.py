@@ -9,8 +9,10 @@ from hasim.cluster import World
 from hasim.cluster.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
 from hasim.core.errors import SessionError, VerbError, check_name
 from hasim.core.resource import Resource
+from hasim.core.roles import Role
 from hasim.i18n import translate
 from hasim.replay.admin_node import read_resources, require_admin_node
+from hasim.replay.inputs import CALL_KEY
 from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 BOARD_ACTIONS: Final = {
@@ -41,9 +43,10 @@ def get_movable(world: World, name: str, lang: str) -> Resource:
     return resource.bundle or resource.in_clone or resource
 
 
-def choose_move_verb(resource: Resource, force: bool) -> str:
-    """Return the name of the verb that moves a resource or, for a promotable clone, its promoted role."""
-    return f"{'promotable' if resource.promotable else 'resource'}.{'force' if force else 'move'}"
+def is_placed(resource: Resource, node: str) -> bool:
+    """Return whether a resource is active on a node, in the promoted role if it has one."""
+    leaves = (leaf for leaf in resource.leaves() if leaf.role is Role.PROMOTED or not resource.promotable)
+    return any(host.name == node for leaf in leaves for host in leaf.active_on)
 
 
 def list_kill_targets(world: World, resource: str, node: str | None, lang: str) -> list[RunningPrimitive]:
@@ -96,26 +99,32 @@ def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
         if not isinstance(data.get("on"), bool):
             raise SessionError('"power" needs "on", which is true or false')
         return {"fault": "power-on" if data["on"] else "power-off", "node": data[action], **metadata}
-    node, line = _build_command(world, action, data, data.get("tools", tools))
-    return {"at": node, "run": line, **metadata}
+    call = {"verb": action, "target": data[action], "tools": data.get("tools", tools)}
+    call |= {key: data[key] for key in BOARD_ACTIONS[action] if key in data}
+    node, line = build_command(world, call, "en")
+    return {"at": node, "run": line, CALL_KEY: call, **metadata}
 
 
-def _build_command(world: World, action: str, data: Mapping[str, Any], tools: str) -> tuple[str, str]:
-    name, node = data[action], data.get("node")
+def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str, str]:
+    """Return the node and the command line for a call whose verb is a Board action. Raises SessionError."""
+    action, name, node, tools = call["verb"], call["target"], call.get("node"), call.get("tools", LOW)
     if action == "kill":
-        commands = [build_kill_command(world, target) for target in list_kill_targets(world, name, node, "en")]
+        commands = [build_kill_command(world, target) for target in list_kill_targets(world, name, node, lang)]
         if len(places := sorted({place for place, _ in commands})) > 1:
             raise VerbError(f'{name} runs on {", ".join(places)}; choose one with "node"')
         return places[0], "; ".join(line for _, line in commands)
     if action in ("standby", "online", "freeze_sbd"):
-        check_name("node", name, world.machines, "en")
+        check_name("node", name, world.machines, lang)
         if action == "freeze_sbd":
             return name, FREEZE_SBD_COMMAND
-        return build_admin_command(world, f"node.{action}", tools, "en", target=name)
-    movable = get_movable(world, name, "en")
+        return build_admin_command(world, f"node.{action}", tools, lang, target=name)
+    movable = get_movable(world, name, lang)
     if node is not None or action == "move":
-        check_name("node", node, world.machines, "en")
+        check_name("node", node, world.machines, lang)
     if action == "cleanup":
-        return build_admin_command(world, "resource.cleanup", tools, "en", target=name, node=node or "")
-    verb = choose_move_verb(movable, bool(data.get("force"))) if action == "move" else "resource.clear"
-    return build_admin_command(world, verb, tools, "en", target=movable.id, node=node or "")
+        return build_admin_command(world, "resource.cleanup", tools, lang, target=name, node=node or "")
+    if action == "unmove":
+        return build_admin_command(world, "resource.clear", tools, lang, target=movable.id)
+    kind = "promotable" if movable.promotable else "resource"
+    verb = "force" if call.get("force") else "move"
+    return build_admin_command(world, f"{kind}.{verb}", tools, lang, target=movable.id, node=node or "")

@@ -23,6 +23,13 @@ AUTOSAVE_KEY = "kept"
 """The header key for an autosave's extra state, which is dropped when a session is loaded."""
 INCOMPLETE_KEY = "incomplete"
 """The header key for notes on what could not be imported from the configuration."""
+CLUSTER_KEY = "cluster"
+"""The header key of a `Cluster`, whose timeline starts once it is built, and whose kills strike mid-interval."""
+CALL_KEY = "call"
+"""The input key for the click or method call behind an input: its ``verb``, ``target``, and other arguments.
+
+If a call has several inputs, the value is True for all but the first.
+"""
 CHECKSUM_KEY = "end"
 """The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
 JOINED_KEY = "joined"
@@ -83,7 +90,12 @@ class WaitAction:
 
 @dataclass(frozen=True, slots=True)
 class SettleAction:
-    """A wait until the cluster is idle, for at most 600 simulated seconds."""
+    """A wait until the cluster is idle, for at most 600 simulated seconds.
+
+    It includes one run of every monitor or, with `is_quick`, of those that will find something new.
+    """
+
+    is_quick: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,6 +142,16 @@ class SessionInput:
         """Whether the programs of this input start and exit without delay."""
         return self.metadata.get(INSTANT_KEY) is True
 
+    @property
+    def call(self) -> Mapping[str, Any]:
+        """The call that begins with this input, or an empty mapping."""
+        match self.metadata.get(CALL_KEY):
+            case {"verb": "create" | "configure", "target": str() | None, "settings": dict()} as call:
+                return dict(call)
+            case {"verb": str(verb), "target": str() | None} as call if verb not in ("create", "configure"):
+                return dict(call)
+        return {}
+
     def with_joined(self, joined: bool) -> SessionInput:
         """Return a copy that continues the previous undo group or starts a new one."""
         others = {name: value for name, value in self.metadata.items() if name != JOINED_KEY}
@@ -144,8 +166,8 @@ class SessionInput:
                 fields = {"at": at, "write": path, "text": text}
             case WaitAction(seconds):
                 fields = {"wait": seconds}
-            case SettleAction():
-                fields = {"settle": True}
+            case SettleAction(is_quick):
+                fields = {"settle": True, "quick": True} if is_quick else {"settle": True}
             case FaultAction(kind, where):
                 fields = {"fault": kind, **where}
         return fields | dict(self.metadata)
@@ -179,7 +201,7 @@ def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str
     if "wait" in data:
         return {"wait"}, WaitAction(_parse_seconds(data["wait"]))
     if data.get("settle") is True:
-        return {"settle"}, SettleAction()
+        return {"settle", "quick"}, SettleAction(data.get("quick") is True)
     if "fault" in data:
         return _parse_fault(data, nodes)
     raise SessionError("an input must have one of the keys run, write, wait, settle, or fault")

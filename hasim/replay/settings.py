@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import count
@@ -97,10 +97,15 @@ def get_settings() -> Mapping[str, Setting]:
     return {name: Setting(name, **fields) for name, fields in load_toml("configure").items()}
 
 
+def check_setting_name(name: str, known: Iterable[str], lang: str) -> None:
+    """Raise UnknownNameError unless a setting exists. A shared word, such as "timeout", is no reason to suggest one."""
+    check_name("setting", name, known, lang, similarity=0.8)
+
+
 def convert_settings(values: Mapping[str, Any], nodes: Sequence[str], lang: str) -> dict[str, Any]:
     """Validate the names and values of settings. Raises SessionError."""
     for name in values:
-        check_name("setting", name, get_settings(), lang)
+        check_setting_name(name, get_settings(), lang)
     return {name: get_settings()[name].convert(value, nodes, lang) for name, value in values.items()}
 
 

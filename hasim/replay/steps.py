@@ -206,8 +206,8 @@ def apply_input(sim: Simulation, session_input: SessionInput) -> tuple[CommandRe
             return _save_file(sim, node, path, text), True
         case WaitAction(seconds):
             sim.wait(round(seconds * 1000))
-        case SettleAction():
-            return _EMPTY_RESULT, settle(sim)
+        case SettleAction(is_quick):
+            return _EMPTY_RESULT, settle(sim, quick=is_quick)
         case FaultAction(kind, where):
             apply_fault(sim, kind, where)
     return _EMPTY_RESULT, True

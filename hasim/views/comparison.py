@@ -60,6 +60,8 @@ def format_setting(change: SettingChange, lang: str) -> str:
 
 def format_change(change: SettingChange, lang: str) -> str:
     """Return a label such as "Migration threshold: 1"."""
+    if change.name == "command":
+        return str(change.value)
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
@@ -166,8 +168,7 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     """Return a sentence for each overridden setting and each action that was not possible."""
     notes = []
     for change, command in builder.overrides.items():
-        key = "what_if.enforced" if builder.enforce else "what_if.overridden"
-        notes.append(translate(key, lang, command=command, change=format_change(change, lang)))
+        notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
     for action, reason in builder.skipped:
         notes.append(translate("what_if.skipped", lang, action=_name_action(builder, action, lang), reason=reason))
     return notes
@@ -196,7 +197,7 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
     original, alternative = builder.original, builder.alternative
     if not builder.commands and original.nodes == alternative.nodes:
         return [translate("what_if.unchanged", lang)]
-    names = [change.name for change in builder.changes]
+    names = [change.name for change in builder.changes if change.name != "command"]
     fenced = [[event.node for event in each.timeline().fencings] for each in (original, alternative)]
     if _list_differing(builder) or fenced[0] != fenced[1]:
         sentences = [
@@ -216,10 +217,8 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
     is_same_recovery = outcomes[0]._replace(downtime=0) == outcomes[1]._replace(downtime=0) and outcomes[0].fail_count
     if is_same_recovery and abs(outcomes[0].downtime - outcomes[1].downtime) > 1 and "monitor_interval" not in names:
         sentences.append(translate("what_if.why.chance", lang))
-    overridden = set() if builder.enforce else {change.name for change in builder.overrides}
     for name in names:
-        if name not in overridden:  # The note about the command is the explanation.
-            sentences += _explain_setting(name, alternative, resource, lang)
+        sentences += _explain_setting(name, alternative, resource, lang)
     return list(dict.fromkeys(filter(None, sentences)))
 
 

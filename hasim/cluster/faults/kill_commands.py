@@ -82,7 +82,10 @@ def measure_time_to_mid_interval(world: World, target: RunningPrimitive) -> floa
     for key, monitor in executor.recurring.items() if executor else ():
         if key.startswith(f"{target.primitive.name}_monitor_"):
             interval_ms = int(key.rpartition("_")[2])
-            return (monitor.last_run_at + interval_ms // 2 - world.time) % interval_ms / 1000
+            # The skipped runs of a dormant monitor take time, too.
+            events = (*world.dormant.values(), *world.agenda)
+            period_ms = next((event.period for event in events if event.number == monitor.event), 0) or interval_ms
+            return (monitor.last_run_at + interval_ms // 2 - world.time) % period_ms / 1000
     return 0
 
 

@@ -136,6 +136,7 @@ class LessonFollower:
         board = Board(session, title=title)
         controller = board.controller
         controller.tools, controller.pause_seconds = self._tools, self._lesson.pause_seconds
+        controller.has_quick_clicks = False
         controller.graded = self.is_project
         controller.observe(lambda change: rebind_variables(change["old"], change["new"]), "session")
         if autosave := controller.autosave:

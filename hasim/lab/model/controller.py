@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from hasim.cluster import Simulation
@@ -22,9 +23,10 @@ from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.board_actions import FREEZE_SBD_COMMAND
-from hasim.replay.inputs import PAUSE_KEY, FaultAction, RunAction, SessionInput
+from hasim.replay.config_editor import pause_before_kill
+from hasim.replay.inputs import CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
 from hasim.replay.partitions import find_partition_changes
-from hasim.session import Cluster, CommandResult, Session, SessionError, Step
+from hasim.session import CommandResult, Session, SessionError, Step
 from hasim.views.labels import format_sides
 
 if TYPE_CHECKING:
@@ -38,8 +40,10 @@ class BoardController(ObservableBoardState):
         super().__init__(session, lang)
         self.tools = detect_command_language()
         """The command syntax that clicks use: crm or pcs."""
-        self.pause_seconds = MONITOR_SECONDS / 2 if isinstance(session, Cluster) else 0.0
+        self.pause_seconds = MONITOR_SECONDS / 2 if session.header.get(CLUSTER_KEY) else 0.0
         """The simulated time that `pause` lets pass."""
+        self.has_quick_clicks = True
+        """Whether a click waits only for the cluster's reaction. In a lesson, it takes as long as a typed command."""
         self.can_search = True
         """Whether the outage search is available. It would solve some exercises."""
         self.trial_note = ""
@@ -111,7 +115,10 @@ class BoardController(ObservableBoardState):
     def kill(self, resource: str, node: str | None = None) -> None:
         """Call `Session.kill` and show the result."""
         note = translate("board.kill.command", self.lang, resource=resource)
-        self._apply(lambda: self.session.kill(resource, node, settle=False), attempt=note)
+        pause = None
+        if self.session.header.get(CLUSTER_KEY) and self.should_settle:
+            pause = partial(pause_before_kill, self.session, resource, node)
+        self._apply(lambda: self.session.kill(resource, node, settle=False), attempt=note, pause=pause)
 
     def freeze_sbd(self, node: str) -> None:
         """Stop sbd with SIGSTOP so that the watchdog expires. systemd would restart a killed sbd."""
@@ -176,7 +183,7 @@ class BoardController(ObservableBoardState):
         with suppress(SessionError):
             verb(*arguments)
 
-    def _apply(self, verb: Callable[[], object], attempt: str = "") -> None:
+    def _apply(self, verb: Callable[[], object], attempt: str = "", pause: Callable[[], None] | None = None) -> None:
         """Call a session method, log its inputs, show the first frame, and let the cluster settle.
 
         A SessionError is logged and reraised. If `attempt` is given, the error is logged as the output of that line, so
@@ -186,7 +193,7 @@ class BoardController(ObservableBoardState):
 
         def action() -> None:
             nonlocal rejection
-            self.pause()
+            (pause or self.pause)()
             start = len(self.session.history)
             try:
                 verb()
@@ -199,7 +206,7 @@ class BoardController(ObservableBoardState):
             self.show_progress()
             self._log_steps(self.session.history[start:])
             if self.should_settle:
-                self._settle()
+                self._settle(is_quick=self.has_quick_clicks)
 
         self.run_step("", action, grouped=True)
         if rejection is not None:
@@ -382,6 +389,6 @@ class BoardController(ObservableBoardState):
         if result.exit:
             self.outcome.printed += "# " + translate("board.exit", self.lang, status=result.exit)
 
-    def _settle(self) -> None:
-        if not self.session.settle():
+    def _settle(self, *, is_quick: bool = False) -> None:
+        if not self.session.apply(SettleAction(is_quick)).settled:
             self.outcome.warning = translate("board.unsettled", self.lang, count=600)

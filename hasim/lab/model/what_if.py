@@ -14,6 +14,7 @@ from hasim.replay.alternative import (
     AlternativeBuilder,
     SettingChange,
     get_alternative_settings,
+    list_possible_values,
     read_first_values,
 )
 from hasim.replay.settings import read_setting
@@ -126,7 +127,7 @@ class WhatIfModel:
         setting, actual = get_alternative_settings()[name], self._read_actual_values(name, self.resource)
         chosen = [self.changes[name].value] if name in self.changes else []
         unchanged = actual if len(actual) == 1 and actual != chosen else []
-        values = list(dict.fromkeys([*(setting.typical or (None, *self._session.nodes)), *unchanged, *chosen]))
+        values = list(dict.fromkeys([*list_possible_values(self._session, name), *unchanged, *chosen]))
         if setting.unit:
             values.sort(key=lambda value: value if value or setting.unit == "score" else inf)  # 0 means "never".
         choices = [] if unchanged else [Choice(translate("what_if.panel.as_is", lang), None)]
@@ -204,7 +205,7 @@ class WhatIfModel:
 
     def _create_builder(self, *, logs: bool) -> AlternativeBuilder[Session]:
         self._has_logs = logs
-        return AlternativeBuilder(self._session, list(self.changes.values()), enforce=self.enforce, logs=logs)
+        return AlternativeBuilder(self._session, list(self.changes.values()), logs=logs)
 
     @property
     def is_pending(self) -> bool:
