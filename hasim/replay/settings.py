@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import count
@@ -97,9 +97,10 @@ def get_settings() -> Mapping[str, Setting]:
     return {name: Setting(name, **fields) for name, fields in load_toml("configure").items()}
 
 
-def check_setting_name(name: str, known: Iterable[str], lang: str) -> None:
+def check_setting_name(name: str, known: Collection[str], lang: str) -> None:
     """Raise UnknownNameError unless a setting exists. A shared word, such as "timeout", is no reason to suggest one."""
-    check_name("setting", name, known, lang, similarity=0.8)
+    is_abbreviation = any(name in each for each in known)
+    check_name("setting", name, known, lang, similarity=0.6 if is_abbreviation else 0.8)
 
 
 def convert_settings(values: Mapping[str, Any], nodes: Sequence[str], lang: str) -> dict[str, Any]:

@@ -205,6 +205,7 @@ def test_lost_connection_fails_each_monitor_once() -> None:
         "pcs resource bundle create box container podman image=app network control-port=3122\n"
         "pcs resource create app ocf:heartbeat:Dummy bundle box"
     )
-    session.kill("app")
+    session.kill("app", settle=False)
+    session.settle()  # The connection's monitor must be the next one to run.
     session.kill("box")
     assert session.failcounts().query("resource == 'app'")["fail_count"].tolist() == [1, 2, 0]

@@ -141,7 +141,7 @@ def test_undo_reverts_entire_action() -> None:
         (lambda session: session.kill("wbe"), "Did you mean 'web'"),
         (lambda session: session.kill("httpd", "node2"), "not running on node2"),
         (lambda session: session.cleanup("httpd", "Node1"), "Did you mean 'node1'"),
-        (lambda session: session.move("web", "node1"), "exit status"),
+        (lambda session: session.move("web", "node1"), "web is already running on node1"),
         (lambda session: session.unmove("x"), "Unknown resource"),
         (lambda session: session.standby("node9"), "Unknown node"),
         (lambda session: session.online("node1", tools="psc"), "Did you mean 'pcs'"),

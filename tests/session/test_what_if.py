@@ -1,5 +1,6 @@
 """Tests of `Session.what_if`, which compare it with sessions that were configured by hand."""
 
+import json
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -11,8 +12,9 @@ import pytest
 from hasim import INFINITY, Cluster, Session
 from hasim.course.lessons import checkpoints
 from hasim.lab import Board
-from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings, read_first_values
-from hasim.replay.settings import get_settings
+from hasim.replay.alternative import get_alternative_settings, list_possible_values, read_first_values
+from hasim.replay.settings import get_settings, read_setting
+from hasim.session import SessionError
 from hasim.views.comparison import measure_outage_range
 from tests.support import generate_seeds
 
@@ -33,6 +35,8 @@ def read_state(session: Session) -> object:
 
 def assert_unchanged_values_reproduce(session: Session) -> None:
     first = {name: set(read_first_values(session, name).values()) for name in get_alternative_settings()}
+    for name in get_settings():  # A value would stay in force where the session changes it.
+        first[name].update(value for step in session.history for value in read_setting(step.world, name).values())
     uniform = {name: values.pop() for name, values in first.items() if len(values) == 1}
     comparison = session.what_if(**{name: value for name, value in uniform.items() if value is not None})
     assert comparison.alternative.dumps() == session.dumps()
@@ -195,7 +199,7 @@ def test_range_covers_every_phase_of_monitor() -> None:
 
 
 @pytest.mark.slow
-def test_setting_applies_from_creation_until_it_is_overridden() -> None:
+def test_setting_applies_from_creation_despite_later_command() -> None:
     session = Session("tutorial")
     session.add_resource("db", migration_threshold=5)
     session.kill("db")
@@ -203,10 +207,98 @@ def test_setting_applies_from_creation_until_it_is_overridden() -> None:
     session.kill("db")
     comparison = session.what_if("db", migration_threshold=1)
     assert comparison.alternative.failcounts()["node"].tolist() == ["node2", "node1"]
-    assert "set migration-threshold INFINITY” overrides" in comparison.notes[0]
-    builder = AlternativeBuilder(session, [SettingChange("migration_threshold", 1, "db")], enforce=True)
-    list(builder.build())
-    assert builder.alternative.running()["db"] == []
+    assert "set migration-threshold INFINITY" in comparison.notes[0]
+    assert comparison.alternative.running()["db"] == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_typed", [False, True])
+def test_later_interval_leaves_one_monitor(is_typed: bool) -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.add_resource("web")
+    cluster.wait(10)
+    if is_typed:
+        cluster.run("a", "pcs resource update web op monitor interval=20s")
+    else:
+        cluster.configure(monitor_interval=20)
+    alternative = cluster.what_if(monitor_interval=5).alternative
+    alternative.add_resource("db")
+    assert [op.get("interval") for op in alternative.cib().resources.walk() if op.tag == "op"] == ["5s", "5s"]
+
+
+@pytest.mark.slow
+def test_clicked_kill_strikes_mid_interval_in_both_sessions() -> None:
+    cluster = Cluster(["a", "b"], fencing=True)
+    cluster.add_resource("web")
+    board, start = Board(cluster, autosave=False), cluster.time
+    for _ in range(2):
+        board.kill("web", cluster.running()["web"][0])
+    assert cluster.time - start < 25  # The fence device's monitor runs every 60 seconds.
+    assert cluster.downtime("web")["seconds"].tolist() == pytest.approx([5, 5], abs=0.3)
+    alternative = cluster.what_if(monitor_interval=60, migration_threshold=1).alternative
+    assert alternative.downtime("web")["seconds"].tolist()[0] == pytest.approx(30, abs=0.3)
+    assert alternative.running()["web"] == []
+
+
+@pytest.mark.slow
+def test_file_without_calls_is_repeated_as_typed() -> None:
+    session = kill_three_times()
+    rows = [session.header, *(step.input.to_json() for step in session.history)]
+    old = [{key: value for key, value in row.items() if key not in ("call", "quick")} for row in rows]
+    loaded = Session.loads("\n".join(map(json.dumps, old)))
+    assert loaded.what_if(migration_threshold=1).alternative.fail_count("httpd", "node2") == 1
+
+
+@pytest.mark.parametrize(
+    "call",
+    [5, True, {"verb": "kill"}, {"verb": "configure", "target": None}, {"verb": "move", "target": "web", "node": []}],
+)
+def test_malformed_call_is_no_internal_error(call: object) -> None:
+    session = Session("tutorial")
+    session.apply({"at": "node1", "run": "pkill -9 httpd", "call": call})
+    assert session.what_if(stickiness=1).alternative.history
+
+
+@pytest.mark.slow
+def test_command_changes_what_has_no_setting() -> None:
+    cluster = Cluster(["a", "b", "c"], fencing=True)
+    cluster.add_resource("job")
+    (host,) = cluster.running()["job"]
+    cluster.kill("job")
+    alternative = cluster.what_if(command="crm configure op_defaults on-fail=fence").alternative
+    assert [event.node for event in alternative.timeline().fencings] == [host]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "command",
+    [
+        "sed -i '/token:/d; /^totem/a token: 20000' /etc/corosync/corosync.conf && corosync-cfgtool -R",
+        "pcs cluster config update totem token=20000",
+    ],
+)
+def test_command_changes_token_timeout_of_every_node(command: str) -> None:
+    cluster = Cluster(["a", "b", "c"])
+    cluster.add_resource("web")
+    cluster.power("a", on=False)
+    alternative = cluster.what_if(command=command).alternative
+    assert cluster.downtime("web")["seconds"].sum() < 15 < 20 < alternative.downtime("web")["seconds"].sum()
+    assert Session.loads(alternative.dumps()).timeline() == alternative.timeline()
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=3)
+@pytest.mark.parametrize("path", [path for path in RECORDINGS if ".crm." in path.name], ids=lambda path: path.name[:2])
+def test_node_count_is_offered_only_if_it_applies(path: Path) -> None:
+    for cell in checkpoints.parse_cells(path.read_text(encoding="utf-8")):
+        if cell.header:
+            session = Session.from_header(cell.header)
+            for total in (2, 4):
+                if total in list_possible_values(session, "node_count"):
+                    assert len(session.what_if(node_count=total).alternative.nodes) == total
+                else:
+                    with pytest.raises(SessionError, match="installed by hand|specific machines"):
+                        session.what_if(node_count=total)
 
 
 @pytest.mark.parametrize(
@@ -217,6 +309,10 @@ def test_setting_applies_from_creation_until_it_is_overridden() -> None:
         ("two-servers", {"stickiness": 1}, "no resource"),
         ("two-servers", {"node_count": 0}, "1 to 16 nodes"),
         ("two-servers", {"nodes_count": 3}, "Did you mean 'node_count'"),
+        ("two-servers", {"token_timeout": 3}, r"'token_timeout'\. Choose from.*command="),
+        ("two-servers", {"command": "crm resource stop web"}, "exit status 1:\n.*web"),
+        ("two-servers", {"command": ""}, "must be a shell line"),
+        ("tutorial", {"no_quorum_policy": "suicide"}, "needs fencing=True"),
     ],
 )
 def test_impossible_setting_gives_reason(scenario: str, settings: dict[str, Any], message: str) -> None:
