@@ -20,7 +20,7 @@ from hasim.i18n.display import format_duration
 from hasim.i18n.notices import translate_notices
 from hasim.linux.time_formats import to_local_time
 from hasim.plotting.rendering import render_plot
-from hasim.replay.inputs import Action, FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.replay.inputs import FaultAction, InputAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import dumps, mask_secrets
 from hasim.replay.steps import Step
@@ -203,7 +203,7 @@ def _render_figure(kind: str, source: object, caption: str, lang: str) -> _Repor
         return _ReportFigure(caption, error=f"{type(error).__name__}: {error}")
 
 
-def _format_action(action: Action, before: World, lang: str) -> str:
+def _format_action(action: InputAction, before: World, lang: str) -> str:
     match action:
         case RunAction(node, line):
             return format_prompt(before, node) + line

@@ -37,7 +37,7 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks
 from hasim.plotting._time_scale import Span, TimeScale
-from hasim.replay.action_markers import ActionMarker
+from hasim.replay.actions import Action
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
 from hasim.views.timeline_series import (
@@ -269,15 +269,15 @@ class TimeChart:
     # The actions
 
     def _merge_actions(
-        self, actions: Sequence[ActionMarker], changes: Sequence[float], scale: TimeScale | None = None
+        self, actions: Sequence[Action], changes: Sequence[float], scale: TimeScale | None = None
     ) -> list[_ActionLabel]:
         """Give one label to simultaneous actions, and to a repeated action if none of the `changes` is in between.
 
         On a linear `scale`, repetitions share a label if they are too close to have their own.
         """
-        runs: list[list[ActionMarker]] = []
-        for previous, action in pairwise([ActionMarker(-inf, ""), *actions]):
-            is_same = (previous.name, previous.is_skipped) == (action.name, action.is_skipped)
+        runs: list[list[Action]] = []
+        for previous, action in pairwise([Action(-inf, ""), *actions]):
+            is_same = (previous.verb, previous.is_skipped) == (action.verb, action.is_skipped)
             if (
                 self.labels_every_action
                 or not is_same
@@ -295,12 +295,12 @@ class TimeChart:
                 runs.append([action])
         return [self._label_actions(run) for run in runs]
 
-    def label_verb(self, action: ActionMarker) -> str:
+    def label_verb(self, action: Action) -> str:
         """Return the verb of an action, after a sign if it was not possible."""
         verb = format_action(action, self.lang)
         return f"{SKIPPED_SIGN} {verb}" if action.is_skipped else verb
 
-    def _label_actions(self, run: Sequence[ActionMarker]) -> _ActionLabel:
+    def _label_actions(self, run: Sequence[Action]) -> _ActionLabel:
         verbs = [self.label_verb(action) for action in run]
         counts = [(verb, len(list(same))) for verb, same in groupby(verbs)][-2:]
         text = translate("list.separator", self.lang).join(verb if n == 1 else f"{verb} ×{n}" for verb, n in counts)
@@ -312,7 +312,7 @@ class TimeChart:
         return _ActionLabel(run[-1].time, text, tuple(targets), is_skipped=False)
 
     def list_action_spans(
-        self, actions: Sequence[ActionMarker], changes: Sequence[float], *, has_clock: bool
+        self, actions: Sequence[Action], changes: Sequence[float], *, has_clock: bool
     ) -> Iterator[Span]:
         """Yield the room that the labels of the actions need. Only the last one needs all its targets."""
         labels = self._merge_actions(actions, changes)
@@ -332,7 +332,7 @@ class TimeChart:
         self,
         scene: Scene,
         scale: TimeScale,
-        actions: Sequence[ActionMarker],
+        actions: Sequence[Action],
         changes: Sequence[float],
         heights: tuple[float, float],
         rows: int,

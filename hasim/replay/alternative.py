@@ -19,7 +19,7 @@ from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.resource import Bundle, Clone
 from hasim.i18n import translate
-from hasim.replay.action_markers import ActionMarker, mark_action, read_skipped
+from hasim.replay.actions import Action, describe_action, find_action_steps, read_skipped
 from hasim.replay.admin_node import read_resources
 from hasim.replay.config_editor import REPEATABLE_VERBS, ConfigEditor
 from hasim.replay.inputs import (
@@ -28,11 +28,11 @@ from hasim.replay.inputs import (
     INITIAL_KEY,
     INSTANT_KEY,
     JOINED_KEY,
-    PATH_FAULTS,
     SKIPPED_KEY,
     RunAction,
     parse_input,
 )
+from hasim.replay.partitions import is_link_fault
 from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES
 from hasim.replay.serialization import ReplayT
@@ -59,14 +59,14 @@ class SettingChange(NamedTuple):
 class SkippedAction(NamedTuple):
     """An action of the original session that was not possible in the alternative, and the translated reason."""
 
-    action: ActionMarker
+    action: Action
     reason: str
 
 
 class AlignedAction(NamedTuple):
     """An action of the original session, with the states of both sessions just before it."""
 
-    action: ActionMarker
+    action: Action
     original: World
     alternative: World
 
@@ -218,8 +218,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         if len(self._repeated) == self._initial_count:
             self._finish_start()
         while (index := len(self._repeated)) < len(history):
-            steps = history[index : find_action_end(history, index)]
-            self._repeat(history[index - 1].world if index else self.original.initial_world, steps)
+            positions = find_action_steps(history, index)
+            before = history[index - 1].world if index else self.original.initial_world
+            steps = history[index : positions.stop]
+            self._repeat(before, steps, describe_action(before, history, positions, self._sampler))
             self._repeated += steps
             if index >= self._initial_count:
                 self._apply_changes(steps)
@@ -351,22 +353,11 @@ class AlternativeBuilder(Generic[ReplayT]):
 
     # Actions
 
-    def _describe(self, before: World, step: Step) -> ActionMarker | None:
-        """Return what a step did, or None if it only waited or looked."""
-        if step.input.is_initial:
-            return None
-        samples, has_intervened = self._sampler.sample_step(before, step)
-        if not isinstance(step.input.action, RunAction):
-            return mark_action(before, step, samples[0], samples)
-        return mark_action(before, step, self._sampler.sample_start(before, step), samples) if has_intervened else None
-
-    def _repeat(self, before: World, steps: Sequence[Step]) -> None:
+    def _repeat(self, before: World, steps: Sequence[Step], action: Action | None) -> None:
         """Repeat the steps of one action. If that is not possible, let their time pass instead."""
         session, first = self.alternative, steps[0]
-        action = self._describe(before, first)
         inputs = [step.input.to_json() for step in steps]
-        if read_skipped(first.input, 0):  # It may be possible again.
-            skipped = first.input.metadata[SKIPPED_KEY]
+        if skipped := read_skipped(first.input):  # It may be possible again.
             inputs = [skipped["input"], *skipped.get("more", ())]
         if action:
             self.actions.append(AlignedAction(action, before, session.world))
@@ -374,9 +365,9 @@ class AlternativeBuilder(Generic[ReplayT]):
         try:
             if self._repeat_call(inputs[0], steps):
                 return
-            if _is_path_fault(first) and session.nodes != self.original.nodes:
+            if is_link_fault(first) and session.nodes != self.original.nodes:
                 self._repeat_partition(steps)
-            elif action and self._is_kill(before, first, action):
+            elif action and _is_resource_kill(before, action):
                 self._repeat_kill(inputs[0], action)
             else:
                 for data in inputs:
@@ -385,7 +376,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             session.seek(start)
             placeholder: dict[str, Any] = {"wait": (steps[-1].world.time - before.time) / 1000, **first.input.metadata}
             if action:
-                fields = {"name": action.name, "targets": list(action.targets), "input": inputs[0], "more": inputs[1:]}
+                fields = {"name": action.verb, "targets": list(action.targets), "input": inputs[0], "more": inputs[1:]}
                 placeholder[SKIPPED_KEY] = fields
                 self.skipped.append(SkippedAction(action, str(error)))
             session.apply(placeholder)
@@ -425,23 +416,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         nodes = [target.node for target in find_kill_targets(self.alternative.world, resource)]
         return {"node": nodes[0]} if nodes and call["node"] not in nodes else {}
 
-    def _is_kill(self, before: World, step: Step, action: ActionMarker) -> bool:
-        """Return whether a step killed or froze resources, as opposed to a daemon of the cluster or a whole machine."""
-        if action.is_skipped:
-            return action.name == "kill" and set(action.targets) <= read_resources(before).keys()
-        if not isinstance(step.input.action, RunAction) or action.name not in (
-            "kill",
-            "freeze",
-            "force-stop",
-            "debug-stop",
-        ):
-            return False
-        has_lost_machine = any(
-            machine.on and not step.world.machines[name].on for name, machine in before.machines.items()
-        )
-        return bool(action.targets) and set(action.targets) <= read_resources(before).keys() and not has_lost_machine
-
-    def _repeat_kill(self, data: Mapping[str, Any], action: ActionMarker) -> None:
+    def _repeat_kill(self, data: Mapping[str, Any], action: Action) -> None:
         """Kill the same resources wherever they now run, with the user's own command if it has that effect there."""
         session, world = self.alternative, self.alternative.world
         known = read_resources(world)
@@ -453,12 +428,12 @@ class AlternativeBuilder(Generic[ReplayT]):
         for candidate in dict.fromkeys([data.get("at"), node]):  # The command may reach its node through ssh.
             if candidate in world.machines:
                 step = session.apply({**data, "at": candidate})
-                effect = self._describe(world, step)
-                if effect and (effect.name, effect.targets) == (action.name, action.targets):
+                effect = describe_action(world, [step], range(1), self._sampler)
+                if effect and (effect.verb, effect.targets) == (action.verb, action.targets):
                     if candidate == node or "ssh " in data["run"]:
                         return
                 session.seek(len(session.history) - 1)
-        if action.name == "freeze":
+        if action.verb == "freeze":
             raise VerbError(translate("what_if.no_effect", self._lang))
         # For example, the command has a process ID that is not valid here.
         commands = [build_kill_command(world, target) for target in targets if target.node == node]
@@ -499,28 +474,22 @@ class AlternativeBuilder(Generic[ReplayT]):
                     session.apply(fault | ({"link": number} if number else {}))
 
 
-def find_action_end(steps: Sequence[Step], start: int) -> int:
-    """Return the index after the steps of one call, or of simultaneous link faults, that begin at `start`."""
-    for end in range(start + 1, len(steps)):
-        is_same_partition = _is_path_fault(steps[start]) and _is_path_fault(steps[end])
-        if not is_same_partition and steps[end].input.metadata.get(CALL_KEY) is not True:
-            return end
-    return len(steps)
+def _is_resource_kill(before: World, action: Action) -> bool:
+    """Return whether an action killed or froze resources, as opposed to a daemon of the cluster."""
+    if action.verb not in ("kill", "freeze") or not action.targets:
+        return False
+    return set(action.targets) <= read_resources(before).keys()
 
 
 def _list_lines(steps: Sequence[Step]) -> list[str]:
     return [step.input.action.line for step in steps if isinstance(step.input.action, RunAction)]
 
 
-def _is_path_fault(step: Step) -> bool:
-    return getattr(step.input.action, "kind", "") in PATH_FAULTS
-
-
 def _measure_reaction(world: World) -> float:
     """Return the seconds that the cluster needs for the operations that a new configuration requires, or 0 for none.
 
-    A needless wait would shift the failures in relation to the monitors, and change
-    the downtime for a reason that has nothing to do with the setting.
+    A needless wait would shift the failures in relation to the monitors, and change the downtime for a reason that has
+    nothing to do with the setting.
     """
     sim = Simulation(world)
     while is_busy(sim) and not is_only_monitoring(sim) and sim.time < world.time + SETTLE_TIMEOUT_MS:

@@ -106,14 +106,14 @@ class FaultAction:
     where: Mapping[str, Any]
 
 
-Action = RunAction | WriteAction | WaitAction | SettleAction | FaultAction
+InputAction = RunAction | WriteAction | WaitAction | SettleAction | FaultAction
 
 
 @dataclass(frozen=True, slots=True)
 class SessionInput:
     """A recorded input: an action, its metadata, and its `CHECKSUM_KEY` value (empty until it has run)."""
 
-    action: Action
+    action: InputAction
     metadata: Mapping[str, Any] = field(default_factory=dict)
     checksum: str = field(default="", compare=False)
 
@@ -190,7 +190,7 @@ def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
     )
 
 
-def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], Action]:
+def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], InputAction]:
     if "run" in data:
         typed = _parse_replies(data["typed"]) if "typed" in data else None
         return {"at", "run", "typed"}, RunAction(_parse_node(data, "at", nodes), _parse_text(data, "run"), typed)
@@ -207,7 +207,7 @@ def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str
     raise SessionError("an input must have one of the keys run, write, wait, settle, or fault")
 
 
-def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], Action]:
+def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], InputAction]:
     kind = data["fault"]
     if kind in NODE_FAULTS:
         where: dict[str, Any] = {"node": _parse_node(data, "node", nodes)}

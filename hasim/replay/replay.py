@@ -21,7 +21,7 @@ from hasim.replay.board_actions import resolve_input
 from hasim.replay.inputs import (
     CLOCK_KEY,
     JOINED_KEY,
-    Action,
+    InputAction,
     RunAction,
     SessionInput,
     SettleAction,
@@ -501,7 +501,7 @@ class Replay:
             sim.step()
         return self.apply(WaitAction((sim.time - self.world.time) / 1000))
 
-    def apply(self, action: Action | Mapping[str, Any]) -> Step:
+    def apply(self, action: InputAction | Mapping[str, Any]) -> Step:
         r"""Apply one input and add it to the history, discarding any undone inputs.
 
         Parameters
@@ -527,7 +527,7 @@ class Replay:
         >>> Session("tutorial").apply(step.input.action).result.stdout
         'node2\n'
         """
-        data: Any = SessionInput(action).to_json() if isinstance(action, Action) else action
+        data: Any = SessionInput(action).to_json() if isinstance(action, InputAction) else action
         data = dict(data) if isinstance(data, Mapping) else data  # `parse_input` rejects any other type.
         session_input = parse_input(resolve_input(data, self.world, self.tools or CRM), self.machines)
         if self._group_start is not None:
@@ -891,10 +891,9 @@ class Replay:
         from hasim.replay.timeline import TimelineBuilder
 
         self._timeline = self._timeline or TimelineBuilder()
-        world, setup, history = self._scenario_world, self._setup_steps, self._steps
-        if not setup and (count := count_initial(history)):
-            world, history = history[count - 1].world, history[count:]
-        return self._timeline.build(world, setup, history, actions)
+        if not self._setup_steps and (count := count_initial(self._steps)):
+            return self._timeline.build(self._steps[count - 1].world, (), self._steps, count, actions)
+        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps, 0, actions)
 
     def _list_episodes(self, moment: int | None = None) -> tuple[Episode, ...]:
         """Return the episodes of the history after the initial configuration, optionally of the first inputs only."""

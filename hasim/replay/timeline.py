@@ -14,10 +14,8 @@ from hasim.cluster import World
 from hasim.cluster.status.http_client import OK
 from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServicePartKind
-from hasim.replay.action_markers import ActionMarker, mark_action, mark_partition
+from hasim.replay.actions import Action, describe_action, find_action_steps
 from hasim.replay.episodes import Episode, list_episodes
-from hasim.replay.inputs import RunAction
-from hasim.replay.partitions import find_partition_changes
 from hasim.replay.state_sampling import SampledConfiguration, StateSample, StateSampler
 from hasim.replay.steps import Step
 
@@ -144,7 +142,7 @@ class Timeline:
     fail_counts: tuple[FailCountChange, ...] = ()
     thresholds: tuple[ThresholdInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
-    actions: tuple[ActionMarker, ...] = ()
+    actions: tuple[Action, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
     episodes: tuple[Episode, ...] = ()
@@ -179,8 +177,10 @@ class _StepTrace(NamedTuple):
     samples: Sequence[StateSample]
     started: frozenset[str]
     fail_counts: Sequence[FailCountChange] = ()
-    action: ActionMarker | None = None
     fencings: Sequence[FenceEvent] = ()
+    action: Action | None = None
+    described: Step | None = None
+    """The last step that `action` describes."""
 
 
 class TimelineBuilder:
@@ -199,46 +199,48 @@ class TimelineBuilder:
         other._traces = list(self._traces)
         return other
 
-    def build(self, world: World, setup: Sequence[Step], history: Sequence[Step], actions: int | None) -> Timeline:
+    def build(
+        self, world: World, setup: Sequence[Step], history: Sequence[Step], first: int, actions: int | None
+    ) -> Timeline:
         """Build the timeline starting at `world`, or a part of it that has at least the last `actions` actions.
 
-        The `setup` steps of an exercise get no action markers.
+        The `setup` steps of an exercise get no action markers. The steps of `history` before `first` are left out.
         """
         if world is not self._origin:
             self._origin, self._traces, self._cached = world, [], {}
-        steps, traces = (*setup, *history), self._traces
+        steps, traces = (*setup, *history[first:]), self._traces
         cached = self._cached.get(actions)
         if cached and cached[0] is (steps[-1].world if steps else world):
             return cached[1]
         if not traces:
-            first = self._sampler.sample(world)
-            traces.append(_StepTrace(None, [first], frozenset(first.catalog.resources) - first.catalog.disabled))
+            sample = self._sampler.sample(world)
+            traces.append(_StepTrace(None, [sample], frozenset(sample.catalog.resources) - sample.catalog.disabled))
+        positions = range(first)
         for index, step in enumerate(steps, 1):
             if index == len(traces) or traces[index].step is not step:
-                traces[index:] = [self._trace(world, step, traces[index - 1], is_marked=index > len(setup))]
+                traces[index:] = [self._trace(world, step, traces[index - 1])]
+            position = first + index - 1 - len(setup)
+            if position == positions.stop:
+                positions = find_action_steps(history, position)
+                if traces[index].described is not history[positions[-1]]:  # A partition may have gained a link fault.
+                    action = describe_action(world, history, positions, self._sampler)
+                    traces[index] = traces[index]._replace(action=action, described=history[positions[-1]])
             world = step.world
         traces = traces[: len(steps) + 1]
-        for run, sides in find_partition_changes(history):
-            marker = mark_partition(history[run.start].world.time / 1000, sides)
-            for index in run:
-                position = 1 + len(setup) + index
-                traces[position] = traces[position]._replace(action=marker if index == run.start else None)
         start = 0 if actions is None else _find_recent_start(traces, actions)
-        episodes = list_episodes(setup[-1].world if setup else self._origin, history)
+        episodes = list_episodes(setup[-1].world if setup else self._origin, history[first:])
         self._cached[actions] = world, replace(_assemble(traces[start:], world), episodes=episodes)
         return self._cached[actions][1]
 
-    def _trace(self, before: World, step: Step, earlier: _StepTrace, *, is_marked: bool) -> _StepTrace:
-        samples, has_intervened = self._sampler.sample_step(before, step)
+    def _trace(self, before: World, step: Step, earlier: _StepTrace) -> _StepTrace:
+        samples, _ = self._sampler.sample_step(before, step)
         previous = earlier.samples[-1]
-        is_marked = is_marked and (has_intervened or not isinstance(step.input.action, RunAction))
         new = set[str]().union(*map(_list_started, earlier.samples)) - earlier.started
         return _StepTrace(
             step,
             samples,
             earlier.started | new if new else earlier.started,
             list(_diff_fail_counts(previous, samples, step)),
-            mark_action(before, step, previous, samples) if is_marked else None,
             [
                 FenceEvent(item.time / 1000, item.target)
                 for item in step.records

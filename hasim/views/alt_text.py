@@ -8,7 +8,7 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
-from hasim.replay.action_markers import ActionMarker
+from hasim.replay.actions import Action
 from hasim.replay.timeline import Timeline
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
@@ -152,7 +152,7 @@ def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | 
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
 
 
-def _describe_action(action: ActionMarker, lang: str) -> str:
+def _describe_action(action: Action, lang: str) -> str:
     text = " ".join([format_action(action, lang), *action.targets])
     return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
 

@@ -14,7 +14,7 @@ from hasim.core.scheduler import schedule
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.linux.time_formats import get_timezone
-from hasim.replay.action_markers import ActionMarker
+from hasim.replay.actions import Action
 from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.replay import Replay
 from hasim.replay.settings import read_setting
@@ -154,10 +154,8 @@ def _describe_placement(session: Replay, resource: str, nodes: tuple[str, ...], 
     return translate(f"what_if.outcome.{key}", lang, resource=resource, nodes=format_list(nodes, lang))
 
 
-def _name_action(builder: AlternativeBuilder[Any], action: ActionMarker, lang: str) -> str:
-    marker = next((each for each in builder.original.timeline().actions if each.time == action.time), action)
-    marker = marker if action.name in ("cut", "heal") else action
-    label = " ".join([format_action(marker._replace(is_skipped=False), lang), *marker.targets])
+def _name_action(builder: AlternativeBuilder[Any], action: Action, lang: str) -> str:
+    label = " ".join([format_action(action, lang), *action.targets])
     same = [each.action for each in builder.actions if each.action[1:3] == action[1:3]]
     if len(same) > 1 and action in same:
         return translate("what_if.action.numbered", lang, action=label, number=same.index(action) + 1)

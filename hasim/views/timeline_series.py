@@ -14,7 +14,7 @@ from typing import Final, Generic, NamedTuple, Self, TypeVar
 from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import format_duration
-from hasim.replay.action_markers import ActionMarker
+from hasim.replay.actions import Action
 from hasim.replay.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.views.cluster import ClusterView
 
@@ -117,7 +117,7 @@ class ResourceSeries(NamedTuple):
     client: ClientSeries
     threshold: StepSeries[int]
     nodes: tuple[NodeSeries, ...]
-    actions: tuple[ActionMarker, ...]
+    actions: tuple[Action, ...]
 
     def crop(self, start: float, end: float, view: ClusterView | None = None) -> ResourceSeries:
         """Return the history from `start` as it was known at `end`, with at least the last action.
@@ -162,7 +162,7 @@ class Moment(NamedTuple):
     time: int
     view: ClusterView
 
-    def locate(self, changes: Sequence[float], actions: Sequence[ActionMarker]) -> float:
+    def locate(self, changes: Sequence[float], actions: Sequence[Action]) -> float:
         """Return the position on the timeline in seconds. The view of an event may already include its effects."""
         end = self.view.time / 1000
         is_next_step = any(action.time == end for action in actions)
@@ -199,8 +199,8 @@ def choose_resource(timeline: Timeline, selection: ResourceSelection | None = No
         )
 
     is_complete = len(timeline.actions) < RECENT_ACTIONS
-    actions = [ActionMarker(-inf, "")] * is_complete + list(timeline.actions[-RECENT_ACTIONS:])
-    for action, following in reversed(list(pairwise([*actions, ActionMarker(inf, "")]))):
+    actions = [Action(-inf, "")] * is_complete + list(timeline.actions[-RECENT_ACTIONS:])
+    for action, following in reversed(list(pairwise([*actions, Action(inf, "")]))):
         if selection and selected and action.time < selection.time:
             break
         start, end = max(action.time, timeline.start + _EPSILON_SECONDS), following.time
@@ -367,9 +367,9 @@ def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
     return replace(timeline, primitives=tuple(name for name in timeline.primitives if name in names))
 
 
-def format_action(action: ActionMarker, lang: str) -> str:
+def format_action(action: Action, lang: str) -> str:
     """Return the verb of an action. Words of a command are not translated."""
-    return translate(key, lang) if has_message(key := f"plot.action.{action.name}") else action.name
+    return translate(key, lang) if has_message(key := f"plot.action.{action.verb}") else action.verb
 
 
 def format_outage(period: Period[str], start: float, lang: str) -> str:

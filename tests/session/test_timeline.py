@@ -81,7 +81,7 @@ def test_fencing_resets_fail_count() -> None:
     session = start_session("fenced 2.1")
     session.kill("two")
     assert session.failcounts()[["fail_count", "cause"]].to_numpy().tolist() == [[1, "failure"], [0, "lost"]]
-    assert [action.name for action in session.timeline().actions] == ["kill"]
+    assert [action.verb for action in session.timeline().actions] == ["kill"]
     assert [event.node for event in session.timeline().fencings] == [session.failcounts()["node"][0]]
 
 
@@ -115,7 +115,7 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
     session.kill("vip", settle=False)
     session.run("node1", "sleep 30; crm_mon -1; grep kill /var/log/messages")
     session.cleanup("vip")
-    assert [action.name for action in session.timeline().actions] == ["kill", "cleanup"]
+    assert [action.verb for action in session.timeline().actions] == ["kill", "cleanup"]
 
 
 @pytest.mark.parametrize(
@@ -125,11 +125,11 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
         ("ip address del 192.168.0.203/24 dev ens33", "kill vip"),
         ("pkill -STOP corosync", "freeze corosync node1"),
         ("crm node standby", "standby node1"),
-        ("ssh node2 systemctl stop pacemaker", "stop pacemaker node2"),
+        ("ssh node2 systemctl stop pacemaker", "stop cluster node2"),
         ("pcs cluster stop --all", "stop cluster"),
-        ("crm resource move web node2 force", "move web node2 force"),
+        ("crm resource move web node2 force", "move web node2"),
         ("crm resource param httpd set envfiles hunter2", "configure httpd"),
-        ("pcs resource update httpd op stop timeout=99s", "configure httpd"),
+        ("pcs resource update httpd op stop timeout=99s", "configure"),
         ("pcs constraint order start clone_ping then start web", "order clone_ping web"),
         ("crm configure primitive db Dummy", "create db"),
         ("crm configure delete web_location", "delete"),
@@ -137,7 +137,15 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
         ("pcs property set maintenance-mode=true", "configure maintenance-mode=true"),
         ("cibadmin -Q > /root/a.xml; CIB_file=/root/a.xml crm resource stop web", "edit"),
         ("echo stop web > /root/notes", "edit"),
-        ("TOKEN=hunter2 cp /etc/hosts /root", "run cp"),
+        ("TOKEN=hunter2 cp /etc/hosts /root", "edit"),
+        ("TOKEN=hunter2 iptables -A INPUT -s 192.168.0.202 -j DROP", "run iptables"),
+        ("pkill -STOP httpd", "freeze httpd"),
+        ("pkill -9 corosync", "kill corosync node1"),
+        ("sleep 5; pkill -9 httpd", "kill httpd"),
+        ("crm_attribute -N node2 -n standby -v on", "standby node2"),
+        ("pcs resource restart httpd", "restart httpd"),
+        ("reboot -f", "reboot node1"),
+        ("echo c > /proc/sysrq-trigger", "crash node1"),
         ("crm resource stop wbe", ""),
         ("curl -s http://192.168.0.203/; crm configure show; pcs status; journalctl -n 1", ""),
     ],
@@ -146,7 +154,7 @@ def test_action_is_named_by_verb_and_targets(line: str, expected: str) -> None:
     session = Session("tutorial")
     session.run("node1", line)
     assert (
-        " ".join(word for action in session.timeline().actions for word in (action.name, *action.targets)) == expected
+        " ".join(word for action in session.timeline().actions for word in (action.verb, *action.targets)) == expected
     )
 
 
@@ -161,6 +169,20 @@ def test_kill_that_stops_several_resources_names_all_of_them() -> None:
     session = Session("tutorial")
     session.run("node1", "ip address del 192.168.0.203/24 dev ens33 && pkill -9 httpd")
     assert {*session.timeline().actions[0].targets} == {"vip", "httpd"}
+
+
+def test_call_with_several_commands_is_one_action() -> None:
+    session = Session("tutorial")
+    session.kill("web")
+    session.move("web", "node2", force=True)
+    session.remove_resource("httpd")
+    actions = session.timeline().actions
+    assert [" ".join([each.verb, *each.targets]) for each in actions] == [
+        "kill web",
+        "move web node2 force",
+        "delete httpd",
+    ]
+    assert [position for each in actions for position in each.steps] == [0, 1, 3, 5, 6, 7]
 
 
 def test_first_kill_after_status_import_is_detected() -> None:

@@ -180,3 +180,27 @@ def test_rejected_call_changes_nothing(call: Callable[[Session], object], messag
 def test_errors_use_session_language() -> None:
     with pytest.raises(ValueError, match=r"^リソース 'wbe' はありません。'web'"):
         Session("tutorial", lang="ja").kill("wbe")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "fault",
+    [
+        {"kill": "httpd"},
+        {"kill": "vip"},
+        {"fault": "unreachable", "node": "node1", "host": "192.168.0.1"},
+        {"fault": "power-off", "node": "node1"},
+        {"fault": "cut", "between": ["node1", "node2"]},
+    ],
+    ids=str,
+)
+def test_quick_settle_misses_no_event_and_skips_unrelated_monitor(fault: dict[str, object]) -> None:
+    session = Session("tutorial")
+    session.add_resource("idle", monitor_interval=300)
+    session.add_location("idle", "node2", 1000)
+    session.apply(fault)
+    full = session.fork().apply({"settle": True})
+    quick = session.apply({"settle": True, "quick": True})
+    assert [(each.time, each.text) for each in quick.records] == [(each.time, each.text) for each in full.records]
+    assert quick.records
+    assert quick.world.time < full.world.time - 100_000

@@ -297,7 +297,7 @@ def test_node_count_is_offered_only_if_it_applies(path: Path) -> None:
                 if total in list_possible_values(session, "node_count"):
                     assert len(session.what_if(node_count=total).alternative.nodes) == total
                 else:
-                    with pytest.raises(SessionError, match="installed by hand|specific machines"):
+                    with pytest.raises(SessionError, match=r"installed by hand|specific machines"):
                         session.what_if(node_count=total)
 
 

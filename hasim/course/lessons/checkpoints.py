@@ -17,7 +17,7 @@ from hasim.cib import Element
 from hasim.cluster import World
 from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_statuses
 from hasim.course.lessons.cell_kinds import CellKind, classify_cell
-from hasim.replay.inputs import Action, RunAction, SettleAction, WaitAction, parse_input
+from hasim.replay.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
@@ -155,7 +155,7 @@ def _list_machines(data: Mapping[str, Any], session: Session) -> Sequence[str]:
     return [*session.machines, str(data.get("at", ""))]
 
 
-def _is_wait(action: Action) -> bool:
+def _is_wait(action: InputAction) -> bool:
     return isinstance(action, WaitAction | SettleAction)
 
 

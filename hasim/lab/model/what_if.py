@@ -38,14 +38,14 @@ def suggest_setting(session: Session) -> str:
     """Return the setting that governs the cluster's reaction to the user's last fault or move."""
     timeline = session.timeline(actions=RECENT_ACTIONS)
     for action in reversed(timeline.actions):
-        if action.name in ("kill", "freeze") and set(action.targets) <= set(timeline.resources):
+        if action.verb in ("kill", "freeze") and set(action.targets) <= set(timeline.resources):
             break
-        if action.name in ("cut", "partition", "unplug", "power-off", "poweroff", "broken", "kill", "freeze"):
+        if action.verb in ("cut", "partition", "unplug", "power-off", "crash", "broken", "kill", "freeze"):
             has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
             return "no_quorum_policy" if has_lost_quorum and not timeline.fencings else "fencing"
-        if action.name in ("power-on", "reboot", "online", "unstandby", "move", "unmove", "clear", "location"):
+        if action.verb in ("power-on", "reboot", "online", "move", "unmove", "location"):
             return "stickiness"
-        if action.name == "standby":
+        if action.verb == "standby":
             return "preferred_node"
     return "migration_threshold"
 

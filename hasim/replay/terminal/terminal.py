@@ -28,7 +28,7 @@ from hasim.linux.shell.tty import (
     Tty,
     format_echo,
 )
-from hasim.replay.inputs import ECHO_KEY, Action, RunAction, WriteAction
+from hasim.replay.inputs import ECHO_KEY, InputAction, RunAction, WriteAction
 from hasim.replay.terminal.modes import ClosedMode, EditorMode, PromptMode, RunningMode, TerminalMode
 from hasim.replay.terminal.shell_input import (
     LineCompletion,
@@ -435,7 +435,7 @@ def _to_reply(request: EditRequest, text: str) -> Reply:
     return {"original": request.original, "text": text}
 
 
-def _to_action(job: ForegroundJob, tty: Tty) -> Action:
+def _to_action(job: ForegroundJob, tty: Tty) -> InputAction:
     """Convert a job to a session action. Replies are included only if the job used the terminal."""
     request = job.wait and job.wait.request
     if isinstance(request, EditRequest) and _PLAIN_EDIT.fullmatch(job.line):
