@@ -145,7 +145,7 @@ class Timeline:
     actions: tuple[Action, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
-    episodes: tuple[Episode, ...] = ()
+    episodes: tuple[Episode, ...] = field(default=(), compare=False)
     initial_placement: frozenset[tuple[str, str]] = frozenset()
     workers: tuple[PlacementInterval, ...] = ()
     outage_reasons: tuple[OutageInterval, ...] = ()

@@ -13,6 +13,7 @@ from hasim.cluster.primitive_lookup import list_primitives
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.user_actions import create_power_action, create_run_action
+from hasim.replay.inputs import RunAction
 from hasim.replay.terminal.shell_input import split_commands
 from hasim.session import Session
 from hasim.tools.equivalents.verbs import CRM, get_verb
@@ -32,7 +33,7 @@ from hasim.tools.equivalents.verbs import CRM, get_verb
 def test_actions_run_crm_commands_on_available_node(do: Callable[[BoardController], None], line: str) -> None:
     board = BoardController(Session("tutorial"), "en")
     do(board)
-    assert board.session.history[0].input.to_json() == create_run_action("node1", line).data
+    assert board.session.history[0].input.action == RunAction("node1", line)
 
 
 def test_command_depends_on_crmsh_version() -> None:
