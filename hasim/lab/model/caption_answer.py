@@ -97,6 +97,7 @@ class _CaptionExplainer:
         main = [claim for claim in self.results if claim.priority > MINOR]
         answer = (
             self._explain_resource(main, PROBLEM_CLAIMS)
+            or self._explain_separation()
             or self._explain_outage(is_new=True)
             or self._explain_resource(main, PLACEMENT_CLAIMS)
             or self._explain_node()
@@ -122,11 +123,22 @@ class _CaptionExplainer:
     def _explain_resource(self, claims: Sequence[Claim], prefixes: tuple[str, ...]) -> CaptionAnswer | None:
         """Explain one resource of the matching claims. The one that a cause names speaks for those that followed it."""
         matching = [claim for claim in claims if claim.key.startswith(prefixes)]
+        matching = [claim for claim in matching if not claim.key.startswith("result.running")] or matching
         matching.sort(key=lambda claim: claim.key not in ("promoted", "failed_over"))
         names = [name for claim in matching for name in claim.resources]
-        named = [name for cause in reversed(self.causes) for name in cause.resources if name in names]
+        members = self.session.timeline(actions=1).configuration.members
+        targets = (target for cause in reversed(self.causes) for target in self._list_targets(cause))
+        named = [name for target in targets for name in members.get(target, ()) if name in names]
         explanation = self._ask_why((named or names)[0]) if names else None
         return _summarize(explanation) if explanation else None
+
+    def _explain_separation(self) -> CaptionAnswer | None:
+        """Explain why a web server and its address are on different nodes."""
+        for claim in self.results:
+            if claim.key == "result.apart":
+                server = claim.resources[0]
+                return CaptionAnswer(translate("reaction.apart", self.lang, resource=server), server)
+        return None
 
     def _explain_outage(self, *, is_new: bool) -> CaptionAnswer | None:
         """Explain an ongoing outage. With `is_new`, it must have begun during the captioned steps."""
@@ -158,7 +170,8 @@ class _CaptionExplainer:
         if all(claim.key != "result.unchanged" for claim in self.results) or not self.triggers:
             return None
         trigger = self.triggers[-1]
-        if trigger.values.get("kind") == "order" or (present := self._ask_why(self._choose_resource(trigger))) is None:
+        names = self._list_targets(trigger) or [choose_resource(self.session.timeline(actions=1))]
+        if trigger.values.get("kind") == "order" or (present := self._ask_why(names[0])) is None:
             return None
         if present.situation != "running" or present.hidden_cause or present.actual_state or not present.nodes:
             return _summarize(present)
@@ -172,13 +185,13 @@ class _CaptionExplainer:
         settings = tuple(clause.setting for clause in clauses if clause.setting)
         return self._answer(Reaction(first, self.reactions.format_sentence(clauses), settings), present.subject)
 
-    def _choose_resource(self, trigger: Effect) -> str:
-        """Return the resource that a trigger or its constraint names, or else the one that the timeline follows."""
-        names = list(trigger.resources)
+    def _list_targets(self, cause: Claim | Effect) -> list[str]:
+        """Return the resources that a cause or its constraint names."""
         for cib in (self.session.cib(), get_current_cib(self.narrative.before)):
-            if cib and (constraint := cib.by_id(trigger.values.get("id", ""))) is not None:
-                names.append(constraint.get("rsc") or "")
-        return next(filter(None, names), "") or choose_resource(self.session.timeline(actions=1))
+            constraint = cib.by_id(cause.values.get("id", "")) if cib else None
+            if constraint is not None and (name := constraint.get("rsc")):
+                return [name]
+        return list(cause.resources)
 
     def _explain_join(self) -> CaptionAnswer | None:
         for claim in self.results:
@@ -197,7 +210,7 @@ class _CaptionExplainer:
         is_running = any(resource.running for resource in self.narrative.last.resources)
         if is_running and not has_acted and is_only_monitoring(Simulation(self.session.world)):
             sentences.append(translate("reaction.idle", self.lang))
-        for cause in reversed(self.causes):
+        for cause in (*self.results, *reversed(self.causes)):
             if cause.side:
                 sentences.append(translate("meaning.one_side", self.lang, node=cause.side))
                 break
@@ -212,7 +225,7 @@ class _CaptionExplainer:
 def _find_meaning(cause: Claim) -> str:
     """Return the key of the most specific message about what an input means, or ""."""
     key = f"meaning.{cause.key}"
-    if cause.key in ("set", "unset", "resource.set", "resource.unset"):
+    if cause.key in ("set", "unset", "resource.set", "resource.unset", "operation.set"):
         key = f"meaning.option.{cause.values['name']}"
     variant = str(cause.values.get("value") or cause.values.get("kind") or cause.values.get("process")).lower()
     return next((each for each in (f"{key}.{variant}", key) if has_message(each)), "")
