@@ -35,6 +35,7 @@ _EFFECT_VERBS: Final = {
     "ban": "ban",
     "cleared": "unmove",
     "ban_removed": "unmove",
+    "restart_requested": "restart",
     "role.stopped": "stop",
     "role.started": "start",
     "unmanaged.enabled": "unmanage",
@@ -107,9 +108,10 @@ def describe_action(before: World, history: Sequence[Step], steps: range, sample
 
 def read_skipped(session_input: SessionInput) -> Mapping[str, Any]:
     """Return the record of the impossible action that an input stands for, or an empty mapping."""
-    match session_input.metadata.get(SKIPPED_KEY):
-        case {"name": str(), "targets": list(), "input": dict()} as skipped:
-            return dict(skipped)
+    skipped: Mapping[str, Any] = session_input.metadata.get(SKIPPED_KEY, {})
+    match skipped:
+        case {"name": str(), "targets": list(), "input": dict()}:
+            return skipped
     return {}
 
 
@@ -179,8 +181,6 @@ def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
         effect = next((each for each in effects if each.kind == kind), None)
         if effect is None:
             continue
-        if kind == "role.stopped" and effect.is_transient:
-            return "restart", *effect.resources
         if kind.startswith("software."):
             nodes = [each.nodes[0] for each in effects if each.kind == kind]
             return verb, "cluster", *(nodes if len(nodes) == 1 else ())

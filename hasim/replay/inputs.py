@@ -145,11 +145,12 @@ class SessionInput:
     @property
     def call(self) -> Mapping[str, Any]:
         """The call that begins with this input, or an empty mapping."""
-        match self.metadata.get(CALL_KEY):
-            case {"verb": "create" | "configure", "target": str() | None, "settings": dict()} as call:
-                return dict(call)
-            case {"verb": str(verb), "target": str() | None} as call if verb not in ("create", "configure"):
-                return dict(call)
+        call: Mapping[str, Any] = self.metadata.get(CALL_KEY, {})
+        match call:
+            case {"verb": "create" | "configure", "target": str() | None, "settings": dict()}:
+                return call
+            case {"verb": str(verb), "target": str() | None} if verb not in ("create", "configure"):
+                return call
         return {}
 
     def with_joined(self, joined: bool) -> SessionInput:
