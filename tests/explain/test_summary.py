@@ -26,8 +26,8 @@ from hasim.lab.panels.explanation import render_answer
         (
             "crm resource stop vip",
             (
-                "The cluster stopped httpd on node1 at 09:00:02 because vip was disabled. httpd must run with vip; vip is"
-                " disabled (target-role=Stopped)."
+                "The cluster stopped httpd on node1 at 09:00:02 because vip was disabled. httpd must run with vip;"
+                " vip is disabled (target-role=Stopped)."
             ),
         ),
         (

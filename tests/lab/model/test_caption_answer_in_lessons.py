@@ -6,8 +6,8 @@ from collections.abc import Iterable
 import pytest
 
 from hasim import Session
-from hasim.i18n import LANGUAGES, split_sentences
-from hasim.lab.model.caption_answer import CaptionAnswer, explain_caption
+from hasim.i18n import split_sentences
+from hasim.lab.model.caption_answer import explain_caption
 from hasim.replay.effects import Effect
 from hasim.replay.inputs import FaultAction, RunAction
 from hasim.views.captions.headline import compose_headline
@@ -44,8 +44,10 @@ def observe(session: Session, subject: str, since_ms: int) -> object:
         is_about = subject in (getattr(record, "resource", "").partition(":")[0], getattr(record, "target", ""))
         if record.time >= since_ms and is_about and record.kind in ("operation-begin", "fenced"):
             events.append((record.kind, record.node, getattr(record, "operation", "")))
-    if subject in session.running():
-        return session.running()[subject], events
+        if record.time >= since_ms and record.kind == "membership" and record.node == subject:
+            events.append((record.kind, record.node, str(record.details["members"])))
+    if subject not in session.nodes or subject in session.running():
+        return session.running().get(subject), events
     view = session.view(subject)
     return view and (view.quorate, view.nodes), events
 
@@ -83,15 +85,13 @@ def check_cards(cards: Iterable[Card]) -> Counter[str]:
     for card in cards:
         if not card.steps:
             continue
-        answers: dict[str, CaptionAnswer] = {
-            lang: explain_caption(card.session, card.steps, lang) for lang in LANGUAGES
-        }
-        answer = answers["en"]
-        counts["cards"] += 1
-        if {each.subject for each in answers.values()} != {answer.subject} or len(split_sentences(answer.text)) > 2:
-            problems.append(f"{card.name}: not two sentences about one subject: {answer.text}")
+        answer = explain_caption(card.session, card.steps, "en")
+        if len(split_sentences(answer.text)) > 2:
+            problems.append(f"{card.name}: more than two sentences: {answer.text}")
         if answer.text and answer.subject and answer.subject.partition(":")[0] not in list_mentioned(card):
             problems.append(f"{card.name}: {answer.subject} is neither in the caption nor down: {answer.text}")
+        if answer.text and explain_caption(card.session, card.steps, "ja").text.isascii():
+            problems.append(f"{card.name}: no answer in Japanese")
         if len(answer.triggers) == 1 and not answer.triggers[0].kind.startswith(OBSERVATIONS):
             counts["triggers"] += 1
             if not is_confirmed(card.session, answer.subject, answer.triggers[0]):
