@@ -139,6 +139,11 @@ class Dialect(StrEnum):
         return self is Dialect.V3_0
 
     @property
+    def accepts_fencing_enabled(self) -> bool:
+        """Whether ``fencing-enabled`` is accepted as the new name for ``stonith-enabled``."""
+        return self is Dialect.V3_0
+
+    @property
     def has_revised_log_messages(self) -> bool:
         """Whether log messages about unresponsive daemons and fencing requests use the Pacemaker 3 wording."""
         return self is Dialect.V3_0

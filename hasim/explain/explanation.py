@@ -68,6 +68,8 @@ class Explanation:
         Configured id of the explained primitive; empty for a node.
     nodes : tuple of str
         The nodes on which the cluster reports the primitive as running.
+    targets : tuple of str
+        The nodes of the action that the situation announces, if any.
     cited : tuple of Cause
         The causes that ``fields["reason"]`` describes.
     lasting_cause : Cause or None
@@ -96,6 +98,7 @@ class Explanation:
     lang: str = "en"
     primitive: str = ""
     nodes: tuple[str, ...] = ()
+    targets: tuple[str, ...] = ()
     cited: tuple[Cause, ...] = ()
     lasting_cause: Cause | None = None
     event_settings: tuple[Setting, ...] = ()

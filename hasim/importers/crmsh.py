@@ -111,7 +111,7 @@ PROMPT: Final = re.compile(
 )
 SUDO: Final = r"sudo[ \t]+(?:(?:-[A-Za-z]*[CDRTUghprtu]|--(?:user|group|host))[ \t]+[^\s-]\S*[ \t]+|-\S+[ \t]+)*"
 """A pattern for ``sudo`` and its options, some of which take an argument."""
-_CRM: Final = rf"({SUDO})?(/usr/sbin/)?crm(\s+-\S+)*\s+(configure|cfg|conf)"
+_CRM: Final = rf"({SUDO})?(/usr/sbin/)?crm(\s+-\S+)*\s+(con[figure]*|cfg)"
 _COMMAND: Final = re.compile(rf"^{_CRM}\s+", re.ASCII)
 _WRAPPER: Final = re.compile(
     rf"{_CRM}?\s*(load\s+\w+\s+-\s*)?(<<-?\s*\S+)?|({_CRM}\s+)?show|EOF|END|commit|verify|up|end|exit|quit|bye|[\"']?"

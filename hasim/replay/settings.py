@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from itertools import count
 from math import inf
@@ -12,14 +12,17 @@ from typing import Any, Final
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import read_duration
 from hasim.cib.edits.nvpairs import find_pairs, set_pair
+from hasim.cib.ids import ElementIdIndex
+from hasim.cib.rule import RuleContext
 from hasim.cib.score import format_score, parse_score
-from hasim.cib.value_parsing import is_true
 from hasim.cluster import World
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.status.cluster_status import get_current_cib
+from hasim.cluster.support.settings import NEWER_NAMES
 from hasim.core import configuration
 from hasim.core.errors import SessionError, check_name
 from hasim.core.resource import Resource
+from hasim.core.scheduler.unpack.options import read_options
 from hasim.data import load_toml
 from hasim.i18n import translate
 from hasim.replay.admin_node import read_resources
@@ -125,9 +128,9 @@ def read_setting(world: World, name: str, resource: str | None = None) -> dict[s
 
 def read_property(cib: Cib, name: str) -> Any:
     """Return the value of a setting that is a cluster property."""
-    pairs = find_pairs(cib.crm_config, "cluster_property_set", get_settings()[name].option)
     if name == "fencing":
-        return not pairs or is_true(pairs[0].value)
+        return read_options(cib, RuleContext(0, ElementIdIndex(cib.root))).fencing_enabled
+    pairs = find_pairs(cib.crm_config, "cluster_property_set", get_settings()[name].option)
     return pairs[0].value if pairs else "stop"
 
 
@@ -177,6 +180,9 @@ def _list_preferences(cib: Cib, top: Element) -> list[Element]:
 def write_setting(cib: Cib, setting: Setting, value: Any, resource: str | None) -> Cib:
     """Return a CIB in which a valid value is in force for a resource, or else for all resources."""
     if setting.scope == "property":
+        newer = NEWER_NAMES.get(setting.option)
+        if newer and find_pairs(cib.crm_config, "cluster_property_set", newer):  # It overrides the older name.
+            setting = replace(setting, option=newer)
         return _put(cib, cib.crm_config, "cluster_property_set", "cib-bootstrap-options", setting, value)
     if setting.scope == "meta":
         return _write_meta(cib, setting, value, resource)

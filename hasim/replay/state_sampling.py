@@ -55,7 +55,8 @@ class SampledConfiguration:
     `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
     have clients, and `disabled` lists the services whose target role is Stopped. `website` is the service that
     contains the website's server, and `website_services` also has those of its address and any other servers.
-    `members` lists the primitives of each resource.
+    `members` lists the primitives of each resource. `website_address` is the primitive of the website's address, if
+    that is certain.
     """
 
     primitives: tuple[str, ...] = ()
@@ -68,6 +69,7 @@ class SampledConfiguration:
     website: str = ""
     website_services: tuple[str, ...] = ()
     members: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    website_address: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,7 +157,9 @@ class StateSampler:
             for name, service in catalog.resources.items():
                 served = assess_service(service, activity, unplugged)
                 request = response if name == catalog.website else None
-                if request.seen == OK if request else served.is_available:
+                if request is None and _is_bypassed(service, served, activity, catalog):
+                    self._down[name] = "unreachable"
+                elif request.seen == OK if request else served.is_available:
                     self._providers[name] = request.servers if request else served.by
                 elif request and served.is_available:
                     self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
@@ -242,6 +246,16 @@ def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfigu
     }
 
 
+def _is_bypassed(
+    service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives], catalog: SampledConfiguration
+) -> bool:
+    """Return whether the website's cloned server runs only on nodes that do not have the website's address."""
+    is_server = service.clone and catalog.members[service.name] == catalog.members.get(catalog.website)
+    if not (is_server and served.by and catalog.website_address):
+        return False
+    return all(catalog.website_address not in activity[node].serving for node in served.by)
+
+
 def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
     if served.by:
         return "multiple active"
@@ -300,6 +314,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         website=website.services[0] if website and website.servers else "",
         website_services=website.services if website else (),
         members=primitives,
+        website_address=website.address_id if website and website.is_certain else "",
     )
 
 

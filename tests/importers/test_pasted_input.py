@@ -8,6 +8,7 @@ import pytest
 
 from hasim import Session
 from hasim.importers import ConfigImportError, ImportedConfig, parse_config
+from hasim.importers.crmsh import extract_statements
 from hasim.importers.pcs_commands import find_nodes
 
 CRM = "primitive app ocf:heartbeat:Dummy \\\n\top monitor interval=10s\n"
@@ -104,3 +105,8 @@ def test_fragment_without_properties_runs_but_is_incomplete(text: str) -> None:
 @pytest.mark.parametrize("text", [CRM + "property cluster-name=c", "pcs cluster setup c a b\n" + SCRIPT])
 def test_complete_configuration_keeps_fencing_enabled(text: str) -> None:
     assert "stonith-enabled" not in read_values(parse_config(text), "crm_config")
+
+
+@pytest.mark.parametrize("word", ["configure", "config", "conf", "cfg"])
+def test_prompt_line_may_abbreviate_configure(word: str) -> None:
+    assert not extract_statements(f"[root@ash ~]# crm {word} show\nprimitive job Dummy").dropped

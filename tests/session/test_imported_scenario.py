@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Sequence
 
 import pytest
@@ -232,3 +233,26 @@ def test_misconfigured_drbd_does_not_start(rest: str, reason: str) -> None:
     session = Session.from_config(f"primitive disk ocf:linbit:drbd {rest}\nproperty stonith-enabled=false")
     assert session.running()["disk"] == []
     assert reason in session.why("disk").cause
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("line", ["primitive own ocf:heartbeat:acme", "property default-resource-stickiness=100"])
+def test_crm_reports_no_error_about_what_the_import_has_arranged(line: str) -> None:
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore")
+        session = Session.from_config(f"property stonith-enabled=false\nprimitive job Dummy\n{line}")
+    assert "ERROR" not in str(session.run("node1", "crm configure primitive more ocf:pacemaker:Dummy"))
+    assert "ERROR" in str(session.run("node1", "crm configure primitive typo ocf:pacemaker:Dumy"))
+
+
+@pytest.mark.slow
+def test_cloned_stub_is_down_while_the_address_is_on_a_node_without_it() -> None:
+    session = Session.from_config(
+        "property stonith-enabled=false\nprimitive addr IPaddr2 params ip=192.0.2.10 cidr_netmask=24\n"
+        "primitive proxy nginx op monitor interval=60s\nclone proxies proxy\ncolocation with inf: addr proxies"
+    )
+    (host,) = session.running()["addr"]
+    session.kill("proxy", next(node for node in session.nodes if node != host))
+    assert session.downtime("proxies").empty
+    session.kill("proxy", host)
+    assert session.downtime("proxies")["seconds"].sum() > 1

@@ -93,3 +93,13 @@ def test_pickle_bypasses_replay_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(SessionError, match="too large to simulate"):
         Session.loads(session.dumps())
     assert pickle.loads(pickle.dumps(session)).dumps() == session.dumps()
+
+
+@pytest.mark.slow
+def test_fencing_is_turned_on_under_its_newer_name() -> None:
+    session = Session("two-servers", dialect="3.0")
+    session.run("node1", "crm_attribute -n fencing-enabled -v false")
+    session.add_resource("web")
+    session.configure(fencing=True)
+    session.partition(["node1"])
+    assert len(session.running()["web"]) == 1

@@ -163,7 +163,9 @@ def _find_missing_ping_host(sim: Simulation, node: str, primitive: Element) -> A
 def find_missing_hardware(resource: str, type_: str, call: FenceCall) -> AgentNotice | None:
     """Return a notice if a fence agent needs simulated hardware and there is none at the configured address."""
     agent, address = FENCE_AGENTS.get(type_), call.get_parameter("ip", "ipaddr")
-    known = agent.list_addresses(call.sim) if agent is not None else []
+    if agent is None or f"stonith:{type_}" in call.sim.stub_agents:  # A stub works at any address.
+        return None
+    known = agent.list_addresses(call.sim)
     if not known or not address or resolve(call.sim, call.node, address) in known:
         return None
     is_own = isinstance(agent, BmcAgent) and len(call.get_parameter("pcmk_host_list", "hostname").split()) == 1

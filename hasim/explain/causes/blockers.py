@@ -70,14 +70,17 @@ class BlockerSearch:
         if not self.cluster.quorate and options.no_quorum_policy != "ignore" and leaf.requires is not Requires.NOTHING:
             yield self.lost_nodes.blame_quorum()
         yield from self._find_disabling_settings(leaf)
-        # A member that overrides the setting still waits for the start of its unmanaged group or clone.
-        parent = next((item for item in iter_lineage(leaf) if not item.managed), leaf)
-        if leaf.managed and not parent.managed:
-            yield from (cause for cause in self._find_disabling_settings(parent) if cause.key != "target-role")
+        yield from self.find_unmanaged_parent(leaf)
         if isinstance(leaf.in_clone, Clone) and not leaf.in_clone.clone_max:
             yield from self.blame_clone_limit(leaf)
         if leaf.blocked:
             yield from self._find_block_causes(leaf, "blocked-other")
+
+    def find_unmanaged_parent(self, leaf: Primitive) -> Iterator[Cause]:
+        """Yield the settings that unmanage a group or clone, for which even a member that overrides them waits."""
+        parent = next((item for item in iter_lineage(leaf) if not item.managed), leaf)
+        if leaf.managed and not parent.managed:
+            yield from (cause for cause in self._find_disabling_settings(parent) if cause.key != "target-role")
 
     def _blame_missing_device(self) -> Cause:
         fix = changes.add_fence_device(self.cib)

@@ -187,9 +187,10 @@ class FailureCauseBuilder:
             fix = changes.repair(fix, result)
             if last.operation == "start":
                 limit = Setting("migration-threshold", "start-counted", fields)
+                setting = f"migration-threshold={threshold}"
                 if self.cluster.options.start_failure_is_fatal and count == "INFINITY":
-                    limit = Setting("start-failure-is-fatal", "start-fatal")
-                key, fields = "start-failed", {"resource": leaf.name, "result": result}
+                    limit, setting = Setting("start-failure-is-fatal", "start-fatal"), "start-failure-is-fatal=true"
+                key, fields = "start-failed", {"resource": leaf.name, "result": result, "setting": setting}
         ids = tuple(failure.operation.id for failure in recorded)
         return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=ids, settings=(limit, timeout))
 

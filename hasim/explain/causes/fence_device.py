@@ -70,11 +70,13 @@ def _find_silent_device(explanation: Explanation, world: World, cib: Cib, member
     for device in read_devices(cib, int(world.now)) if named and nodes and explanation.is_problem else ():
         given = build_call(sim, nodes[0], device).get_parameter("ip", "ipaddr")
         address = resolve(sim, nodes[0], given) or ""
-        if device.id not in named or device.agent is None or address not in device.agent.list_addresses(sim):
+        if device.id not in named or device.agent is None or address not in world.network.hosts:
             continue
         server, fields = find_server_by_bmc(world.network, address), {"device": device.id, "address": given}
         if server and world.machines[server].broken:
             return Statement(HIDDEN_CAUSE, "hidden_cause.dead-bmc", {"node": server, **fields})
+        if address in world.network.down:
+            return Statement(HIDDEN_CAUSE, "hidden_cause.device-off", fields)
         if not any(world.network.is_host_reachable(node, address) for node in nodes):
             return Statement(HIDDEN_CAUSE, "hidden_cause.no-route", {"nodes": nodes, **fields})
     return None

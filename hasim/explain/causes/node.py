@@ -7,6 +7,7 @@ from datetime import UTC, tzinfo
 from hasim.cib import Cib
 from hasim.core.roles import OnFail
 from hasim.core.scheduler import Decision, schedule
+from hasim.explain.cause import Setting
 from hasim.explain.causes.activity import note_fencing
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.evidence import EvidenceFinder
@@ -42,11 +43,17 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
         if is_alone and decision.cluster.quorate:
             notes += (Statement(ACTUAL_STATE, "actual_state.two-node"),)
         return Explanation(node.name, key, fields, statements=notes, lang=lang)
+    settings: tuple[Setting, ...] = ()
+    is_cut_off = facts.missing_nodes.get(name) == "network" and decision.cluster.quorate
+    if is_cut_off and not decision.cluster.options.fencing_enabled:
+        notes += (Statement(ACTUAL_STATE, "actual_state.unfenced.node"),)
+        settings = (Setting("stonith-enabled"),)
     return Explanation(
         node.name,
         "node",
         causes=tuple(causes),
         statements=notes,
+        event_settings=settings,
         lang=lang,
         find_evidence=lambda: EvidenceFinder(decision.cluster, zone).find_lines(causes, lang),
         find_remedies=lambda: remedies,

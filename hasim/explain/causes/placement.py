@@ -144,7 +144,7 @@ def explain_placement(
         "reason": translate("why.separator", lang).join(clauses),
     }
     cited = tuple(part for part in parts if isinstance(part, Cause))
-    return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, cited=cited)
+    return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, targets=tuple(nodes), cited=cited)
 
 
 def _explain_other_nodes(
@@ -219,20 +219,18 @@ def _explain_multiple_active(search: BlockerSearch, leaf: Primitive, lang: str) 
     migrating = leaf.partial_source is not None or leaf.partial_target is not None
     if leaf.assigned is None or migrating or not is_multiply_active(leaf):
         return None
-    stops = [
-        action
-        for action in search.decision.actions
-        if action.resource is leaf and action.task == "stop" and action.required
-    ]
+    actions = (action for action in search.decision.actions if action.resource is leaf and action.required)
+    stopped = [action.node.name for action in actions if action.task == "stop" and action.node is not None]
     causes = tuple(search.find_multiple_active(leaf))
     fields = {
         "nodes": leaf.assigned.name,
-        "before": format_list([stop.node.name for stop in stops if stop.node is not None], lang),
+        "before": format_list(stopped, lang),
         "reason": translate("why.separator", lang).join(cause.describe(lang) for cause in causes),
     }
-    restarts = any(stop.node is leaf.assigned for stop in stops) or leaf.assigned not in leaf.active_on
-    situation = "restarts.multiple-active" if restarts else "restarts.stop-unexpected"
-    return Explanation(leaf.name, situation, fields, causes, lang=lang, cited=causes)
+    situation, targets = "restarts.stop-unexpected", tuple(stopped)
+    if leaf.assigned.name in stopped or leaf.assigned not in leaf.active_on:
+        situation, targets = "restarts.multiple-active", (leaf.assigned.name,)
+    return Explanation(leaf.name, situation, fields, causes, lang=lang, targets=targets, cited=causes)
 
 
 def _was_restarted(cluster: WorkingSet, failure: FailedOperation) -> bool:

@@ -32,6 +32,8 @@ def explain_absence(
         return [min(bans, key=lambda cause: (cause.depth, len(cause.links)))]
     links, visited = [], {leaf}
     while not promoted and (step := search.find_primary(leaf, node)) and step[0] not in visited:
+        if leaf.in_clone and not step[0].in_clone:  # Wherever the primary ran, this would keep other instances off.
+            return [replace(cause, nodes=(node.name,)) for cause in blockers if not cause.links][:1]
         leaf, link = step
         promoted = link.key == "with-promoted"
         links.append(link)
@@ -114,7 +116,8 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
         yield build("excluded", next((term for term in rival_terms if term.score <= -INFINITY), deciding))
     elif deciding is not None and (own_total > rival_total or (own_total == rival_total and stays)):
         key = "sticky" if deciding.kind is CauseKind.STICKINESS else "preferred"
-        yield build(key, deciding, host=host.name, score=format_score(own_total), rival=format_score(rival_total))
+        score = _describe_total(own_total, own_terms, deciding, lang)
+        yield build(key, deciding, host=host.name, score=score, rival=format_score(rival_total))
         if opposing is not None and (opposing.kind, opposing.id) != (deciding.kind, deciding.id):
             yield build("tied" if own_total == rival_total else "outweighed", opposing)
     elif own_total != rival_total or search.facts.is_status_assumed:
@@ -128,6 +131,14 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
             yield build("equal-balanced")
         else:
             yield build("equal-starts")
+
+
+def _describe_total(total: int, terms: Iterable[ScoreCause], deciding: ScoreCause, lang: str) -> str:
+    """Format a total, with the share of stickiness if that is most of it although another term is named."""
+    share = sum(term.score for term in terms if term.kind is CauseKind.STICKINESS)
+    if deciding.kind is not CauseKind.STICKINESS and share < total < min(2 * share, INFINITY):
+        return translate("term.share", lang, total=total, share=share)
+    return format_score(total)
 
 
 def _count_instances(clone: Clone, leaf: Primitive) -> int:

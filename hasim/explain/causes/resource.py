@@ -280,7 +280,7 @@ class ResourceExplainer:
         nodes = status.state.planned if status.situation in ("waiting", "unpromoted") else status.state.current
         if status.situation == "waiting":  # Some instances of a clone may be running already.
             nodes = {node: role for node, role in nodes.items() if node not in status.state.current} or nodes
-        fields = {"nodes": format_list(self._list_affected(nodes), lang)}
+        targets = self._list_affected(nodes)
         situation = status.situation if causes else f"{status.situation}.unknown"
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
@@ -288,11 +288,10 @@ class ResourceExplainer:
         unpredictable = [cause for cause in causes if cause.key == "ordering-cycle"]
         unpredictable += _select_before_promotion(causes)
         if situation == "instance" and status.leaf.active_on:
-            hosts = [node.name for node in status.leaf.active_on]
+            targets = [node.name for node in status.leaf.active_on]
             situation = (
-                "stopping.impossible" if causes and self._facts.fencing.keys() >= set(hosts) else "instance.stops"
+                "stopping.impossible" if causes and self._facts.fencing.keys() >= set(targets) else "instance.stops"
             )
-            fields = {"nodes": format_list(hosts, lang)}
             if all(node.unclean and not can_fence(self._decision.cluster, node) for node in status.leaf.active_on):
                 search = BlockerSearch(self._decision, self._facts)
                 situation, causes = "stopping.impossible", merge_causes(search.find_stop_blockers(status.leaf))
@@ -303,10 +302,11 @@ class ResourceExplainer:
         return Explanation(
             status.leaf.name,
             situation,
-            fields,
+            {"nodes": format_list(targets, lang)},
             tuple(causes),
             is_proven,
             lang=lang,
+            targets=tuple(targets),
             statements=tuple(self._state_takeover()) if situation == "stop-blocked" else (),
             find_evidence=lambda: evidence.find_lines(causes, lang),
             find_remedies=lambda: (

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from hasim.cluster.agents.filesystem import CLUSTER_AWARE
 from hasim.cluster.world import Simulation
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.linux.storage import drbd
 from hasim.linux.storage.device_paths import (
@@ -23,13 +25,34 @@ from hasim.linux.storage.mounting import is_mountable_as
 
 
 def add_storage_fault(explanation: Explanation, context: Context) -> Explanation:
-    """Start the explanation of a failed start or a missing promotion with the fault of that resource's storage."""
+    """Start the explanation of a running resource, a failed start or a missing promotion with a storage fault."""
+    if explanation.situation == "running" and (lost := _find_lost_disk(explanation, context)):
+        brief = replace(explanation, situation="running.brief", causes=(), find_evidence=tuple)  # Scores do not matter.
+        return add_statements(brief, lost, first=True)
     keys = ("start-failed", "not-installed", "no-promotion-score", "promotion-score")
     named = {cause.fields["resource"] for cause in explanation.causes if cause.key in keys}
     if not named or not explanation.is_problem:
         return explanation
     faults = (fault for name, fault in find_storage_faults(context) if name in named)
     return add_statements(explanation, next(faults, None), first=True)
+
+
+def _find_lost_disk(explanation: Explanation, context: Context) -> Statement | None:
+    """Name a file system of a resource or its group that is mounted on a node which has lost the disk."""
+    if not context.world.storage.lost:
+        return None
+    sim, top = Simulation(context.world), resolve_primitives(context.cluster, explanation.primitive)[0].top
+    for leaf in (leaf for leaf in top.leaves() if leaf.type == "Filesystem"):
+        device = get_parameters(leaf).get("device", "")
+        for node in (node.name for node in leaf.active_on if node.name in sim.stacks):
+            if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device)):
+                executor = sim.stacks[node].executor
+                requests = [monitor.request for monitor in executor.recurring.values()] if executor else []
+                own = (request for request in requests if request.resource in (leaf.id, leaf.configured_id))
+                levels = {request.parameters.get("OCF_CHECK_LEVEL", "0") for request in own}
+                key = "storage.lost.unnoticed" if levels == {"0"} else "storage.lost"
+                return Statement(HIDDEN_CAUSE, key, {"device": device, "nodes": [node], "resource": leaf.name})
+    return None
 
 
 def find_storage_faults(context: Context) -> Iterator[tuple[str, Statement]]:

@@ -40,10 +40,8 @@ from hasim.explain.statement import AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, NOTE, SY
 from hasim.linux.services.unitfile import get_enablement, read_unit
 from hasim.linux.time_formats import get_timezone
 
-TYPO_ERRORS = tuple(
-    f"check.error.{kind}"
-    for kind in ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned", "hosts")
-)
+_TYPOS = ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned", "hosts", "confined")
+TYPO_ERRORS = tuple(f"check.error.{kind}" for kind in _TYPOS)
 """The mistakes that are reported although they may be intended."""
 _SETUP_TOPICS = ("resource", "group", "constraint", "setting", "package", "file")
 

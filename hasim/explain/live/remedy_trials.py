@@ -26,6 +26,7 @@ from hasim.explain.cause import format_names
 from hasim.explain.causes.resource import list_single_remedies
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
+from hasim.explain.live.forecast import PLANS, verify_plan
 from hasim.explain.live.outage import explain_outage
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
@@ -67,13 +68,15 @@ class Verifier:
         self._retests: dict[tuple[str, str], Retest | None] = {}
 
     def verify(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> Explanation:
-        """Say which of an explanation's faults still exist, and keep only the remedies that work.
+        """Say which of an explanation's faults still exist and whether its plan works, and keep the remedies that do.
 
         If it explains an outage that its own remedies do not end, those of `others` are tried too.
         """
         if explanation.situation == "refused":  # Its commands have been tried, and they may be meant to stop something.
             return explanation
         updated = self._add_masked_fault(self._update_faults(explanation))
+        if self._viewpoint is not None and updated.situation in PLANS:
+            updated = verify_plan(updated, Context(self._world, self._records, self._viewpoint, self._lang))
         return replace(updated, find_remedies=partial(self._select, explanation, others))
 
     def verify_placement(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:

@@ -29,6 +29,7 @@ _CHECKS = (
     resources.check_cloned_addresses,
     dependencies.check_shared_devices,
     dependencies.check_drbd_colocation,
+    dependencies.check_clone_colocations,
     dependencies.check_orders_and_addresses,
     resources.check_fence_targets,
     resources.check_locations,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import product
 from typing import Final
 
@@ -92,11 +93,14 @@ def find_cib_hazards(cluster: WorkingSet) -> Iterator[Mistake]:
     for node, (_, longest) in read_fence_delays(cluster).items():
         if longest > MAX_FENCE_DELAY_SECONDS * 1000:
             yield build_hazard("slow_fencing", node=node)
+    defaults = {f"{pair.get('name')}={pair.get('value')}" for pair in cluster.cib.rsc_defaults.walk()}
     for leaf in leaves:
         found = [*_check_on_fail(leaf), *_check_agent(leaf)]
         if not leaf.is_fence_device:  # Fencing does not depend on the state of its resource.
             found += [*_check_times(leaf), *_check_meta(leaf)]
-        yield from (build_hazard(kind, leaf.configured_id, other=setting) for kind, setting in found)
+        for kind, setting in found:
+            hazard = build_hazard(kind, leaf.configured_id, other=setting)
+            yield replace(hazard, is_default=setting in defaults)
 
 
 def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterator[Mistake]:

@@ -126,6 +126,22 @@ def check_drbd_colocation(cluster: WorkingSet) -> Iterator[Mistake]:
             yield Mistake(key, name, related, "check.error.drbd", {}, Symptom.FAILURE, fix=fix)
 
 
+def check_clone_colocations(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield a possible error for each clone that a colocation with a single resource confines to one node."""
+    for item in cluster.colocations:
+        clone, constraint = item.dependent, cluster.cib.by_id(item.id)
+        if not isinstance(clone, Clone) or clone.clone_max <= clone.clone_node_max or constraint is None:
+            continue
+        if item.score >= INFINITY and not constraint.get("rsc-role") and not _is_replicated(item.primary):
+            fields = {"clone": clone.id, "other": item.primary.id}
+            can_reverse = constraint.get("with-rsc") and not clone.promotable
+            fix = (
+                changes.replace_colocation(cluster.cib, constraint, item.primary.id, clone.id) if can_reverse else None
+            )
+            key, related = f"constraint:{item.id} {clone.id}=confined", frozenset({clone.id})
+            yield Mistake(key, item.id, related, "check.error.confined", fields, Symptom.PLACEMENT, False, fix=fix)
+
+
 def check_orders_and_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield errors for orderings without a colocation, and for other IP addresses separated from their servers."""
     orders = list(_check_orders(cluster))

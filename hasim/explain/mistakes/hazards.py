@@ -15,7 +15,7 @@ from hasim.explain.mistakes import dependencies, resources
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.cib_hazards import find_cib_hazards
 from hasim.explain.mistakes.machine_hazards import find_machine_hazards
-from hasim.i18n import format_list
+from hasim.i18n import format_list, translate
 
 __all__ = ["find_hazards", "merge_hazards"]
 
@@ -41,9 +41,13 @@ def find_hazards(cluster: WorkingSet | None, world: World | None = None) -> list
 
 
 def merge_hazards(hazards: Iterable[Mistake], lang: str) -> list[Mistake]:
-    """Combine the hazards that differ only in their node."""
+    """Combine the hazards that differ only in their node, or in the resource that inherits a default."""
     groups: dict[tuple[str, ...], list[Mistake]] = {}
     for hazard in hazards:
+        if hazard.is_default:
+            fields = {**hazard.fields, "name": translate("hazard.heirs", lang)}
+            groups[hazard.message, hazard.fields["other"]] = [replace(hazard, subject="rsc_defaults", fields=fields)]
+            continue
         key = (hazard.message, hazard.subject, hazard.fields["other"]) if "nodes" in hazard.fields else (hazard.key,)
         groups.setdefault(key, []).append(hazard)
     return [

@@ -44,6 +44,8 @@ class Mistake:
         Returns a CIB without the mistake, so that the scheduler can test whether it matters.
     fix : RemedyChange, optional
         The change that corrects the mistake.
+    is_default : bool
+        Whether the setting is in ``rsc_defaults``.
     """
 
     key: str
@@ -55,6 +57,7 @@ class Mistake:
     is_certain: bool = True
     correction: CibEdit | None = field(default=None, repr=False, compare=False)
     fix: RemedyChange | None = None
+    is_default: bool = False
 
     def list_remedies(self, lang: str) -> list[Remedy]:
         """Return the remedy that consists of `fix`, if there is one."""

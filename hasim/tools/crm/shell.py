@@ -143,7 +143,8 @@ class CrmShell:
         cib = cib.with_section(normalize_for_storage(normalize_cibadmin_output(cib.configuration)))
         self._draft = DraftCib(cib, is_running=self.is_running, dialect=self.context.dialect)
         if not self.context.dialect.has_crmsh_2:
-            if cib.root.get("validate-with") == "none":
+            # In a running cluster, this value comes from hasim's import rather than from the user.
+            if cib.root.get("validate-with") == "none" and not self.context.cluster.live:
                 self.report_missing_schema("none")
             self._report_unrecognized(cib)
             presenter = self.make_formatter(self._draft)

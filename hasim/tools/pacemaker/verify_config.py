@@ -85,7 +85,7 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
         issues = [("", "", line) for line in errors]
         issues.append(("main", "error", "CIB did not pass schema validation"))
     else:
-        issues = list(_collect_issues(cib))
+        issues = list(_collect_issues(cib, dialect))
     if dialect.uses_legacy_messages:  # Pacemaker 1.1 has not yet deprecated any meta-attribute of groups
         issues = [issue for issue in issues if issue[0] != "set_group_flag"]
     lines = [format_issue(*issue, dialect) for issue in issues]
@@ -110,11 +110,13 @@ def format_issue(function: str, level: str, text: str, dialect: Dialect) -> str:
     return f"({function}) \t{level}: {text}"
 
 
-def _collect_issues(cib: Cib) -> Iterator[tuple[str, str, str]]:
+def _collect_issues(cib: Cib, dialect: Dialect) -> Iterator[tuple[str, str, str]]:
     """Check a schema-valid configuration and yield its issues as (function, level, text)."""
     options = _get_properties(cib)
     yield from _check_properties(options)
     fencing = _get_boolean(options, "stonith-enabled", True)
+    if dialect.accepts_fencing_enabled:
+        fencing = _get_boolean(options, "fencing-enabled", fencing)
     policy = options.get("no-quorum-policy", "stop")
     if policy == "suicide" and not fencing:
         yield "unpack_config", "error", "Resetting no-quorum-policy to 'stop' because fencing is disabled"

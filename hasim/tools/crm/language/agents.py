@@ -119,6 +119,12 @@ def _get_machine() -> Machine | None:
     return current[0].machines[current[1]] if current is not None else None
 
 
+def is_imported_stub(name: str) -> bool:
+    """Return whether an import has replaced an agent with a stub. It counts as installed, but may have no metadata."""
+    current = _node.get()
+    return current is not None and name in current[0].stub_agents
+
+
 def _list_simulated_agents() -> dict[str, ResourceAgent]:
     """Return the simulated OCF agents that are not in the table, such as those defined by a lesson."""
     machine = _get_machine()

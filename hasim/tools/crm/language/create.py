@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from hasim.cib import Element, write_xml_line
 from hasim.i18n.notices import format_notice
 from hasim.tools.crm.language import constraint_references, object_kinds
-from hasim.tools.crm.language.agents import get_agent, get_agent_name
+from hasim.tools.crm.language.agents import get_agent, get_agent_name, is_imported_stub
 from hasim.tools.crm.language.delete import remove
 from hasim.tools.crm.language.draft_cib import DraftCib
 from hasim.tools.crm.language.duration import parse_milliseconds
@@ -217,7 +217,7 @@ def _normalize_parameter_names(draft: DraftCib, element: Element) -> Element:
         named = template
     known = get_agent(get_agent_name(named))
     if known is None:
-        if not draft.dialect.has_crmsh_2:
+        if not draft.dialect.has_crmsh_2 and not is_imported_stub(get_agent_name(named)):
             draft.messages.error(f"{get_agent_name(named)}: got no meta-data, does this RA exist?")
         return element
     if named is not element:

@@ -11,7 +11,13 @@ from collections.abc import Callable, Collection, Mapping
 
 from hasim.cib import Element
 from hasim.tools.crm.language import constraint_references
-from hasim.tools.crm.language.agents import AgentMetadata, format_agent_hint, get_agent, get_agent_name
+from hasim.tools.crm.language.agents import (
+    AgentMetadata,
+    format_agent_hint,
+    get_agent,
+    get_agent_name,
+    is_imported_stub,
+)
 from hasim.tools.crm.language.create import merge_elements
 from hasim.tools.crm.language.diagnostics import DiagnosticList
 from hasim.tools.crm.language.draft_cib import DraftCib, Key
@@ -91,7 +97,7 @@ class ObjectValidator:
         """Return the agent of a primitive. If it is not installed, report an error and return None."""
         name = get_agent_name(element)
         metadata = get_agent(name)
-        if metadata is None:
+        if metadata is None and not is_imported_stub(name):
             old = self.draft.dialect.has_crmsh_2
             problem = "could not parse meta-data: " if old else "got no meta-data, does this RA exist?"
             self.messages.error(f"{name}: {problem}")
@@ -131,9 +137,9 @@ class ObjectValidator:
             return 2
         known = self.find_agent(expanded)
         if known is None:
-            if (self.draft.inventory.get_property("symmetric-cluster") or "true") != "true":
-                return worst
             name = get_agent_name(expanded)
+            if is_imported_stub(name) or (self.draft.inventory.get_property("symmetric-cluster") or "true") != "true":
+                return worst
             self.messages.error(f"{name}: no such resource agent", format_agent_hint(name))
             return 2
         worst = max(worst, self._check_operations(item.id, expanded, known))

@@ -1,0 +1,103 @@
+"""The check that an action which an explanation announces does happen when the simulation continues."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Final
+
+from hasim.cluster.status.cluster_status import read_cib_status
+from hasim.cluster.status.viewpoint import find_viewpoint
+from hasim.core.resource import Primitive
+from hasim.core.scheduler.actions.action import Action
+from hasim.explain.cause import ResourceDependency
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.context import Context
+from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.live.trial import Trial, run_trial
+from hasim.explain.statement import ACTUAL_STATE, Statement
+from hasim.i18n import translate
+
+PLANS: Final = {
+    **dict.fromkeys(("stopping", "stopping.unknown", "instance.stops", "instance.leaves", "moves.instance"), "stop"),
+    **dict.fromkeys(("starts", "moves", "restarts.multiple-active"), "start"),
+    "restarts.stop-unexpected": "stop",
+    "restarts": "restart",
+    "promotes": "promote",
+    "demotes": "demote",
+    "reloads": "reload",
+}
+"""The action that each situation announces for the nodes in `Explanation.targets`."""
+_OPERATIONS: Final = {
+    "start": ("start", "migrate_from"),
+    "restart": ("start", "promote"),
+    "reload": ("reload", "reload-agent"),
+}
+"""The operations that complete an action, if they differ from its name."""
+
+
+def verify_plan(explanation: Explanation, context: Context) -> Explanation:
+    """Continue a copy of the simulation. If the announced action does not happen, say so and name any obstacle."""
+    plan, lang = PLANS[explanation.situation], context.lang
+    trial = run_trial(context.world, [])
+    missed = [node for node in explanation.targets if not _has_happened(plan, explanation.primitive, node, trial)]
+    if not missed:
+        return explanation
+    fields = {"subject": explanation.subject, "nodes": missed}
+    action = Statement(ACTUAL_STATE, f"plan.{plan}", fields).describe(lang)
+    obstacle = next(_describe_obstacles(explanation.primitive, context, trial), "")
+    causes = (cause.describe(lang) for cause in explanation.causes[:1])
+    reason = explanation.fields.get("reason") or next(causes, "")
+    situation = "stalled" if obstacle else "stalled.unknown"
+    stalled = replace(explanation, situation=situation, fields={"action": action, "obstacle": obstacle})
+    motive = Statement(ACTUAL_STATE, "plan.reason", {"reason": reason}) if reason else None
+    # The notes would only say why the other nodes were not chosen, and often repeat the obstacle.
+    kept = tuple(item for item in stalled.statements if item.key != "explanation.also")
+    return add_statements(replace(stalled, statements=kept), motive)
+
+
+def _has_happened(plan: str, name: str, node: str, trial: Trial) -> bool:
+    operations = _OPERATIONS.get(plan, (plan,))
+    if any(result.operation in operations and not result.failed for result in trial.list_results(name, node)):
+        return True
+    if plan not in ("stop", "demote"):
+        return False
+    # Fencing ends a resource without any operation.
+    world, viewpoint = trial.world, find_viewpoint(trial.world)
+    if viewpoint is None:
+        return True
+    return node not in read_cib_status(viewpoint.cib, int(world.now), world.timezone).resources.get(name, ())
+
+
+def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[str]:
+    """Describe what fails or cannot run among the actions of a primitive and those that they wait for."""
+    search, lang = BlockerSearch(context.decision, context.facts), context.lang
+    own = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == name]
+    for action in _list_awaited([action for action in search.decision.actions if action.resource in own]):
+        leaf = action.resource
+        if not isinstance(leaf, Primitive) or action.node is None or action.task == "monitor":
+            continue
+        results = trial.list_results(leaf.configured_id, action.node.name)
+        result = next((result for result in results if result.operation == action.task), None)
+        if result is None:
+            parts = [cause.describe(lang) for cause in search.find_unmanaged_causes(leaf)][:1]
+        elif result.failed:
+            parts = [translate("plan.fails", lang, operation=action.task, resource=leaf.name, node=result.node)]
+        else:
+            continue
+        if parts and leaf not in own:
+            parts.insert(0, ResourceDependency("waits", name, leaf.name).describe(lang))
+        if parts:
+            yield translate("why.separator", lang).join(parts)
+    for leaf in own[:1]:
+        yield from (cause.describe(lang) for cause in search.find_unmanaged_parent(leaf))
+
+
+def _list_awaited(actions: list[Action]) -> list[Action]:
+    """Return the required actions and everything that they wait for, nearest first."""
+    awaited = [action for action in actions if action.required]
+    for action in awaited:  # The list grows.
+        for edge in action.before:
+            if edge.action.required and edge.action not in awaited:
+                awaited.append(edge.action)
+    return awaited
