@@ -34,7 +34,7 @@ FAILED = build_history("d", ("monitor", 7))
             GROUP,
             {"n1": build_history("e"), "n2": ""},
             "e",
-            "e will be restarted on n1: d will start on n1; e starts only after d.",
+            "e will be restarted on n1: d is due to start on n1; e starts only after d.",
             id="another resource starts first",
         ),
         pytest.param(

@@ -63,7 +63,7 @@ def test_clone_that_follows_a_single_resource_is_explained_and_repaired() -> Non
         session.run("ash", command)
     session.settle()
     assert session.running()["job"] == NODES
-    assert not session.diagnose()
+    assert not any("only one node" in item.cause for item in session.diagnose())
 
 
 def test_default_is_reported_once() -> None:

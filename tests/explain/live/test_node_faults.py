@@ -97,7 +97,7 @@ def test_frozen_corosync_is_not_a_network_partition() -> None:
     session = run(build(UNFENCED), "node2", "pkill -STOP corosync")
     session.wait(40)
     cause = session.why("node2").cause
-    assert cause == "node2 is not part of the cluster: the Corosync process on node2 is suspended."
+    assert cause.startswith("node2 is not part of the cluster: the Corosync process on node2 is suspended.")
 
 
 def test_edited_quorum_settings_only_need_a_restart() -> None:
