@@ -289,9 +289,7 @@ class ResourceExplainer:
         unpredictable += _select_before_promotion(causes)
         if situation == "instance" and status.leaf.active_on:
             targets = [node.name for node in status.leaf.active_on]
-            situation = (
-                "stopping.impossible" if causes and self._facts.fencing.keys() >= set(targets) else "instance.stops"
-            )
+            situation = "instance.stops"
             if all(node.unclean and not can_fence(self._decision.cluster, node) for node in status.leaf.active_on):
                 search = BlockerSearch(self._decision, self._facts)
                 situation, causes = "stopping.impossible", merge_causes(search.find_stop_blockers(status.leaf))
