@@ -20,9 +20,8 @@ from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.context import MAX_NAMES, CaptionContext
-from hasim.views.captions.episodes import find_last_episode, find_origin
 from hasim.views.captions.event_captions import drop_outdated_count
-from hasim.views.captions.narrative import Narrative, build_narrative
+from hasim.views.captions.narrative import Narrative, build_narrative, find_last_episode
 from hasim.views.captions.results import (
     DOWN_KEYS,
     find_client_impact,
@@ -34,7 +33,17 @@ from hasim.views.captions.results import (
 from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
-SETTING_KEYS: Final = ("set", "unset", "resource.", "node.set", "node.unset", "constraint.", "changed", "cleanup")
+SETTING_KEYS: Final = (
+    "set",
+    "unset",
+    "resource.",
+    "operation.",
+    "node.set",
+    "node.unset",
+    "constraint.",
+    "changed",
+    "cleanup",
+)
 """The key prefixes of the causes that are left out first."""
 REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
 """The prefixes of the events that explain how a cause led to the result."""
@@ -98,9 +107,6 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     causes, results, is_abridged = _list_causes(episode), list_results(episode, narrative), episode is not narrative
     if not causes and not results:
         return Headline("", (), ())
-    origin, has_earlier = find_origin(episode, narrative)
-    if origin:
-        causes = [replace(origin, priority=ESSENTIAL), *causes]
     has_input = any(claim.priority == CAUSE for claim in episode.claims)
     if has_input and not is_abridged and not is_only_monitoring(Simulation(narrative.before)):
         # The cluster was still reacting to something else, which may be the real cause.
@@ -113,7 +119,7 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     for wording, (across_nodes, max_names) in product((results, unify_moves(results)), layouts):
         merged = merge_results(wording, across_nodes=across_nodes)
         context = replace(narrative.context, max_names=max_names)
-        headline = _fit_headline(Headline("", causes, merged, impact, has_earlier), starts, context, lang)
+        headline = _fit_headline(Headline("", causes, merged, impact, is_abridged), starts, context, lang)
         omitted = sum(len(result.resources) for result in merged if result not in headline.results)
         essential = sum(cause.priority >= RESULT for cause in headline.causes)
         candidates.append(((measure_width(headline.text) > MAX_WIDTH, max_names == 1, omitted, -essential), headline))
@@ -208,13 +214,17 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
     """Yield the claims that may explain the result. A symptom counts as a cause only if nothing precedes it."""
     has_cause = has_started = False
     down: set[str] = set()
+    triggers = (trigger for episode in narrative.episodes for trigger in episode.triggers)
+    attribute_triggers = {trigger.time for trigger in triggers if trigger.kind == "attribute"}
     for claim in narrative.claims:
         key = MONITOR_KEYS.get(claim.key, claim.key)
         is_secondary = has_cause and any(map(narrative.context.is_background, claim.resources))
         has_started = has_started or key in START_KEYS
-        if key == "attribute" and has_started:
+        if key == "attribute" and claim.time in attribute_triggers:
+            priority = CAUSE
+        elif key == "attribute" and has_started:
             continue  # An agent sets its attributes when it starts.
-        if claim.priority == CAUSE:
+        elif claim.priority == CAUSE:
             priority = STEP if key.startswith(SETTING_KEYS) else CAUSE
         elif claim.resources and down.issuperset(claim.resources):
             continue  # Skip the connection to a remote node that is off.
