@@ -1523,8 +1523,10 @@ class Session(Replay):
         ]
         viewpoint = choose_viewpoint(self.world, seen_from, lang)
         findings = diagnose_cluster(self.world, self.records(), commands, viewpoint, lang)
-        episodes = self._list_episodes()
-        return [add_reaction(finding, episodes, self.world).with_tools(self.tools) for finding in findings]
+        for index, finding in enumerate(findings):
+            if finding.subject in self.nodes:  # A resource's finding starts with what to repair, not with its history.
+                findings[index] = add_reaction(finding, self._list_episodes(), self.world)
+        return [finding.with_tools(self.tools) for finding in findings]
 
     def remedies(
         self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""

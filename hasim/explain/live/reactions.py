@@ -39,6 +39,7 @@ _NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shut
 _DEPARTURES: Final = (*NODE_LOSSES, "node.standby.on")
 _PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
 _PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
+_SCORE: Final = re.compile(r"-?(\d+|INFINITY)")
 _ORIGINAL_WORDING: Final = re.compile(r" ?\[[a-z][^]]*\]")
 """Pacemaker's own words for a reason, which only the details need."""
 
@@ -250,7 +251,9 @@ class ReactionExplainer:
     def _describe_cause(self, cause: Cause) -> Clause:
         """Describe a cause without its scores, together with the dependency through which it applies."""
         text = cause.describe(self.lang)
-        if has_message(key := f"reaction.cause.{cause.key}"):
+        # A total that consists mostly of another term names that term, so it cannot be left out.
+        is_plain = _SCORE.fullmatch(cause.fields.get("score", "0"))
+        if is_plain and has_message(key := f"reaction.cause.{cause.key}"):
             text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
         texts = [*describe_links([cause], self.lang)[:1], text]
         if cause.links and cause.key in (
