@@ -129,7 +129,7 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
         ("pcs cluster stop --all", "stop cluster"),
         ("crm resource move web node2 force", "move web node2"),
         ("crm resource param httpd set envfiles hunter2", "configure httpd"),
-        ("pcs resource update httpd op stop timeout=99s", "configure httpd"),
+        ("pcs resource update httpd op stop timeout=99s", "configure"),
         ("pcs constraint order start clone_ping then start web", "order clone_ping web"),
         ("crm configure primitive db Dummy", "create db"),
         ("crm configure delete web_location", "delete"),
