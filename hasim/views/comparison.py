@@ -14,7 +14,7 @@ from hasim.core.scheduler import schedule
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.linux.time_formats import get_timezone
-from hasim.replay.action_markers import ActionMarker
+from hasim.replay.actions import Action
 from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.replay import Replay
 from hasim.replay.settings import read_setting
@@ -60,6 +60,8 @@ def format_setting(change: SettingChange, lang: str) -> str:
 
 def format_change(change: SettingChange, lang: str) -> str:
     """Return a label such as "Migration threshold: 1"."""
+    if change.name == "command":
+        return str(change.value)
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
@@ -152,10 +154,8 @@ def _describe_placement(session: Replay, resource: str, nodes: tuple[str, ...], 
     return translate(f"what_if.outcome.{key}", lang, resource=resource, nodes=format_list(nodes, lang))
 
 
-def _name_action(builder: AlternativeBuilder[Any], action: ActionMarker, lang: str) -> str:
-    marker = next((each for each in builder.original.timeline().actions if each.time == action.time), action)
-    marker = marker if action.name in ("cut", "heal") else action
-    label = " ".join([format_action(marker._replace(is_skipped=False), lang), *marker.targets])
+def _name_action(builder: AlternativeBuilder[Any], action: Action, lang: str) -> str:
+    label = " ".join([format_action(action, lang), *action.targets])
     same = [each.action for each in builder.actions if each.action[1:3] == action[1:3]]
     if len(same) > 1 and action in same:
         return translate("what_if.action.numbered", lang, action=label, number=same.index(action) + 1)
@@ -166,8 +166,7 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     """Return a sentence for each overridden setting and each action that was not possible."""
     notes = []
     for change, command in builder.overrides.items():
-        key = "what_if.enforced" if builder.enforce else "what_if.overridden"
-        notes.append(translate(key, lang, command=command, change=format_change(change, lang)))
+        notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
     for action, reason in builder.skipped:
         notes.append(translate("what_if.skipped", lang, action=_name_action(builder, action, lang), reason=reason))
     return notes
@@ -196,7 +195,7 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
     original, alternative = builder.original, builder.alternative
     if not builder.commands and original.nodes == alternative.nodes:
         return [translate("what_if.unchanged", lang)]
-    names = [change.name for change in builder.changes]
+    names = [change.name for change in builder.changes if change.name != "command"]
     fenced = [[event.node for event in each.timeline().fencings] for each in (original, alternative)]
     if _list_differing(builder) or fenced[0] != fenced[1]:
         sentences = [
@@ -216,10 +215,8 @@ def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: st
     is_same_recovery = outcomes[0]._replace(downtime=0) == outcomes[1]._replace(downtime=0) and outcomes[0].fail_count
     if is_same_recovery and abs(outcomes[0].downtime - outcomes[1].downtime) > 1 and "monitor_interval" not in names:
         sentences.append(translate("what_if.why.chance", lang))
-    overridden = set() if builder.enforce else {change.name for change in builder.overrides}
     for name in names:
-        if name not in overridden:  # The note about the command is the explanation.
-            sentences += _explain_setting(name, alternative, resource, lang)
+        sentences += _explain_setting(name, alternative, resource, lang)
     return list(dict.fromkeys(filter(None, sentences)))
 
 

@@ -14,6 +14,7 @@ from hasim.replay.alternative import (
     AlternativeBuilder,
     SettingChange,
     get_alternative_settings,
+    list_possible_values,
     read_first_values,
 )
 from hasim.replay.settings import read_setting
@@ -37,14 +38,14 @@ def suggest_setting(session: Session) -> str:
     """Return the setting that governs the cluster's reaction to the user's last fault or move."""
     timeline = session.timeline(actions=RECENT_ACTIONS)
     for action in reversed(timeline.actions):
-        if action.name in ("kill", "freeze") and set(action.targets) <= set(timeline.resources):
+        if action.verb in ("kill", "freeze") and set(action.targets) <= set(timeline.resources):
             break
-        if action.name in ("cut", "partition", "unplug", "power-off", "poweroff", "broken", "kill", "freeze"):
+        if action.verb in ("cut", "partition", "unplug", "power-off", "crash", "broken", "kill", "freeze"):
             has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
             return "no_quorum_policy" if has_lost_quorum and not timeline.fencings else "fencing"
-        if action.name in ("power-on", "reboot", "online", "unstandby", "move", "unmove", "clear", "location"):
+        if action.verb in ("power-on", "reboot", "online", "move", "unmove", "location"):
             return "stickiness"
-        if action.name == "standby":
+        if action.verb == "standby":
             return "preferred_node"
     return "migration_threshold"
 
@@ -126,7 +127,7 @@ class WhatIfModel:
         setting, actual = get_alternative_settings()[name], self._read_actual_values(name, self.resource)
         chosen = [self.changes[name].value] if name in self.changes else []
         unchanged = actual if len(actual) == 1 and actual != chosen else []
-        values = list(dict.fromkeys([*(setting.typical or (None, *self._session.nodes)), *unchanged, *chosen]))
+        values = list(dict.fromkeys([*list_possible_values(self._session, name), *unchanged, *chosen]))
         if setting.unit:
             values.sort(key=lambda value: value if value or setting.unit == "score" else inf)  # 0 means "never".
         choices = [] if unchanged else [Choice(translate("what_if.panel.as_is", lang), None)]
@@ -204,7 +205,7 @@ class WhatIfModel:
 
     def _create_builder(self, *, logs: bool) -> AlternativeBuilder[Session]:
         self._has_logs = logs
-        return AlternativeBuilder(self._session, list(self.changes.values()), enforce=self.enforce, logs=logs)
+        return AlternativeBuilder(self._session, list(self.changes.values()), logs=logs)
 
     @property
     def is_pending(self) -> bool:
