@@ -81,7 +81,7 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     (0.0, ['node.standby.on'])
     """
     start_ms, end_ms = round(start * 1000), round(end * 1000)
-    first = bisect_right(episodes, start_ms, key=attrgetter("start")) - 1
+    first = _find_first_episode(episodes, primitives, start_ms)
     last = bisect_left(episodes, end_ms, key=attrgetter("start"))
     overlapping = episodes[max(first, 0) : max(last, first + 1)]
 
@@ -102,6 +102,18 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
         lengths_ms[phase] += max(0, min(until, end_ms) - max(since, detected_ms))
     detection, fencing, recovery, waiting = (length / 1000 for length in lengths_ms.values())
     return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), sign, is_planned)
+
+
+def _find_first_episode(episodes: Sequence[Episode], primitives: Collection[str], start_ms: int) -> int:
+    """Return the index of the episode in which an outage began, or -1 if it began before all of them."""
+    stop = bisect_right(episodes, start_ms, key=attrgetter("start"))
+    # A kill leaves the cluster at rest, so another episode can begin in the same millisecond.
+    for index in range(bisect_left(episodes, start_ms, key=attrgetter("start")), stop):
+        for trigger in episodes[index].triggers:
+            may_have_hit = not trigger.resources or any(name in primitives for name in trigger.resources)
+            if trigger.kind in KILLS and may_have_hit:
+                return index
+    return stop - 1
 
 
 def _acts_on(record: EventRecord, primitives: Collection[str]) -> bool:

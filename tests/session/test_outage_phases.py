@@ -135,6 +135,7 @@ def test_loss_of_another_node_does_not_end_detection():
     cluster.wait(30)
     phases = read_phases(cluster)
     assert [phase for phase in PHASES if phases[phase]] == ["detection"]
+    assert "killed" in cluster.downtime("web")["trigger"][0]
 
 
 @pytest.mark.parametrize(("lang", "ending"), [("en", "lost power"), ("ja", "ました")])
