@@ -18,7 +18,7 @@ from hasim.replay.alternative import (
 )
 from hasim.replay.settings import read_setting
 from hasim.session import Session, SessionError
-from hasim.views.comparison import format_setting, format_value
+from hasim.views.comparison import COMMAND, format_change, format_setting, format_value
 
 RECENT_ACTIONS: Final = 10
 """The number of actions that `suggest_setting` considers."""
@@ -81,7 +81,7 @@ class WhatIfModel:
         self.resource: str | None = None
         self.changes: dict[str, SettingChange] = {}
         self.comparison: Comparison[Session] | None = None
-        self.enforce = self.is_overridden = self.is_canceled = False
+        self.is_canceled = False
         self.version, self.error, self.progress = 0, "", (0, 0)
 
     def _take_snapshot(self) -> Session:
@@ -137,6 +137,8 @@ class WhatIfModel:
 
     def describe_change(self, change: SettingChange) -> str:
         """Return a label such as "Migration threshold: 3 → 1"."""
+        if change.name == COMMAND:
+            return format_change(change, self._lang)
         actual = self._read_actual_values(change.name, change.resource) or [None]
         old = " / ".join(format_value(change.name, value, self._lang) for value in actual)
         return f"{format_setting(change, self._lang)}: {old} → {format_value(change.name, change.value, self._lang)}"
@@ -166,12 +168,13 @@ class WhatIfModel:
     def remove(self, name: str) -> None:
         """Remove the change to a setting, if there is one."""
         self.changes.pop(name, None)
-        self.set_enforce(self.enforce and bool(self.changes))
-
-    def set_enforce(self, enforce: bool) -> None:
-        """Set whether the changes stay in force when one of the user's commands overrides them."""
-        self.enforce = enforce
         self.restart()
+
+    def set_command(self, line: str) -> None:
+        """Set the command that runs before the user's first action. A blank line removes it."""
+        self.remove(COMMAND)
+        if line.strip():
+            self.changes[COMMAND] = SettingChange(COMMAND, line.strip())
 
     def restart(self) -> None:
         """Discard the result and any unfinished work."""
@@ -196,7 +199,7 @@ class WhatIfModel:
             alternative = builder.alternative
         changes = translate("list.separator", self._lang).join(map(self.describe_change, self.changes.values()))
         self.changes.clear()
-        self.set_enforce(False)
+        self.restart()
         self._controller.close_what_if()
         self._controller.adopt(alternative, translate("what_if.adopted_changes", self._lang, changes=changes))
 
@@ -204,7 +207,7 @@ class WhatIfModel:
 
     def _create_builder(self, *, logs: bool) -> AlternativeBuilder[Session]:
         self._has_logs = logs
-        return AlternativeBuilder(self._session, list(self.changes.values()), enforce=self.enforce, logs=logs)
+        return AlternativeBuilder(self._session, list(self.changes.values()), logs=logs)
 
     @property
     def is_pending(self) -> bool:
@@ -224,7 +227,7 @@ class WhatIfModel:
                 if done < total and time.monotonic() >= deadline:
                     builder.alternative.timeline(actions=1)  # Sampling all steps at the end would block the kernel.
                     return
-            self.comparison, self.is_overridden = Comparison(builder, lang=self._lang), bool(builder.overrides)
+            self.comparison = Comparison(builder, lang=self._lang, is_on_board=True)
         except Exception as error:
-            self._builder, self.is_overridden = None, False
+            self._builder = None
             self.error = str(error) if isinstance(error, SessionError) else self._controller.handle_error(error)

@@ -21,6 +21,7 @@ from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_di
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.rendering import RENDER_LOCK, render_comparison
 from hasim.replay.alternative import get_alternative_settings
+from hasim.views.comparison import COMMAND
 from hasim.views.palette import DARK, LIGHT
 
 TIME_SLICE_SECONDS: Final = 0.25
@@ -66,16 +67,22 @@ class WhatIfPanel:
         self.setting = widgets.Dropdown(options=names, description=translate("what_if.panel.setting", lang))
         self.resource = widgets.Dropdown(description=translate("toolbar.resource", lang))
         self.slider = widgets.SelectionSlider(options=[""])
-        self.enforce = widgets.Checkbox(description=translate("what_if.panel.enforce", lang), indent=False)
+        self.command = widgets.Text(
+            description=translate("setting.name.command", lang),
+            placeholder=translate("what_if.panel.command", lang),
+            tooltip=translate("what_if.panel.command.tip", lang),
+            continuous_update=False,
+        )
         self.setting.observe(lambda change: self._run(model.select_setting, change["new"]), "value")
         self.resource.observe(lambda change: self._run(model.select_resource, change["new"] or None), "value")
-        self.enforce.observe(lambda change: self._run(model.set_enforce, change["new"]), "value")
+        self.command.observe(lambda change: self._run(model.set_command, change["new"]), "value")
         self._ticks = ClickableHtml(self._on_tick_clicked)
         self.adopt = create_button(translate("what_if.panel.adopt", lang), model.adopt)
         self.cancel = create_button("", lambda: self._run(model.restart if model.is_canceled else model.cancel))
         tip = translate("what_if.panel.remove", lang)
         self._remove_buttons = {
-            name: create_button("", partial(self._run, model.remove, name), tip=tip, icon="times") for _, name in names
+            name: create_button("", partial(self._run, model.remove, name), tip=tip, icon="times")
+            for name in (*get_alternative_settings(), COMMAND)
         }
         self.changes, self.commands, self.explanation = widgets.HBox(), widgets.HTML(), widgets.HTML()
         self.progress = widgets.IntProgress(style={"description_width": "initial"})
@@ -86,17 +93,18 @@ class WhatIfPanel:
         controller.observe(self._on_panel_change, "panel")
 
     def _arrange(self) -> widgets.Box:
-        for control in (self.setting, self.resource):
+        for control in (self.setting, self.resource, self.command):
             control.add_class("hasim-unlabeled")
         self._scale = widgets.Box()
         parts = {
             "setting": self.setting,
             "resource": self.resource,
             "scale": self._scale,
+            "command": self.command,
             "summary": widgets.HBox([self.changes.add_class("hasim-what-if-changes"), self.commands]),
             "plot": self.plot,
             "work": self._work,
-            "result": widgets.VBox([self.explanation, self.enforce]),
+            "result": widgets.VBox([self.explanation]),
             "adopt": self.adopt,
         }
         children = [part.add_class(f"hasim-what-if-{name}") for name, part in parts.items()]
@@ -151,8 +159,8 @@ class WhatIfPanel:
         for name, change in model.changes.items():
             update_traits(self._remove_buttons[name], description=model.describe_change(change))
         self.changes.children = [self._remove_buttons[name] for name in model.changes]
-        update_traits(self.enforce, value=model.enforce)
-        update_traits(self.enforce.layout, display=None if model.is_overridden else "none")
+        command = model.changes.get(COMMAND)
+        update_traits(self.command, value=command.value if command else "")
         reason = "" if model.changes and model.comparison else translate("what_if.panel.no_result", lang)
         set_disabled(self.adopt, reason, tip=translate("what_if.panel.adopt.tip", lang))
 
