@@ -10,6 +10,8 @@ from hasim.replay.alternative import AlternativeBuilder
 from hasim.replay.dataframes import build_frame
 from hasim.replay.serialization import ReplayT
 from hasim.views import comparison
+from hasim.views.differences import ResourceSummary, choose_member, choose_subject, summarize_resources
+from hasim.views.timeline_series import choose_resource
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -24,15 +26,21 @@ class Comparison(Generic[ReplayT]):
     original, alternative : Session
         Independent sessions, which you can inspect, continue, save, or show on a Board.
     resource : str
-        The primitive that the outcomes, the summary, and the plot describe.
+        The resource that differs most, which the outcomes, the explanation, and the summary describe. Running on too
+        many nodes counts most, then being down at the end, and then the downtime or the final node. It is a group or
+        clone only if its downtime differs more than that of any member.
+    primitive : str
+        The primitive that the plot shows: `resource`, or one of its members.
     commands : tuple of str
-        The crm or pcs commands that make the changes.
+        The commands that make the changes.
     outcomes : tuple of str
         One line for the original and one for the alternative.
     explanation : str
-        Where the sessions first differ, or why they do not.
+        The largest difference with its two figures, its reason, and the other resources that differ. It starts with
+        "No difference" only if the same nodes are fenced, and every resource ends on the same nodes after the same
+        downtime and time on too many nodes, to within a second.
     notes : tuple of str
-        A sentence for each action that was no longer possible, and each setting that a later command overrode.
+        A sentence for each action that was no longer possible, and each command that would have undone a change.
     action_times : tuple of tuple of float
         For each action, its time in the original and in the alternative, in simulated seconds.
 
@@ -40,21 +48,30 @@ class Comparison(Generic[ReplayT]):
     --------
     >>> session = Session("tutorial")
     >>> session.kill("httpd")
-    >>> session.what_if(migration_threshold=1).outcomes
-    ('httpd runs on node1, 1 outage', 'httpd runs on node2, 1 outage')
+    >>> for outcome in session.what_if(migration_threshold=1).outcomes:
+    ...     print(outcome)
+    httpd runs on node1, down for 5.2 s (1 outage)
+    httpd runs on node2, down for 5.3 s (1 outage)
     """
 
-    def __init__(self, builder: AlternativeBuilder[ReplayT], *, resource: str = "", lang: str = "") -> None:
+    def __init__(self, builder: AlternativeBuilder[ReplayT], *, lang: str = "", is_on_board: bool = False) -> None:
         self.lang = lang = lang or builder.original.lang
-        self.resource = resource = resource or comparison.choose_subject(builder)
         self.changes = tuple(builder.changes)
         self.commands = tuple(dict.fromkeys(builder.commands))
-        has_interval = any(change.name == "monitor_interval" for change in self.changes)
-        sessions = builder.original, builder.alternative
-        self.outcomes = tuple(
-            comparison.describe_outcome(each, resource, lang, with_range=has_interval) for each in sessions
+        timeline = builder.original.timeline()
+        acted_on = choose_resource(timeline)
+        summaries = summarize_resources(timeline, builder.alternative.timeline(), acted_on)
+        self.resource = choose_subject(summaries, timeline, acted_on)
+        self.primitive = choose_member(summaries, timeline, self.resource, acted_on)
+        self._summaries = before, after = summaries[self.resource]
+        self.outcomes = (
+            comparison.describe_outcome(builder.original, before, lang),
+            comparison.describe_outcome(builder.alternative, after, lang),
         )
-        self.explanation = join_sentences(comparison.explain_comparison(builder, resource, lang), lang)
+        sentences = comparison.explain_comparison(
+            builder, summaries, self.resource, self.primitive, lang, is_on_board=is_on_board
+        )
+        self.explanation = join_sentences(sentences, lang)
         self.notes = tuple(comparison.list_notes(builder, lang))
         self.action_times = tuple((each.original.time / 1000, each.alternative.time / 1000) for each in builder.actions)
         self.original, self.alternative = builder.original.fork(), builder.alternative.fork()
@@ -115,20 +132,21 @@ class Comparison(Generic[ReplayT]):
         return plot_comparison(self, figsize)
 
     def summary(self) -> pd.DataFrame:
-        """Return the outcome of each session.
+        """Return what became of `resource`, the resource that differs most, in each session.
 
         Returns
         -------
         pandas.DataFrame
-            The rows "original" and "alternative". The columns are ``resource``; ``nodes``, a tuple of the nodes on
-            which it finally runs; ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime``
-            (simulated seconds) of the service that contains it; ``fenced``, a tuple of nodes; and ``skipped``, the
-            number of actions that were not possible.
+            The rows "original" and "alternative". The columns are ``resource``; ``nodes`` and ``promoted``, tuples of
+            the nodes on which it finally runs and is promoted; ``available``, whether it is finally up;
+            ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime`` (simulated seconds), as
+            in `Session.downtime`; ``duplicated``, the seconds in which it ran or was promoted on too many nodes;
+            ``fenced``, a tuple of nodes; and ``skipped``, the number of actions that were not possible.
 
         Notes
         -----
-        The downtime of a failure depends on how long before the next monitor operation it happens, so a difference of
-        less than the monitor interval per failure may be chance.
+        Do not rank the sessions by ``downtime`` alone. A split brain may have none, and an outage that has not ended
+        counts only until now. The `explanation` says whether a difference is due to the timing of the monitors.
 
         Examples
         --------
@@ -139,7 +157,6 @@ class Comparison(Generic[ReplayT]):
         original     (node1,)        1
         alternative  (node2,)        1
         """
-        rows = [comparison.measure_outcome(each, self.resource) for each in (self.original, self.alternative)]
-        dtypes = str, object, "int64", "int64", float, object, "int64"
-        frame = build_frame(rows, dict(zip(comparison.SessionOutcome._fields, dtypes, strict=True)))
+        dtypes = str, object, object, bool, "int64", "int64", float, float, object, "int64"
+        frame = build_frame(self._summaries, dict(zip(ResourceSummary._fields, dtypes, strict=True)))
         return frame.set_axis(["original", "alternative"])

@@ -40,7 +40,7 @@ class ComparisonLike(Protocol):
     """The part of `hasim.comparison.Comparison` that the plot reads."""
 
     lang: str
-    resource: str
+    primitive: str
     explanation: str
     notes: tuple[str, ...]
     action_times: tuple[tuple[float, float], ...]
@@ -67,7 +67,7 @@ class _AlignedChart(LaneChart):
         times = [pair[side] for pair in dict.fromkeys(comparison.action_times[-MAX_ACTIONS:])]
         anchors = [time - _TIE_SECONDS * times[index + 1 :].count(time) for index, time in enumerate(times)]
         start = anchors[0] if len(comparison.action_times) > MAX_ACTIONS else -inf
-        series = build_resource_series(timeline, comparison.resource).crop(start, timeline.end)
+        series = build_resource_series(timeline, comparison.primitive).crop(start, timeline.end)
         unused = defaultdict(list)
         for time, anchor in zip(times, anchors, strict=True):
             unused[time].append(anchor)

@@ -42,9 +42,9 @@ class Difference(NamedTuple):
 SummaryPair = tuple[ResourceSummary, ResourceSummary]
 
 
-def summarize_resources(first: Timeline, second: Timeline) -> dict[str, SummaryPair]:
-    """Return both summaries of each primitive and each service. A fence device that only one session has is omitted."""
-    names = [name for name in first.configuration.primitives if name in second.configuration.primitives]
+def summarize_resources(first: Timeline, second: Timeline, preferred: str) -> dict[str, SummaryPair]:
+    """Return both summaries of `preferred`, each primitive, and each service, but not of a newly added fence device."""
+    names = [preferred, *first.configuration.primitives]
     for timeline in (first, second):
         for service in timeline.configuration.services:
             names += [*timeline.configuration.members[service], service]
@@ -134,3 +134,9 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         return is_largest, is_primitive, not is_moved_instance, is_typical, name == preferred
 
     return max(reversed(largest), key=rank)
+
+
+def choose_member(summaries: Mapping[str, SummaryPair], timeline: Timeline, resource: str, preferred: str) -> str:
+    """Return the primitive that represents a resource: the member that differs most."""
+    members = timeline.configuration.members.get(resource, (resource,))
+    return max(members, key=lambda name: (list_differences(*summaries[name])[:1], name == preferred))

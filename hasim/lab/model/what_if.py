@@ -10,6 +10,7 @@ from hasim.comparison import Comparison
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.replay.alternative import (
+    COMMAND,
     NODE_COUNT,
     AlternativeBuilder,
     SettingChange,
@@ -19,7 +20,7 @@ from hasim.replay.alternative import (
 )
 from hasim.replay.settings import read_setting
 from hasim.session import Session, SessionError
-from hasim.views.comparison import COMMAND, format_change, format_setting, format_value
+from hasim.views.comparison import format_change, format_setting, format_value
 
 RECENT_ACTIONS: Final = 10
 """The number of actions that `suggest_setting` considers."""

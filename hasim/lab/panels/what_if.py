@@ -20,8 +20,7 @@ from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_disabled, set_options, update_traits
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.rendering import RENDER_LOCK, render_comparison
-from hasim.replay.alternative import get_alternative_settings
-from hasim.views.comparison import COMMAND
+from hasim.replay.alternative import COMMAND, get_alternative_settings
 from hasim.views.palette import DARK, LIGHT
 
 TIME_SLICE_SECONDS: Final = 0.25
