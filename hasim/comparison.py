@@ -10,8 +10,7 @@ from hasim.replay.alternative import AlternativeBuilder
 from hasim.replay.dataframes import build_frame
 from hasim.replay.serialization import ReplayT
 from hasim.views import comparison
-from hasim.views.differences import ResourceSummary, choose_member, choose_subject, summarize_resources
-from hasim.views.timeline_series import choose_resource
+from hasim.views.differences import ResourceSummary
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -26,9 +25,9 @@ class Comparison(Generic[ReplayT]):
     original, alternative : Session
         Independent sessions, which you can inspect, continue, save, or show on a Board.
     resource : str
-        The resource that differs most, which the outcomes, the explanation, and the summary describe. Running on too
-        many nodes counts most, then being down at the end, and then the downtime or the final node. It is a group or
-        clone only if its downtime differs more than that of any member.
+        The resource that differs most, which the outcomes, the explanation, and the summary describe. Its final state
+        counts most, then whether it ever ran on too many nodes, and then its downtime or its final node. It is a group
+        or clone only if its downtime differs more than that of any member.
     primitive : str
         The primitive that the plot shows: `resource`, or one of its members.
     commands : tuple of str
@@ -58,20 +57,11 @@ class Comparison(Generic[ReplayT]):
         self.lang = lang = lang or builder.original.lang
         self.changes = tuple(builder.changes)
         self.commands = tuple(dict.fromkeys(builder.commands))
-        timeline = builder.original.timeline()
-        acted_on = choose_resource(timeline)
-        summaries = summarize_resources(timeline, builder.alternative.timeline(), acted_on)
-        self.resource = choose_subject(summaries, timeline, acted_on)
-        self.primitive = choose_member(summaries, timeline, self.resource, acted_on)
-        self._summaries = before, after = summaries[self.resource]
-        self.outcomes = (
-            comparison.describe_outcome(builder.original, before, lang),
-            comparison.describe_outcome(builder.alternative, after, lang),
-        )
-        sentences = comparison.explain_comparison(
-            builder, summaries, self.resource, self.primitive, lang, is_on_board=is_on_board
-        )
-        self.explanation = join_sentences(sentences, lang)
+        writer = comparison.ComparisonWriter(builder, lang, is_on_board=is_on_board)
+        self.resource, self.primitive = writer.resource, writer.primitive
+        self._summaries = writer.before, writer.after
+        self.outcomes = writer.describe_outcomes()
+        self.explanation = join_sentences(writer.explain(), lang)
         self.notes = tuple(comparison.list_notes(builder, lang))
         self.action_times = tuple((each.original.time / 1000, each.alternative.time / 1000) for each in builder.actions)
         self.original, self.alternative = builder.original.fork(), builder.alternative.fork()
@@ -137,8 +127,9 @@ class Comparison(Generic[ReplayT]):
         Returns
         -------
         pandas.DataFrame
-            The rows "original" and "alternative". The columns are ``resource``; ``nodes`` and ``promoted``, tuples of
-            the nodes on which it finally runs and is promoted; ``available``, whether it is finally up;
+            The rows "original" and "alternative". The columns are ``resource``; its final ``state`` ("running",
+            "promoted", "unpromoted", "stopped", "blocked", "duplicated", or "unavailable" to clients); ``nodes`` and
+            ``promoted``, tuples of the nodes on which it finally runs and is promoted;
             ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime`` (simulated seconds), as
             in `Session.downtime`; ``duplicated``, the seconds in which it ran or was promoted on too many nodes;
             ``fenced``, a tuple of nodes; and ``skipped``, the number of actions that were not possible.
@@ -157,6 +148,6 @@ class Comparison(Generic[ReplayT]):
         original     (node1,)        1
         alternative  (node2,)        1
         """
-        dtypes = str, object, object, bool, "int64", "int64", float, float, object, "int64"
+        dtypes = str, str, object, object, "int64", "int64", float, float, object, "int64"
         frame = build_frame(self._summaries, dict(zip(ResourceSummary._fields, dtypes, strict=True)))
         return frame.set_axis(["original", "alternative"])

@@ -3,21 +3,26 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Sequence
 from typing import Any, Final
 
 from hasim.cib.score import format_score
-from hasim.cluster.status.cluster_status import unpack_cached
 from hasim.explain.cause import format_names
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_duration, truncate
 from hasim.replay.action_markers import ActionMarker
 from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
-from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
 from hasim.views import difference_reasons as reasons
-from hasim.views.differences import ResourceSummary, SummaryPair, is_duplicated, list_differences
-from hasim.views.timeline_series import format_action
+from hasim.views.differences import (
+    TOLERANCE_SECONDS,
+    ResourceSummary,
+    choose_member,
+    choose_subject,
+    list_differences,
+    summarize_resources,
+)
+from hasim.views.timeline_series import ResourceSelection, choose_resource, format_action
 
 _MAX_COMMAND_CHARACTERS: Final = 60
 
@@ -51,49 +56,6 @@ def format_change(change: SettingChange, lang: str) -> str:
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
-def describe_outcome(session: Replay, summary: ResourceSummary, lang: str) -> str:
-    """Return one line, such as "httpd runs on node2, down for 19.1 s (3 outages)"."""
-    if not summary.resource:
-        return translate("what_if.outcome.empty", lang)
-    state, nodes = _classify_state(session, summary, lang)
-    parts = [translate(f"what_if.outcome.{state}", lang, resource=summary.resource, nodes=nodes)]
-    if summary.duplicated:
-        parts.append(translate("what_if.outcome.overlap", lang, time=format_duration(summary.duplicated, lang)))
-    if summary.outages:
-        key = "what_if.outcome.down" if summary.available else "what_if.outcome.still_down"
-        parts.append(translate(key, lang, time=format_duration(summary.downtime, lang), count=summary.outages))
-    elif summary.available and state == "running" and not summary.duplicated:  # Otherwise it would read as a success.
-        parts.append(translate("what_if.outcome.no_downtime", lang))
-    if summary.fenced:
-        parts.append(translate("what_if.outcome.fenced", lang, nodes=format_list(summary.fenced, lang)))
-    return translate("list.separator", lang).join(parts)
-
-
-def _classify_state(session: Replay, summary: ResourceSummary, lang: str) -> tuple[str, str]:
-    """Return the message key of a resource's final state, and the nodes to name in it."""
-    timeline, nodes = session.timeline(), summary.promoted or summary.nodes
-    if not nodes:
-        state = "stopped"
-    elif is_duplicated(timeline, summary.resource, summary.nodes, summary.promoted):
-        is_split = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
-        state = "split" if is_split else "duplicated"
-    elif summary.fail_count and _is_blocked(session, summary.resource):
-        state = "blocked"
-    elif summary.promoted:
-        state = "promoted"
-    elif summary.resource in timeline.configuration.promotable:
-        state = "unpromoted"
-    else:
-        state = "running" if summary.available else "unavailable"
-    return state, format_list(nodes, lang)
-
-
-def _is_blocked(session: Replay, name: str) -> bool:
-    cib = session.cib()
-    resource = unpack_cached(cib, int(session.timestamp()), session.world.timezone).resource(name) if cib else None
-    return resource is not None and resource.failed and resource.blocked
-
-
 def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     """Return a sentence for each command that would have undone a change, and each action that was not possible."""
     notes = []
@@ -114,104 +76,187 @@ def _name_action(builder: AlternativeBuilder[Any], action: ActionMarker, lang: s
     return translate("what_if.action.single", lang, action=label)
 
 
-def explain_comparison(
-    builder: AlternativeBuilder[Any],
-    summaries: Mapping[str, SummaryPair],
-    resource: str,
-    primitive: str,
-    lang: str,
-    *,
-    is_on_board: bool,
-) -> list[str]:
-    """Return sentences that say how `resource` differs, why its member `primitive` does, and what else changes."""
-    original, alternative = builder.original, builder.alternative
-    if not builder.commands and original.nodes == alternative.nodes:
-        return [translate("what_if.unchanged", lang)]
-    first, second = original.timeline(), alternative.timeline()
-    before, after = summaries[resource]
-    kinds = [difference.kind for difference in list_differences(before, after)]
-    phase = reasons.find_differing_phase(first, second, resource) if "downtime" in kinds else ""
-    sentences = [_describe_difference(builder, before, after, kind, phase, lang) for kind in kinds]
-    fencing = _describe_fencing(first, second, lang)
-    first_difference = reasons.explain_first_difference(builder, primitive, lang)
-    others = _list_others(summaries, resource, second)
+class ComparisonWriter:
+    """Words the results of a finished `AlternativeBuilder`.
 
-    is_same = not fencing and (not kinds or (kinds, phase) == (["downtime"], "chance"))
-    if not kinds:
-        key = "what_if.same.resource" if others or fencing else "what_if.same"
-        sentences.append(translate(key, lang, resource=resource))
-    sentences.append(fencing)
-    state, _ = _classify_state(alternative, after, lang)
-    if "placement" in kinds and state not in ("running", "promoted"):
-        sentences.append(reasons.explain_final_state(alternative, primitive, lang))
-    else:
-        sentences.append(first_difference)
-    for change in builder.changes:
-        # These settings act through detection and quorum, which an outcome does not always mention.
-        if (is_same and not first_difference) or change.name == "monitor_interval" or "duplicated" in kinds:
-            sentences.append(reasons.describe_setting(builder, change, primitive, lang, is_on_board=is_on_board))
-    if not builder.actions and not kinds:
-        return [sentences[0], translate("what_if.no_actions", lang)]
+    Attributes
+    ----------
+    resource, primitive : str
+        The resource that differs most, and the primitive that represents it.
+    before, after : ResourceSummary
+        What became of `resource` in the original and in the alternative.
+    """
 
-    has_same_counts = all(old.fail_count == new.fail_count for old, new in summaries.values())
-    if others:
-        key = "what_if.others" if kinds or fencing else "what_if.others.only"
-        sentences.append(translate(key, lang, names=format_names(others, lang)))
-    elif kinds and has_same_counts and not (first_difference or fencing or builder.skipped):
-        sentences.append(translate("what_if.nothing_else", lang))
-    return list(dict.fromkeys(sentences))
+    def __init__(self, builder: AlternativeBuilder[Any], lang: str, *, is_on_board: bool = False) -> None:
+        self._builder, self._lang, self._is_on_board = builder, lang, is_on_board
+        self._first, self._second = builder.original.timeline(), builder.alternative.timeline()
+        preferred = self._choose_preferred()
+        self._summaries = summarize_resources(builder.original, builder.alternative, preferred)
+        self.resource = choose_subject(self._summaries, self._first, preferred)
+        self.primitive = choose_member(self._summaries, self._first, self.resource, preferred)
+        self.before, self.after = self._summaries[self.resource]
 
+    def _choose_preferred(self) -> str:
+        """Return the primitive that the question is most likely about."""
+        names = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
+        for change in self._builder.changes:
+            if change.resource:
+                return choose_resource(self._first, ResourceSelection(change.resource))
+            if change.name in reasons.FAILURE_SETTINGS and names:
+                return choose_resource(self._first, ResourceSelection(names[-1]))
+        return choose_resource(self._first)
 
-def _describe_difference(
-    builder: AlternativeBuilder[Any], before: ResourceSummary, after: ResourceSummary, kind: str, phase: str, lang: str
-) -> str:
-    """Return a sentence with the two figures of a difference. `phase` is the reason for one in downtime."""
-    key, values = kind, []
-    if kind == "placement":
-        for session, summary in ((builder.original, before), (builder.alternative, after)):
-            state, nodes = _classify_state(session, summary, lang)
-            values.append(translate(f"what_if.state.{state}", lang, nodes=nodes))
-    elif kind == "outages":
-        values = [str(before.outages), str(after.outages)]
-    elif kind == "duplicated":
-        values = [format_duration(before.duplicated, lang), format_duration(after.duplicated, lang)]
-    elif before.available != after.available:
-        return ""  # An outage that has not ended can look shorter than one that has.
-    else:
-        values = [format_duration(before.downtime, lang), format_duration(after.downtime, lang)]
-        if not after.available:
-            key = "downtime.ongoing"
-        elif phase == "chance":
+    def _say(self, key: str, **fields: object) -> str:
+        return translate(f"what_if.{key}", self._lang, **fields)
+
+    def describe_outcomes(self) -> tuple[str, str]:
+        """Return a line for each session, such as "httpd runs on node2, down for 19.1 s (3 outages)"."""
+        return self._describe_outcome(self.before, self._first), self._describe_outcome(self.after, self._second)
+
+    def _describe_outcome(self, summary: ResourceSummary, timeline: Timeline) -> str:
+        if not summary.resource:
+            return self._say("outcome.empty")
+        lang, parts = self._lang, [self._describe_state("outcome", summary, timeline)]
+        if summary.duplicated:
+            key = "outcome.still_duplicated" if summary.state == "duplicated" else "outcome.overlap"
+            parts.append(self._say(key, time=format_duration(summary.duplicated, lang)))
+        if outages := timeline.select_outages([summary.resource]):
+            key = "outcome.still_down" if outages[-1].end is None else "outcome.down"
+            parts.append(self._say(key, time=format_duration(summary.downtime, lang), count=summary.outages))
+        elif summary.is_healthy:  # Otherwise, it would read as a success.
+            parts.append(self._say("outcome.no_downtime"))
+        if summary.fenced:
+            parts.append(self._say("outcome.fenced", nodes=format_list(summary.fenced, lang)))
+        return translate("list.separator", lang).join(parts)
+
+    def _describe_state(self, prefix: str, summary: ResourceSummary, timeline: Timeline) -> str:
+        state = summary.state
+        is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
+        if state == "duplicated" and is_partitioned:
+            state = "split"
+        nodes = format_list(summary.promoted or summary.nodes, self._lang)
+        return self._say(f"{prefix}.{state}", resource=summary.resource, nodes=nodes)
+
+    def explain(self) -> list[str]:
+        """Return sentences that say what differs most, why, and what else changes. Some may be empty."""
+        builder, lang = self._builder, self._lang
+        if not builder.commands and builder.original.nodes == builder.alternative.nodes:
+            return [self._say("unchanged")]
+        kinds = [difference.kind for difference in list_differences(self.before, self.after)]
+        turn = reasons.explain_first_difference(builder, self.primitive, lang)
+        fencing, others = self._describe_fencing(), self._list_others()
+        if not kinds:
+            return self._explain_sameness(turn, fencing, others)
+
+        phase = reasons.find_differing_phase(self._first, self._second, self.resource) if "downtime" in kinds else ""
+        if phase == "waiting" and not turn:  # The cluster did the same, so it waited for the same action of the user.
+            phase = ""
+        sentences = [self._describe_difference(self.resource, kind, phase) for kind in kinds]
+        sentences += [self._warn_about_duplicates(), fencing]
+        if self.before.state != self.after.state and not self.after.is_healthy:
+            sentences.append(reasons.explain_final_state(builder.alternative, self.primitive, lang))
+        else:
+            if kinds != ["downtime"] or phase in ("", "waiting"):
+                sentences.append(turn)
+            if "placement" in kinds and not turn:
+                sentences.append(reasons.explain_staying(builder.alternative, self.primitive, lang))
+            is_chance = kinds == ["downtime"] and phase == "chance"
+            sentences += self._list_facts(is_idle=is_chance and not (turn or fencing))
+        if not (turn or phase or fencing) and self._can_pauses_explain(kinds[0]):
+            sentences.append(self._say("why.pauses"))
+
+        has_same_counts = all(old.fail_count == new.fail_count for old, new in self._summaries.values())
+        if others:
+            sentences.append(self._say("others", names=format_names(others, lang)))
+        elif has_same_counts and not (turn or fencing or builder.skipped or self.before.state != self.after.state):
+            sentences.append(self._say("nothing_else"))
+        return sentences
+
+    def _explain_sameness(self, turn: str, fencing: str, others: Sequence[str]) -> list[str]:
+        """Explain a comparison in which no resource with clients differs."""
+        if others or fencing:
+            sentences = [self._say("same.services"), fencing]
+        else:
+            sentences = [self._say("same")]
+        for name in others[:1]:
+            largest, *_ = list_differences(*self._summaries[name])
+            sentences.append(self._describe_difference(name, largest.kind, ""))
+        if others[1:]:
+            sentences.append(self._say("others", names=format_names(others[1:], self._lang)))
+        if not self._builder.actions and all(change.name != "preferred_node" for change in self._builder.changes):
+            return [*sentences, self._say("no_actions")]
+        if turn:
+            return [*sentences, self._say("why.path"), turn]
+        return [*sentences, *self._list_facts(is_idle=not fencing)]
+
+    def _list_facts(self, *, is_idle: bool) -> list[str]:
+        """Return facts about the changed settings. `is_idle` means that they have changed no decision."""
+        facts = []
+        for change in self._builder.changes:
+            # An outcome does not tell how long detection can take, or who had quorum.
+            if is_idle or change.name in ("monitor_interval", "no_quorum_policy", "node_count"):
+                fact = reasons.describe_setting(self._builder, change, self.primitive, self._lang, self._is_on_board)
+                facts.append(fact)
+        return list(dict.fromkeys(facts))
+
+    def _describe_difference(self, name: str, kind: str, phase: str) -> str:
+        """Return a sentence with the two figures of a difference. `phase` is the reason for one in downtime."""
+        (before, after), key = self._summaries[name], kind
+        old: object
+        new: object
+        if kind == "placement":
+            old = self._describe_state("state", before, self._first)
+            new = self._describe_state("state", after, self._second)
+        elif kind == "outages":
+            old, new = before.outages, after.outages
+        else:
+            old, new = (format_duration(getattr(summary, kind), self._lang) for summary in (before, after))
+        if kind == "downtime" and phase == "chance":
             key = "downtime.chance"
-        elif phase:
-            key = f"downtime.{phase}.{'longer' if after.downtime > before.downtime else 'shorter'}"
-    fields = {"resource": after.resource, "before": values[0], "after": values[1], "count": after.outages}
-    return translate(f"what_if.differs.{key}", lang, **fields)
+        elif kind == "downtime" and phase:
+            direction = "longer" if after.downtime > before.downtime else "shorter"
+            key = f"downtime.{phase}.{direction}"
+        return self._say(f"differs.{key}", resource=name, before=old, after=new, count=after.outages)
+
+    def _warn_about_duplicates(self) -> str:
+        """Keep the session in which a resource ran twice from looking better because it had less downtime."""
+        safer, riskier = sorted(
+            (self.before, self.after), key=lambda each: (each.state == "duplicated", each.duplicated)
+        )
+        is_riskier = riskier.state == "duplicated" != safer.state or (riskier.duplicated and not safer.duplicated)
+        return self._say("why.duplicates") if is_riskier and riskier.downtime < safer.downtime else ""
+
+    def _can_pauses_explain(self, kind: str) -> bool:
+        """Return whether a duration differs by no more than the lengths of the sessions do."""
+        if kind not in ("downtime", "duplicated") or not self._builder.actions:
+            return False
+        start = self._builder.actions[0]
+        delay = (self._second.end - start.alternative.time / 1000) - (self._first.end - start.original.time / 1000)
+        seconds: float = getattr(self.after, kind) - getattr(self.before, kind)
+        return seconds * delay > 0 and abs(seconds) <= abs(delay) + TOLERANCE_SECONDS
+
+    def _describe_fencing(self) -> str:
+        """Say which nodes are fenced, if that differs."""
+        old, new = (Counter(event.node for event in timeline.fencings) for timeline in (self._first, self._second))
+        if old == new:
+            return ""
+        before, after = _format_counts(old, self._lang), _format_counts(new, self._lang)
+        if not old:
+            return self._say("differs.fenced.added", after=after)
+        if not new:
+            return self._say("differs.fenced.removed", before=before)
+        return self._say("differs.fenced", before=before, after=after)
+
+    def _list_others(self) -> list[str]:
+        """Return the other resources that differ. A group or clone is left out if a member stands for it."""
+        differing = [name for name, pair in self._summaries.items() if list_differences(*pair)]
+        others = []
+        for name in differing:
+            members = set(self._second.configuration.members.get(name, ())) - {name}
+            if name != self.resource and members.isdisjoint(differing):
+                others.append(name)
+        return others
 
 
-def _describe_fencing(first: Timeline, second: Timeline, lang: str) -> str:
-    """Say which nodes are fenced, if that differs."""
-    counts = [Counter(event.node for event in timeline.fencings) for timeline in (first, second)]
-    if counts[0] == counts[1]:
-        return ""
-    before, after = (
-        format_list([node if number == 1 else f"{node} (×{number})" for node, number in each.items()], lang)
-        for each in counts
-    )
-    if not before:
-        return translate("what_if.differs.fenced.added", lang, after=after)
-    if not after:
-        return translate("what_if.differs.fenced.removed", lang, before=before)
-    return translate("what_if.differs.fenced", lang, before=before, after=after)
-
-
-def _list_others(summaries: Mapping[str, SummaryPair], resource: str, timeline: Timeline) -> list[str]:
-    """Return the other resources that differ. A group or clone is left out if one of its members stands for it."""
-    differing = [name for name, pair in summaries.items() if list_differences(*pair)]
-    others = []
-    for name in differing:
-        members = set(timeline.configuration.members.get(name, ())) - {name}
-        if name != resource and members.isdisjoint(differing):
-            others.append(name)
-    return others
-
+def _format_counts(counts: Counter[str], lang: str) -> str:
+    return format_list([name if count == 1 else f"{name} (×{count})" for name, count in counts.items()], lang)

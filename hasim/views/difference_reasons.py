@@ -10,9 +10,10 @@ from typing import Any, Final, NamedTuple
 
 from hasim.cib import INFINITY
 from hasim.cluster.status.records import MonitorFailureRecord
-from hasim.explain.explanation import Explanation
+from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.subject import explain_subject
+from hasim.explain.statement import SITUATION
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.alternative import AlternativeBuilder, SettingChange
@@ -20,7 +21,10 @@ from hasim.replay.episodes import Episode, Outcome
 from hasim.replay.replay import Replay
 from hasim.replay.settings import read_setting
 from hasim.replay.timeline import Timeline
+from hasim.views.timeline_series import list_failed
 
+FAILURE_SETTINGS: Final = ("migration_threshold", "failure_timeout", "monitor_interval")
+"""The settings that are about the failures of resources."""
 _MAIN_SHARE: Final = 0.75
 """The part of a difference in downtime that one phase must account for to be called its reason."""
 _JOIN_SECONDS: Final = 10
@@ -90,30 +94,29 @@ def explain_staying(session: Replay, resource: str, lang: str) -> str:
     present = _explain_present(session, resource, lang)
     if present is None or present.situation != "running" or len(present.nodes) != 1:
         return ""
-    explainer = ReactionExplainer(session.timeline().episodes, session.world, lang)
-    clauses = [clause.text for clause in explainer.list_reasons_to_stay(present)]
-    if not clauses:
-        return ""
-    reason = translate("why.separator", lang).join(clauses)
-    return translate("what_if.why.stays", lang, resource=resource, node=present.nodes[0], reason=reason)
+    return join_sentences((each.describe(lang) for each in present.headline if each.role is SITUATION), lang)
 
 
 def explain_first_difference(builder: AlternativeBuilder[Any], resource: str, lang: str) -> str:
-    """Describe the first time that the cluster treated a primitive differently, or return "" if it never did."""
+    """Describe the first time that the cluster placed a primitive differently, or return "" if it never did."""
     original, alternative = builder.original, builder.alternative
     before = _list_changes(original, resource, [action.original.time for action in builder.actions])
     after = _list_changes(alternative, resource, [action.alternative.time for action in builder.actions])
     for old, new in zip_longest(before, after):
-        if old and new and (old.outcome.kind, old.outcome.node) == (new.outcome.kind, new.outcome.node):
+        if old and new and (old.action_count, old.outcome.node) == (new.action_count, new.outcome.node):
             continue
         if new and (not old or new.action_count <= old.action_count):
-            explainer = ReactionExplainer(alternative.timeline().episodes, alternative.world, lang)
-            reaction = explainer.explain_outcome(new.episode, new.outcome)
+            reaction = _explain_change(alternative, new, lang)
             return translate("what_if.why.first", lang, text=join_sentences([reaction.event, reaction.decider], lang))
-        outcome = old.outcome
-        omitted = translate(f"what_if.why.omitted.{outcome.kind}", lang, resource=resource, node=outcome.node)
-        return join_sentences([omitted, explain_staying(alternative, resource, lang)], lang)
+        omitted = translate("what_if.why.omitted", lang, text=_explain_change(original, old, lang).event)
+        # The present reason for staying was the reason then only if the resource has not been placed since.
+        return join_sentences([omitted, "" if new else explain_staying(alternative, resource, lang)], lang)
     return ""
+
+
+def _explain_change(session: Replay, change: _Change, lang: str) -> Reaction:
+    explainer = ReactionExplainer(session.timeline().episodes, session.world, lang)
+    return explainer.explain_outcome(change.episode, change.outcome)
 
 
 def _list_changes(session: Replay, resource: str, action_times_ms: Sequence[int]) -> list[_Change]:
@@ -127,7 +130,7 @@ def _list_changes(session: Replay, resource: str, action_times_ms: Sequence[int]
 
 
 def describe_setting(
-    builder: AlternativeBuilder[Any], change: SettingChange, resource: str, lang: str, *, is_on_board: bool
+    builder: AlternativeBuilder[Any], change: SettingChange, resource: str, lang: str, is_on_board: bool
 ) -> str:
     """Return a recorded fact that decides whether a setting comes into play, or "" if there is none."""
     session = builder.alternative
@@ -136,24 +139,28 @@ def describe_setting(
     counts = [row for row in second.fail_counts if row.resource in concerned]
     match change.name:
         case "no_quorum_policy" | "node_count":
-            return _describe_quorum(session, lang, is_policy_changed=change.name == "no_quorum_policy")
+            return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "stickiness" | "preferred_node":
             return explain_staying(session, resource, lang)
         case "fencing" if not first.fencings and not second.fencings:
             return translate("what_if.why.not_fenced", lang)
-        case "migration_threshold" | "failure_timeout" | "monitor_interval" if not counts:
-            return translate("what_if.why.no_failure", lang, names=change.resource or translate("what_if.any", lang))
+        case name if name in FAILURE_SETTINGS and not counts:
+            key = "what_if.why.no_failure.resource" if change.resource else "what_if.why.no_failure"
+            return translate(key, lang, resource=change.resource)
         case "migration_threshold":
-            highest = max(row.fail_count for row in counts)
-            if highest >= INFINITY:
-                return translate("what_if.why.infinite", lang)
-            if highest < change.value:
-                return translate("what_if.why.below", lang, highest=highest)
+            highest = max(counts, key=lambda row: row.fail_count)
+            if highest.fail_count >= INFINITY:
+                return translate("what_if.why.infinite", lang, resource=highest.resource)
+            if highest.fail_count < change.value:
+                return translate("what_if.why.below", lang, resource=highest.resource, highest=highest.fail_count)
         case "failure_timeout" if change.value:
             if any(row.cause == "expired" for row in counts):
                 return translate("what_if.why.expired", lang)
-            key = "what_if.why.not_expired.board" if is_on_board else "what_if.why.not_expired"
-            return translate(key, lang, seconds=change.value)
+            sentences = [translate("what_if.why.not_expired", lang, seconds=change.value)]
+            if set(list_failed(second)).intersection(concerned):
+                key = "what_if.wait.board" if is_on_board else "what_if.wait.python"
+                sentences.append(translate(key, lang, seconds=change.value))
+            return join_sentences(sentences, lang)
         case "monitor_interval":
             old, new = _find_longest_interval(first), _find_longest_interval(second)
             if old and new and old != new:
@@ -162,18 +169,26 @@ def describe_setting(
     return ""
 
 
-def _describe_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> str:
-    states = session.timeline().node_states
+def _list_inquorate(timeline: Timeline) -> list[str]:
+    """Return the nodes that were ever without quorum, except briefly while they joined."""
+    states = timeline.node_states
     boots = {(row.node, row.end) for row in states if row.state in ("off", "offline")}
     lost = set()
     for row in states:
         is_brief = row.end is not None and row.end - row.start < _JOIN_SECONDS
         if row.state == "inquorate" and not (is_brief and (row.node, row.start) in boots):
             lost.add(row.node)
-    if lost:
+    return sorted(lost)
+
+
+def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
+    session = builder.alternative
+    if lost := _list_inquorate(session.timeline()):
         policy = read_setting(session.world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
-        return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(sorted(lost), lang), policy=policy)
-    if len(session.nodes) == 2 and any(row.state == "split" for row in states):
+        return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(lost, lang), policy=policy)
+    if len(session.nodes) == 2 and any(row.state == "split" for row in session.timeline().node_states):
         return translate("what_if.why.two_node", lang)
+    if _list_inquorate(builder.original.timeline()):
+        return translate("what_if.why.quorum.kept", lang)
     return translate("what_if.why.quorate", lang) if is_policy_changed else ""

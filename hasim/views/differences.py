@@ -7,6 +7,8 @@ from math import inf
 from typing import Final, Literal, NamedTuple
 
 from hasim.cib import INFINITY
+from hasim.cluster.status.cluster_status import unpack_cached
+from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
 from hasim.views.timeline_series import PlacementSegment, StepSeries, build_placement_series
 
@@ -20,15 +22,20 @@ class ResourceSummary(NamedTuple):
     """What became of a primitive, group, or clone. `Comparison.summary` describes the fields."""
 
     resource: str
+    state: str
     nodes: tuple[str, ...]
     promoted: tuple[str, ...]
-    available: bool
     fail_count: int
     outages: int
     downtime: float
     duplicated: float
     fenced: tuple[str, ...]
     skipped: int
+
+    @property
+    def is_healthy(self) -> bool:
+        """Whether the resource ends up working as it should."""
+        return self.state in ("running", "promoted")
 
 
 class Difference(NamedTuple):
@@ -42,30 +49,42 @@ class Difference(NamedTuple):
 SummaryPair = tuple[ResourceSummary, ResourceSummary]
 
 
-def summarize_resources(first: Timeline, second: Timeline, preferred: str) -> dict[str, SummaryPair]:
+def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[str, SummaryPair]:
     """Return both summaries of `preferred`, each primitive, and each service, but not of a newly added fence device."""
-    names = [preferred, *first.configuration.primitives]
-    for timeline in (first, second):
-        for service in timeline.configuration.services:
-            names += [*timeline.configuration.members[service], service]
-    before, after = build_placement_series(first), build_placement_series(second)
-    return {name: (summarize(first, name, before), summarize(second, name, after)) for name in dict.fromkeys(names)}
+    names = [preferred, *first.timeline().configuration.primitives]
+    for configuration in (first.timeline().configuration, second.timeline().configuration):
+        for service in configuration.services:
+            names += [*configuration.members[service], service]
+    before, after = build_placement_series(first.timeline()), build_placement_series(second.timeline())
+    return {name: (_summarize(first, name, before), _summarize(second, name, after)) for name in dict.fromkeys(names)}
 
 
-def summarize(timeline: Timeline, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ResourceSummary:
-    """Return the summary of a resource, given the result of `build_placement_series`."""
+def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ResourceSummary:
+    timeline = session.timeline()
     members = timeline.configuration.members.get(name, (name,))
-    # The last member of a group runs only where all others do.
     series = [placement[member] for member in members if member in placement]
+    # The last member of a group runs only where all others do.
     final = series[-1].current if series else PlacementSegment()
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
     outages = timeline.select_outages([name])
     downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
+    if not final.nodes:
+        state = "stopped"
+    elif _is_duplicated(timeline, name, final):
+        state = "duplicated"
+    elif counts and _is_blocked(session, name):
+        state = "blocked"
+    elif name in timeline.configuration.promotable and not final.promoted:
+        state = "unpromoted"
+    elif outages and outages[-1].end is None:
+        state = "unavailable"
+    else:
+        state = "promoted" if final.promoted else "running"
     return ResourceSummary(
         resource=name,
+        state=state,
         nodes=final.nodes,
         promoted=final.promoted,
-        available=bool(final.nodes) and all(outage.end is not None for outage in outages),
         fail_count=min(sum(counts.values()), INFINITY),
         outages=len(outages),
         downtime=round(float(downtime), 3),
@@ -75,36 +94,47 @@ def summarize(timeline: Timeline, name: str, placement: Mapping[str, StepSeries[
     )
 
 
-def is_duplicated(timeline: Timeline, name: str, nodes: tuple[str, ...], promoted: tuple[str, ...]) -> bool:
+def _is_blocked(session: Replay, name: str) -> bool:
+    cib = session.cib()
+    resource = unpack_cached(cib, int(session.timestamp()), session.world.timezone).resource(name) if cib else None
+    return resource is not None and resource.failed and resource.blocked
+
+
+def _is_duplicated(timeline: Timeline, name: str, segment: PlacementSegment) -> bool:
     """Return whether a resource may not run, or be promoted, on so many nodes at once."""
     service = timeline.configuration.resources.get(name)
-    if name not in timeline.cloned:
-        return len(nodes) > 1
-    return service is not None and (len(nodes) > (service.clone_max or inf) or len(promoted) > service.promoted)
+    if service is None or name not in timeline.cloned:
+        return len(segment.nodes) > 1
+    return len(segment.nodes) > (service.clone_max or inf) or len(segment.promoted) > service.promoted
 
 
 def _measure_duplication(timeline: Timeline, name: str, series: StepSeries[PlacementSegment]) -> float:
     seconds = 0.0
     for start, end, segment in series.list_periods():
-        if is_duplicated(timeline, name, *segment):
+        if _is_duplicated(timeline, name, segment):
             seconds += min(end, timeline.end) - max(start, timeline.start)
     return round(seconds, 3)
 
 
 def list_differences(before: ResourceSummary, after: ResourceSummary) -> list[Difference]:
     """Return the ways in which a resource fares differently, starting with the largest."""
+    if before.state != after.state:
+        # A problem that has not ended can look shorter than one that has, so the durations are not compared.
+        severity = 4 if "duplicated" in (before.state, after.state) else 3
+        return [Difference(severity, 0, "placement")]
     differences = []
     seconds = abs(after.duplicated - before.duplicated)
-    if seconds > TOLERANCE_SECONDS or bool(after.duplicated) != bool(before.duplicated):
-        differences.append(Difference(3, seconds, "duplicated"))
-    if after.available != before.available:
-        differences.append(Difference(2, 0, "placement"))
-    elif (after.nodes, after.promoted) != (before.nodes, before.promoted):
+    if bool(after.duplicated) != bool(before.duplicated):
+        differences.append(Difference(2, seconds, "duplicated"))
+    elif seconds > TOLERANCE_SECONDS:
+        differences.append(Difference(1, seconds, "duplicated"))
+    is_elsewhere = (after.nodes, after.promoted) != (before.nodes, before.promoted)
+    if is_elsewhere:
         differences.append(Difference(1, _MOVE_SECONDS, "placement"))
     seconds = abs(after.downtime - before.downtime)
     if seconds > TOLERANCE_SECONDS:
         differences.append(Difference(1, seconds, "downtime"))
-    elif after.outages != before.outages:
+    elif after.outages != before.outages and not is_elsewhere:
         differences.append(Difference(1, seconds, "outages"))
     return sorted(differences, reverse=True)
 
@@ -115,10 +145,9 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
     services = {name: service for service in timeline.configuration.services for name in (service, *members[service])}
     largest = {}
     for name, pair in summaries.items():
-        # Resources that exist only in the alternative are services too.
-        if name in services or name not in members:
-            if differences := list_differences(*pair):
-                largest[name] = differences[0]
+        has_clients = name in services or name not in members  # The latter is a service that a command created.
+        if has_clients and (differences := list_differences(*pair)):
+            largest[name] = differences[0]
     if not largest:
         return preferred
     top = max(largest.values())

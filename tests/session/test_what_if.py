@@ -13,7 +13,6 @@ from hasim.course.lessons import checkpoints
 from hasim.lab import Board
 from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings, read_first_values
 from hasim.replay.settings import get_settings
-from hasim.views.comparison import measure_outage_range
 from tests.support import generate_seeds
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*did not move")
