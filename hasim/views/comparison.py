@@ -10,7 +10,7 @@ from hasim.cib.score import format_score
 from hasim.explain.cause import format_names
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_duration, truncate
-from hasim.replay.action_markers import ActionMarker
+from hasim.replay.actions import Action
 from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.timeline import Timeline
 from hasim.views import difference_reasons as reasons
@@ -66,10 +66,8 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     return notes
 
 
-def _name_action(builder: AlternativeBuilder[Any], action: ActionMarker, lang: str) -> str:
-    marker = next((each for each in builder.original.timeline().actions if each.time == action.time), action)
-    marker = marker if action.name in ("cut", "heal") else action
-    label = " ".join([format_action(marker._replace(is_skipped=False), lang), *marker.targets])
+def _name_action(builder: AlternativeBuilder[Any], action: Action, lang: str) -> str:
+    label = " ".join([format_action(action, lang), *action.targets])
     same = [each.action for each in builder.actions if each.action[1:3] == action[1:3]]
     if len(same) > 1 and action in same:
         return translate("what_if.action.numbered", lang, action=label, number=same.index(action) + 1)
@@ -220,11 +218,10 @@ class ComparisonWriter:
 
     def _warn_about_duplicates(self) -> str:
         """Keep the session in which a resource ran twice from looking better because it had less downtime."""
-        safer, riskier = sorted(
-            (self.before, self.after), key=lambda each: (each.state == "duplicated", each.duplicated)
-        )
-        is_riskier = riskier.state == "duplicated" != safer.state or (riskier.duplicated and not safer.duplicated)
-        return self._say("why.duplicates") if is_riskier and riskier.downtime < safer.downtime else ""
+        shorter, longer = sorted((self.before, self.after), key=lambda summary: summary.downtime)
+        ends_worse = shorter.state == "duplicated" and longer.state != "duplicated"
+        is_riskier = ends_worse or (shorter.duplicated and not longer.duplicated)
+        return self._say("why.duplicates") if is_riskier and shorter.downtime < longer.downtime else ""
 
     def _can_pauses_explain(self, kind: str) -> bool:
         """Return whether a duration differs by no more than the lengths of the sessions do."""
