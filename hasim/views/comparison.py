@@ -9,7 +9,7 @@ from typing import Any, Final
 from hasim.cib.score import format_score
 from hasim.explain.cause import format_names
 from hasim.i18n import format_list, translate
-from hasim.i18n.display import format_duration, truncate
+from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.actions import Action
 from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.timeline import Timeline
@@ -88,6 +88,8 @@ class ComparisonWriter:
     def __init__(self, builder: AlternativeBuilder[Any], lang: str, *, is_on_board: bool = False) -> None:
         self._builder, self._lang, self._is_on_board = builder, lang, is_on_board
         self._first, self._second = builder.original.timeline(), builder.alternative.timeline()
+        configuration = self._first.configuration
+        self._with_clients = {name for service in configuration.services for name in configuration.members[service]}
         preferred = self._choose_preferred()
         self._summaries = summarize_resources(builder.original, builder.alternative, preferred)
         self.resource = choose_subject(self._summaries, self._first, preferred)
@@ -96,12 +98,13 @@ class ComparisonWriter:
 
     def _choose_preferred(self) -> str:
         """Return the primitive that the question is most likely about."""
-        names = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
+        failures = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
+        failed = [name for name in failures if name in self._with_clients]
         for change in self._builder.changes:
             if change.resource:
                 return choose_resource(self._first, ResourceSelection(change.resource))
-            if change.name in reasons.FAILURE_SETTINGS and names:
-                return choose_resource(self._first, ResourceSelection(names[-1]))
+            if change.name in reasons.FAILURE_SETTINGS and failed:
+                return failed[-1]
         return choose_resource(self._first)
 
     def _say(self, key: str, **fields: object) -> str:
@@ -150,30 +153,39 @@ class ComparisonWriter:
         if phase == "waiting" and not turn:  # The cluster did the same, so it waited for the same action of the user.
             phase = ""
         sentences = [self._describe_difference(self.resource, kind, phase) for kind in kinds]
-        sentences += [self._warn_about_duplicates(), fencing]
-        if self.before.state != self.after.state and not self.after.is_healthy:
-            sentences.append(reasons.explain_final_state(builder.alternative, self.primitive, lang))
-        else:
-            if kinds != ["downtime"] or phase in ("", "waiting"):
-                sentences.append(turn)
-            if "placement" in kinds and not turn:
-                sentences.append(reasons.explain_staying(builder.alternative, self.primitive, lang))
-            is_chance = kinds == ["downtime"] and phase == "chance"
-            sentences += self._list_facts(is_idle=is_chance and not (turn or fencing))
-        if not (turn or phase or fencing) and self._can_pauses_explain(kinds[0]):
-            sentences.append(self._say("why.pauses"))
+        sentences += [self._warn_about_duplicates(), fencing, *self._list_reasons(kinds, phase, turn, fencing)]
 
         has_same_counts = all(old.fail_count == new.fail_count for old, new in self._summaries.values())
         if others:
-            sentences.append(self._say("others", names=format_names(others, lang)))
-        elif has_same_counts and not (turn or fencing or builder.skipped or self.before.state != self.after.state):
+            named = [name for name in others if name in self._with_clients] or others
+            sentences.append(self._say("others", names=format_names(named, lang)))
+        elif has_same_counts and not (turn or fencing or builder.skipped or "placement" in kinds):
             sentences.append(self._say("nothing_else"))
         return sentences
+
+    def _list_reasons(self, kinds: Sequence[str], phase: str, turn: str, fencing: str) -> list[str]:
+        """Return the reasons for the differences. `turn` describes the first placement that differs."""
+        builder, lang = self._builder, self._lang
+        if self.before.state != self.after.state and not self.after.is_healthy:
+            return [reasons.explain_final_state(builder.alternative, self.primitive, lang)]
+        has_timing_reason = kinds == ["downtime"] and phase not in ("", "waiting")
+        if turn and not has_timing_reason and self.before.state != "duplicated":
+            return [turn, *self._list_facts(is_idle=False)]
+        if fencing:
+            return [reasons.explain_added_fencing(builder, lang), *self._list_facts(is_idle=False)]
+        if "placement" in kinds and self.before.is_healthy:
+            return [reasons.explain_staying(builder.alternative, self.primitive, lang)]
+        if not phase and self._can_pauses_explain(kinds[0]):
+            return [self._say("why.pauses"), *self._list_facts(is_idle=not turn)]
+        if phase == "detection" and [change.name for change in builder.changes] == ["node_count"]:
+            is_larger = len(self._second.nodes) > len(self._first.nodes)
+            return [self._say("why.token")] if is_larger == (self.after.downtime > self.before.downtime) else []
+        return self._list_facts(is_idle=phase == "chance" and not turn)
 
     def _explain_sameness(self, turn: str, fencing: str, others: Sequence[str]) -> list[str]:
         """Explain a comparison in which no resource with clients differs."""
         if others or fencing:
-            sentences = [self._say("same.services"), fencing]
+            sentences = [self._say("same.services"), fencing, reasons.explain_added_fencing(self._builder, self._lang)]
         else:
             sentences = [self._say("same")]
         for name in others[:1]:
@@ -192,7 +204,8 @@ class ComparisonWriter:
         facts = []
         for change in self._builder.changes:
             # An outcome does not tell how long detection can take, or who had quorum.
-            if is_idle or change.name in ("monitor_interval", "no_quorum_policy", "node_count"):
+            has_detected = change.name == "monitor_interval" and self._second.fail_counts
+            if is_idle or has_detected or change.name in ("no_quorum_policy", "node_count"):
                 fact = reasons.describe_setting(self._builder, change, self.primitive, self._lang, self._is_on_board)
                 facts.append(fact)
         return list(dict.fromkeys(facts))
@@ -209,6 +222,9 @@ class ComparisonWriter:
             old, new = before.outages, after.outages
         else:
             old, new = (format_duration(getattr(summary, kind), self._lang) for summary in (before, after))
+            if old == new:  # The unit is too large to show the difference.
+                seconds = (format_seconds(getattr(summary, kind)) for summary in (before, after))
+                old, new = (translate("duration.seconds", self._lang, number=number) for number in seconds)
         if kind == "downtime" and phase == "chance":
             key = "downtime.chance"
         elif kind == "downtime" and phase:
@@ -218,6 +234,8 @@ class ComparisonWriter:
 
     def _warn_about_duplicates(self) -> str:
         """Keep the session in which a resource ran twice from looking better because it had less downtime."""
+        if self.before.state == "duplicated" and self.after.is_healthy and self.after.duplicated:
+            return self._say("why.overlap", time=format_duration(self.after.duplicated, self._lang))
         shorter, longer = sorted((self.before, self.after), key=lambda summary: summary.downtime)
         ends_worse = shorter.state == "duplicated" and longer.state != "duplicated"
         is_riskier = ends_worse or (shorter.duplicated and not longer.duplicated)

@@ -21,6 +21,7 @@ from hasim.replay.episodes import Episode, Outcome
 from hasim.replay.replay import Replay
 from hasim.replay.settings import read_setting
 from hasim.replay.timeline import Timeline
+from hasim.views.differences import TOLERANCE_SECONDS
 from hasim.views.timeline_series import list_failed
 
 FAILURE_SETTINGS: Final = ("migration_threshold", "failure_timeout", "monitor_interval")
@@ -46,9 +47,11 @@ def find_differing_phase(first: Timeline, second: Timeline, resource: str) -> st
         return ""
     seconds: Counter[str] = Counter()
     for timeline, outages, sign in ((first, before, -1), (second, after, 1)):
+        detections = _list_periodic_detections(timeline)
         for outage in outages:
             phases = timeline.split_outage(outage)._asdict()
-            if any(outage.start <= each.time / 1000 <= outage.end for each in _list_periodic_detections(timeline)):
+            intervals = [each.interval for each in detections if outage.start <= each.time / 1000 <= outage.end]
+            if intervals and phases["detection"] <= intervals[0] / 1000 + TOLERANCE_SECONDS:
                 phases["monitor"] = phases.pop("detection")
             seconds.update({phase: sign * length for phase, length in phases.items()})
     total = seconds.total()
@@ -95,6 +98,17 @@ def explain_staying(session: Replay, resource: str, lang: str) -> str:
     if present is None or present.situation != "running" or len(present.nodes) != 1:
         return ""
     return join_sentences((each.describe(lang) for each in present.headline if each.role is SITUATION), lang)
+
+
+def explain_added_fencing(builder: AlternativeBuilder[Any], lang: str) -> str:
+    """Say why the alternative fences the first node that the original does not."""
+    known = {event.node for event in builder.original.timeline().fencings}
+    for episode in builder.alternative.timeline().episodes:
+        for fencing in episode.fencings:
+            if fencing.node not in known:
+                reaction = ReactionExplainer([episode], builder.alternative.world, lang).explain_fencing(fencing.node)
+                return reaction.decider if reaction else ""
+    return ""
 
 
 def explain_first_difference(builder: AlternativeBuilder[Any], resource: str, lang: str) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from math import inf
 from typing import Final, Literal, NamedTuple
 
@@ -68,9 +68,11 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
     outages = timeline.select_outages([name])
     downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
+    duplications = _list_duplications(timeline, name, series)
+    duplicated = sum(timeline.resolve_end(end) - start for start, end in duplications)
     if not final.nodes:
         state = "stopped"
-    elif _is_duplicated(timeline, name, final):
+    elif duplications and duplications[-1][1] is None:
         state = "duplicated"
     elif counts and _is_blocked(session, name):
         state = "blocked"
@@ -88,7 +90,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
         fail_count=min(sum(counts.values()), INFINITY),
         outages=len(outages),
         downtime=round(float(downtime), 3),
-        duplicated=max((_measure_duplication(timeline, name, each) for each in series), default=0.0),
+        duplicated=round(float(duplicated), 3),
         fenced=tuple(dict.fromkeys(event.node for event in timeline.fencings)),
         skipped=sum(action.is_skipped for action in timeline.actions),
     )
@@ -100,20 +102,16 @@ def _is_blocked(session: Replay, name: str) -> bool:
     return resource is not None and resource.failed and resource.blocked
 
 
-def _is_duplicated(timeline: Timeline, name: str, segment: PlacementSegment) -> bool:
-    """Return whether a resource may not run, or be promoted, on so many nodes at once."""
-    service = timeline.configuration.resources.get(name)
-    if service is None or name not in timeline.cloned:
-        return len(segment.nodes) > 1
-    return len(segment.nodes) > (service.clone_max or inf) or len(segment.promoted) > service.promoted
-
-
-def _measure_duplication(timeline: Timeline, name: str, series: StepSeries[PlacementSegment]) -> float:
-    seconds = 0.0
-    for start, end, segment in series.list_periods():
-        if _is_duplicated(timeline, name, segment):
-            seconds += min(end, timeline.end) - max(start, timeline.start)
-    return round(seconds, 3)
+def _list_duplications(
+    timeline: Timeline, name: str, series: Sequence[StepSeries[PlacementSegment]]
+) -> list[tuple[float, float | None]]:
+    """Return the periods in which a resource, given the placement of its members, was active on too many nodes."""
+    if name in timeline.cloned:  # Its limits may have changed, so only the samples of that time can tell.
+        rows = (row for row in timeline.outage_reasons if (row.resource, row.reason) == (name, "multiple active"))
+        return [(row.start, row.end) for row in rows]
+    periods = series[0].list_periods() if series else []  # A group's first member starts first and stops last.
+    doubled = (period for period in periods if len(period.value.nodes) > 1)
+    return [(max(start, timeline.start), None if end == inf else end) for start, end, _ in doubled]
 
 
 def list_differences(before: ResourceSummary, after: ResourceSummary) -> list[Difference]:
@@ -123,17 +121,19 @@ def list_differences(before: ResourceSummary, after: ResourceSummary) -> list[Di
         severity = 4 if "duplicated" in (before.state, after.state) else 3
         return [Difference(severity, 0, "placement")]
     differences = []
+    # The duration of a problem that continues in both sessions depends on when they happen to end.
+    duration_severity = 1 if after.is_healthy else 0
     seconds = abs(after.duplicated - before.duplicated)
     if bool(after.duplicated) != bool(before.duplicated):
         differences.append(Difference(2, seconds, "duplicated"))
     elif seconds > TOLERANCE_SECONDS:
-        differences.append(Difference(1, seconds, "duplicated"))
+        differences.append(Difference(duration_severity, seconds, "duplicated"))
     is_elsewhere = (after.nodes, after.promoted) != (before.nodes, before.promoted)
     if is_elsewhere:
         differences.append(Difference(1, _MOVE_SECONDS, "placement"))
     seconds = abs(after.downtime - before.downtime)
     if seconds > TOLERANCE_SECONDS:
-        differences.append(Difference(1, seconds, "downtime"))
+        differences.append(Difference(duration_severity, seconds, "downtime"))
     elif after.outages != before.outages and not is_elsewhere:
         differences.append(Difference(1, seconds, "outages"))
     return sorted(differences, reverse=True)

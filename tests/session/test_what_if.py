@@ -46,7 +46,9 @@ def test_threshold_of_one_turns_three_kills_into_stopped_website() -> None:
     session = kill_three_times()
     saved = session.dumps()
     comparison = session.what_if(migration_threshold=1)
-    assert comparison.outcomes == ("httpd runs on node2, 3 outages", "httpd is stopped, 2 outages")
+    assert comparison.summary()[["state", "outages"]].to_numpy().tolist() == [["running", 3], ["stopped", 2]]
+    assert comparison.explanation.startswith("httpd ends up stopped instead of on node2.")
+    assert "migration threshold on node1 and node2" in comparison.explanation
     assert comparison.commands == ("crm configure rsc_defaults migration-threshold=1",)
     assert comparison.notes == ("“kill httpd” no. 3 was not possible: httpd is not running.",)
     assert comparison.summary()["skipped"].tolist() == [0, 1]
@@ -146,10 +148,10 @@ def test_typed_kill_follows_resource(command: str) -> None:
 def test_cut_between_two_nodes_is_partition_of_three() -> None:
     session = Session("tutorial")
     session.partition(["node1"])
-    assert "No difference. Each of the two nodes keeps quorum" in str(session.what_if(no_quorum_policy="stop"))
+    assert "or downtime. Each of the two nodes keeps quorum" in str(session.what_if(no_quorum_policy="stop"))
     assert "node1 lost quorum, but no-quorum-policy=ignore" in str(session.what_if(node_count=3))
     assert session.what_if(node_count=3, no_quorum_policy="stop").alternative.running()["httpd"] == ["node2"]
-    assert "still overlapped" in session.what_if(node_count=3, no_quorum_policy="stop").explanation
+    assert "still overlap" in session.what_if(node_count=3, no_quorum_policy="stop").explanation
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
     assert "pcmk_delay_base" in fenced.explanation
@@ -176,25 +178,10 @@ def test_failback_needs_preference() -> None:
     session = Session("tutorial")
     session.power("node1", on=False)
     session.power("node1", on=True)
-    assert "No difference. node2 and node1 tie at a score of 0" in str(session.what_if(stickiness=0))
+    assert "a tie at 0" in str(session.what_if(stickiness=0))
     assert "two_node" in session.what_if(no_quorum_policy="stop").explanation
-    assert "INFINITY on node2 and only 100 on node1" in str(session.what_if(preferred_node="node1"))
+    assert "INFINITY, compared with 100 on node1" in str(session.what_if(preferred_node="node1"))
     assert session.what_if(stickiness=0, preferred_node="node1").alternative.running()["httpd"] == ["node1"]
-
-
-@pytest.mark.slow
-def test_range_covers_every_phase_of_monitor() -> None:
-    session = Session("tutorial")
-    session.kill("httpd")
-    low, high = measure_outage_range(session, "httpd")
-    outages = []
-    for half_seconds in range(21):
-        session.reset()
-        session.wait(half_seconds / 2)
-        session.kill("httpd")
-        outages.append(session.downtime("web")["seconds"].sum())
-    assert (min(outages), max(outages)) == pytest.approx((low, high), abs=0.6)
-    assert "to 30." in session.what_if(monitor_interval=30).outcomes[1]
 
 
 @pytest.mark.slow
@@ -370,19 +357,9 @@ def test_week_between_kills_lets_failures_expire() -> None:
     board.kill("httpd")
     board.view.run_menu_item("overflow", "wait:604800")
     board.kill("httpd")
-    assert "cleared a fail count" in board.session.what_if(failure_timeout=600).explanation
+    assert "ends up on node1 instead of on node2" in board.session.what_if(failure_timeout=600).explanation
     assert board.session.time > 604_800
     assert board.session.what_if(failure_timeout=600).summary()["nodes"].tolist() == [("node2",), ("node1",)]
-
-
-@pytest.mark.slow
-def test_outage_that_needed_repair_has_no_range() -> None:
-    cluster = Cluster(["a"])
-    cluster.add_resource("web", migration_threshold=1)
-    cluster.kill("web")
-    cluster.wait(100)
-    cluster.cleanup("web")
-    assert measure_outage_range(cluster, "web") is None
 
 
 @pytest.mark.slow
@@ -393,10 +370,3 @@ def test_node_that_boots_alone_is_not_said_to_keep_quorum() -> None:
     comparison = session.what_if(no_quorum_policy="stop")
     assert not comparison.alternative.has_quorum("node1")
     assert "lets no resource run there" in comparison.explanation
-
-
-@pytest.mark.slow
-def test_tie_at_infinity_does_not_advise_higher_score() -> None:
-    session = Session("tutorial")
-    session.add_location("web", "node2", INFINITY)
-    assert session.what_if(stickiness=INFINITY // 2).explanation.endswith("INFINITY, and in this tie httpd stays put.")

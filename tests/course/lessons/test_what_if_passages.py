@@ -56,19 +56,23 @@ def compare(session: Session, **settings: Any) -> Comparison[Session]:
     return session.what_if(**settings)
 
 
+def read_results(comparison: Comparison[Session]) -> list[tuple[Any, ...]]:
+    return list(comparison.summary()[["resource", "nodes", "outages"]].itertuples(index=False, name=None))
+
+
 def check_lower_threshold(session: Session) -> None:
     comparison = compare(session, migration_threshold=1)
-    assert comparison.outcomes == ("httpd runs on node2, 3 outages", "httpd is stopped, 2 outages")
+    assert read_results(comparison) == [("httpd", ("node2",), 3), ("httpd", (), 2)]
     assert [comparison.alternative.fail_count("httpd", node) for node in session.nodes] == [1, 1]
 
 
 def check_failback(session: Session) -> None:
-    unchanged = "httpd runs on node2, 3 outages"
-    assert compare(session, preferred_node="node1").outcomes == (unchanged, unchanged)
+    unchanged = ("httpd", ("node2",), 3)
+    assert read_results(compare(session, preferred_node="node1")) == [unchanged, unchanged]
     tie = compare(session, stickiness=0)
-    assert tie.outcomes == (unchanged, unchanged)
-    assert "tie at a score of 0" in tie.explanation
-    assert compare(session, preferred_node="node1", stickiness=0).outcomes[1] == "httpd runs on node1, 4 outages"
+    assert read_results(tie) == [unchanged, unchanged]
+    assert "a tie at 0" in tie.explanation
+    assert read_results(compare(session, preferred_node="node1", stickiness=0))[1] == ("httpd", ("node1",), 4)
 
 
 @EACH_EDITION
@@ -102,7 +106,7 @@ def test_db_needs_more_stickiness_than_mail(tools: str) -> None:
 @EACH_EDITION
 def test_fencing_recovers_blocked_resource(tools: str) -> None:
     comparison = compare(replay_to_passage("06-failure-handling", tools), fencing=True)
-    assert comparison.outcomes == ("slow is blocked on node1", "slow runs on node2, 1 outage, node1 fenced")
+    assert comparison.explanation.startswith("slow ends up on node2 instead of blocked on node1.")
     assert not comparison.alternative.world.machines["node1"].on
     assert not comparison.notes
 
@@ -110,7 +114,7 @@ def test_fencing_recovers_blocked_resource(tools: str) -> None:
 @EACH_EDITION
 def test_majority_does_not_wait_for_minority(tools: str) -> None:
     session = replay_to_passage("07-quorum", tools)
-    assert compare(session, no_quorum_policy="freeze").outcomes[1] == "db runs on node1 and node3 (split brain)"
+    assert compare(session, no_quorum_policy="freeze").outcomes[1].startswith("db runs on node1 and node3 (split")
     old, new = session.timeline().placement
     assert (old.node, new.node) == ("node3", "node1")
     assert old.end is not None

@@ -92,15 +92,46 @@ def test_adopting_can_be_undone(board: Board, panel: WhatIfPanel) -> None:
     assert len(finish(open_panel(board)).nodes) == 2
 
 
-def test_first_value_can_be_enforced_against_a_later_command(board: Board) -> None:
+def test_first_value_stays_in_force_despite_a_later_command(board: Board) -> None:
     board.session.configure(migration_threshold=1)
     board.kill("httpd")
     panel = open_panel(board)
-    assert (panel.slider.value, panel.enforce.layout.display) == ("as is", "none")
+    assert panel.slider.value == "as is"
     panel.slider.value = "3"
-    assert (finish(panel).running()["httpd"], panel.enforce.layout.display) == (["node2"], None)
-    panel.enforce.value = True
-    assert (finish(panel).running()["httpd"], panel.enforce.layout.display) == (["node1"], None)
+    assert finish(panel).running()["httpd"] == ["node1"]
+    assert "stays in force" in panel.explanation.value
+
+
+def test_command_is_combined_with_settings_removed_and_adopted(board: Board, panel: WhatIfPanel) -> None:
+    line = "crm resource meta httpd set migration-threshold 1"
+    panel.command.value = f" {line} "
+    assert finish(panel).running()["httpd"] == []
+    choose(panel, "node_count", "4")
+    assert finish(panel).running()["httpd"] == ["node4"]
+    panel.changes.children[0].click()
+    assert (panel.command.value, finish(panel).running()["httpd"]) == ("", ["node2"])
+    panel.command.value = line
+    finish(panel)
+    panel.adopt.click()
+    assert board.session.running()["httpd"] == ["node4"]
+    assert open_panel(board).command.value == ""
+
+
+def test_failing_command_shows_its_error_and_changes_nothing(board: Board, panel: WhatIfPanel) -> None:
+    saved = board.session.dumps()
+    panel.command.value = "crm configure bogus"
+    request(panel)
+    assert "No such command" in request(panel)["text"]
+    assert (panel.adopt.disabled, panel.command.value, board.session.dumps()) == (True, "crm configure bogus", saved)
+    panel.command.value = ""
+    assert finish(panel).running() == board.session.running()
+
+
+def test_only_the_panel_refers_to_a_menu(board: Board, panel: WhatIfPanel) -> None:
+    choose(panel, "failure_timeout", "600 s")
+    finish(panel)
+    assert "menu" in panel.explanation.value
+    assert board.session.what_if(failure_timeout=600).explanation.endswith("call wait(600).")
 
 
 @pytest.mark.parametrize(

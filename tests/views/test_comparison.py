@@ -1,0 +1,121 @@
+"""Tests of what a comparison says: it agrees with `running` and `downtime`, and credits no setting with chance."""
+
+import re
+from typing import Any
+
+import pytest
+
+from hasim import Cluster, Session
+from hasim.i18n.display import format_duration
+from tests.support import generate_seeds
+from tests.support.stories import SETTINGS, agree, make_story, measure, play
+
+pytestmark = pytest.mark.slow
+
+PROXY = """property stonith-enabled=false
+primitive addr IPaddr2 params ip=192.0.2.10 cidr_netmask=24 op monitor interval=10s
+primitive proxy ocf:heartbeat:nginx op monitor interval=60s
+clone proxies proxy
+colocation addr-with-proxy inf: addr proxies
+"""
+
+
+def create_cluster(**settings: Any) -> Cluster:
+    cluster = Cluster(["n1", "n2", "n3"], **settings)
+    cluster.add_resource("vip")
+    cluster.add_resource("web")
+    cluster.add_colocation("web", "vip")
+    return cluster
+
+
+def format_downtime(session: Session, resource: str) -> str:
+    return format_duration(session.downtime(resource)["seconds"].sum(), "en")
+
+
+@pytest.mark.exhaustive(sample=8)
+@pytest.mark.parametrize("seed", generate_seeds(45))
+def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
+    settings = [*SETTINGS, {"fencing": True}, {"no_quorum_policy": "ignore"}]
+    cluster, _ = play(make_story(seed))
+    comparison = cluster.what_if(**settings[seed % len(settings)])
+    text, sessions = comparison.explanation, (comparison.original, comparison.alternative)
+    before, after = map(measure, sessions)
+    differing = {name for name in before if not agree({name: before[name]}, after)}
+    if "No difference" in text:
+        assert not differing, text
+        assert sessions[0].timeline().fencings == () or sessions[1].timeline().fencings
+    if "Nothing else changes" in text:
+        assert differing <= {comparison.resource}, text
+    for name in differing:
+        assert re.search(rf"\b{name}\b", text), (name, text)
+    for name, new, old in re.findall(r"(\w+) is down for ([\d.]+ \w+) instead of ([\d.]+ \w+)", text):
+        if not (old.endswith(" s") and float(old[:-2]) >= 300):  # Seconds replace a unit that hides the difference.
+            assert [old, new] == [format_downtime(session, name) for session in sessions]
+    for session, outcome, seconds in zip(sessions, comparison.outcomes, comparison.summary()["downtime"], strict=True):
+        assert seconds == pytest.approx(session.downtime(comparison.resource)["seconds"].sum())
+        assert not seconds or f"down for {format_downtime(session, comparison.resource)}" in outcome
+
+
+def test_subject_is_resource_that_differs_and_not_last_one_affected() -> None:
+    cluster = create_cluster()
+    cluster.kill("web")
+    cluster.kill("web")
+    cluster.power("n1", on=False)
+    comparison = cluster.what_if(monitor_interval=60)
+    new, old = format_downtime(comparison.alternative, "web"), format_downtime(cluster, "web")
+    assert comparison.explanation.startswith(
+        f"web is down for {new} instead of {old}, because the failures are detected"
+    )
+    assert comparison.explanation.endswith("Nothing else changes.")
+    assert comparison.primitive == "web"
+    assert "highest fail count was 2 (web)" in cluster.what_if(migration_threshold=5).explanation
+    assert "because its recovery waits for fencing" in cluster.what_if(fencing=True).explanation
+
+
+def test_failback_is_credited_to_expiry_and_not_to_kill() -> None:
+    cluster = create_cluster(preferred_node="n1", migration_threshold=1)
+    cluster.kill("web")
+    cluster.wait(300)
+    text = cluster.what_if(failure_timeout=120).explanation
+    assert "expired" in text
+    assert "killed" not in text
+
+
+def test_moment_of_failure_is_not_credited_to_setting() -> None:
+    session = Session("tutorial")
+    session.wait(8)
+    session.run("node1", "pkill -9 httpd")
+    session.settle()
+    comparison = session.what_if(command="sleep 4")
+    old, new = comparison.summary()["downtime"]
+    assert abs(new - old) > 1
+    assert "only by chance" in comparison.explanation
+
+
+def test_address_that_moves_is_preferred_to_clone_that_failed() -> None:
+    session = Session.from_config(PROXY, nodes=["ash", "elm"])
+    session.kill("proxy", "ash")
+    summary = session.what_if(migration_threshold=1).summary()
+    assert summary[["resource", "nodes"]].to_numpy().tolist() == [["addr", ("ash",)], ["addr", ("elm",)]]
+
+
+def test_split_brain_does_not_read_as_better_in_either_direction() -> None:
+    cluster = create_cluster()
+    cluster.partition(["n1"])
+    cluster.wait(100)
+    comparison = cluster.what_if(no_quorum_policy="ignore")
+    assert comparison.summary()["duplicated"].tolist() == pytest.approx([0, 100], abs=2)
+    for each in (comparison, comparison.alternative.what_if(no_quorum_policy="stop")):
+        assert "(split brain)" in each.explanation.partition(". ")[0]
+        assert "more dangerous than downtime" in each.explanation
+        assert "no downtime" not in str(each)
+
+
+def test_lowering_clone_max_makes_no_earlier_instance_a_duplicate() -> None:
+    session = Session.from_config(
+        "property stonith-enabled=false\nprimitive job Dummy\nclone jobs job", nodes=["a", "b"]
+    )
+    session.wait(30)
+    session.run("a", "crm resource meta jobs set clone-max 1")
+    session.settle()
+    assert session.what_if(stickiness=7).summary()["duplicated"].tolist() == [0, 0]
