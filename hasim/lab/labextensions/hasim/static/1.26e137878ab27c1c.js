@@ -792,15 +792,16 @@
 .hasim-panels > .hasim-page-what_if { container: hasim-what-if / size; padding: 4px 8px 0; }
 .hasim-page > .hasim-what-if {
   display: grid; height: 100%; gap: 2px 10px; font-size: var(--jp-widgets-font-size);
-  grid-template: "setting scale scale" auto "resource scale scale" auto "summary summary adopt" auto
-    "plot plot plot" minmax(160px, 1fr) "result result result" auto / 13em minmax(0, 1fr) auto;
-  & > *, & :is(.widget-html, .widget-checkbox) { width: auto; min-width: 0; margin: 0; }
-  & :is(select, .jupyter-button) { min-width: 0; border-radius: 5px; }
+  grid-template: "setting scale scale" auto "resource scale scale" auto "command command adopt" auto
+    "summary summary summary" auto "plot plot plot" minmax(160px, 1fr) "result result result" auto / 13em minmax(0, 1fr) auto;
+  & > *, & .widget-html { width: auto; min-width: 0; margin: 0; }
+  & :is(select, input, .jupyter-button) { min-width: 0; border-radius: 5px; }
   & .widget-html > .widget-html-content { line-height: 1.35; }
   &:has([aria-busy="true"]) .widget-html { opacity: .4; }
 }
 .hasim-what-if-setting { grid-area: setting; }
 .hasim-what-if-resource { grid-area: resource; }
+.hasim-what-if-command { grid-area: command; }
 .hasim-what-if > .hasim-what-if-scale {
   grid-area: scale; display: grid; align-content: start;
   & > .widget-slider { grid-column: 2 / -2; width: auto; height: 22px; margin: 0; }
@@ -829,13 +830,17 @@
   border-left: 4px solid var(--hasim-accent); background: var(--hasim-accent-surface); }
 .hasim-large .hasim-page > .hasim-what-if {
   --jp-widgets-inline-height: calc(1.5 * var(--jp-widgets-font-size));
-  grid-template-areas: "setting scale adopt" "resource scale adopt" "summary summary summary" "plot plot plot" "result result result";
+  grid-template-areas: "setting scale adopt" "resource scale command" "summary summary summary" "plot plot plot" "result result result";
+  grid-template-rows: auto auto auto minmax(160px, 1fr) auto;
+  & > .hasim-what-if-command { contain: inline-size; min-width: 11em; }
+  /* A projector has no row to spare, so the field widens only while it is used. */
+  & > .hasim-what-if-command:focus-within { grid-column: 1 / -1; z-index: 1; }
 }
 /* A wide and low Board has the timelines beside the controls. */
 @container hasim-what-if (width >= 760px) and (height < 440px) {
   .hasim-controls:not(.hasim-large) .hasim-what-if {
-    grid-template: "setting resource plot" auto "scale scale plot" auto "summary summary plot" auto
-      "result result plot" 1fr "adopt adopt plot" auto / minmax(0, 21fr) minmax(0, 21fr) minmax(0, 58fr);
+    grid-template: "setting resource plot" auto "scale scale plot" auto "command command plot" auto
+      "summary summary plot" auto "result result plot" 1fr "adopt adopt plot" auto / minmax(0, 21fr) minmax(0, 21fr) minmax(0, 58fr);
     & > .hasim-what-if-adopt { justify-self: start; }
     & > .hasim-what-if-result { align-self: start; }
   }
