@@ -156,7 +156,8 @@ class WhatIfPanel:
         update_traits(self._scale.layout, grid_template_columns=f"repeat({2 * len(choices)}, minmax(0, 1fr))")
         self._ticks.html = "".join(_render_tick(choice, choice is choices[index], lang) for choice in choices)
         for name, change in model.changes.items():
-            update_traits(self._remove_buttons[name], description=model.describe_change(change))
+            label = self.command.description if name == COMMAND else model.describe_change(change)
+            update_traits(self._remove_buttons[name], description=label)
         self.changes.children = [self._remove_buttons[name] for name in model.changes]
         command = model.changes.get(COMMAND)
         update_traits(self.command, value=command.value if command else "")

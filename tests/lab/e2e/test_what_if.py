@@ -38,7 +38,7 @@ def test_dragging_the_threshold_turns_three_kills_into_a_dead_website(lab_page: 
     page.click(".hasim-what-if-command input")
     page.keyboard.type("crm configure bogus\n")  # Some of these letters are shortcuts of the Board.
     page.locator(PLOT, has_text="No such command").wait_for()
-    page.click(".hasim-what-if-changes button:has-text('bogus')")
+    page.click(".hasim-what-if-changes button:has-text('Command')")
     page.locator(PLOT, has_text="threshold: 2").wait_for()
     page.click(".hasim-what-if [data-value='5']")
     page.locator(PLOT, has_text="httpd runs on node1").wait_for()
