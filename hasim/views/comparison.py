@@ -25,6 +25,8 @@ from hasim.views.differences import (
 from hasim.views.timeline_series import ResourceSelection, choose_resource, format_action
 
 _MAX_COMMAND_CHARACTERS: Final = 60
+_DETECTION_SETTINGS: Final = ("monitor_interval", "node_count", COMMAND)
+"""The changes that can affect how soon a failure is detected."""
 
 
 def format_value(name: str, value: Any, lang: str) -> str:
@@ -151,6 +153,8 @@ class ComparisonWriter:
 
         phase = reasons.find_differing_phase(self._first, self._second, self.resource) if "downtime" in kinds else ""
         if phase == "waiting" and not turn:  # The cluster did the same, so it waited for the same action of the user.
+            phase = ""
+        if phase == "detection" and all(change.name not in _DETECTION_SETTINGS for change in builder.changes):
             phase = ""
         sentences = [self._describe_difference(self.resource, kind, phase) for kind in kinds]
         sentences += [self._warn_about_duplicates(), fencing, *self._list_reasons(kinds, phase, turn, fencing)]

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Sequence
 from itertools import zip_longest
 from typing import Any, Final, NamedTuple
 
 from hasim.cib import INFINITY
 from hasim.cluster.status.records import MonitorFailureRecord
+from hasim.engine import EventRecord
 from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.subject import explain_subject
@@ -45,16 +46,16 @@ def find_differing_phase(first: Timeline, second: Timeline, resource: str) -> st
     before, after = first.select_outages([resource]), second.select_outages([resource])
     if len(before) != len(after) or any(outage.end is None for outage in (*before, *after)):
         return ""
-    seconds: Counter[str] = Counter()
+    seconds: defaultdict[str, float] = defaultdict(float)
     for timeline, outages, sign in ((first, before, -1), (second, after, 1)):
-        detections = _list_periodic_detections(timeline)
         for outage in outages:
-            phases = timeline.split_outage(outage)._asdict()
-            intervals = [each.interval for each in detections if outage.start <= each.time / 1000 <= outage.end]
-            if intervals and phases["detection"] <= intervals[0] / 1000 + TOLERANCE_SECONDS:
-                phases["monitor"] = phases.pop("detection")
-            seconds.update({phase: sign * length for phase, length in phases.items()})
-    total = seconds.total()
+            phases = timeline.split_outage(resource, outage.start, outage.end)
+            for phase, length in phases.seconds.items():
+                is_periodic = (
+                    phase == "detection" and 0 < length <= _get_interval(phases.detected_by) + TOLERANCE_SECONDS
+                )
+                seconds["monitor" if is_periodic else phase] += sign * length
+    total = sum(seconds.values())
     phase = max(seconds, key=lambda name: seconds[name] / total)
     if seconds[phase] / total < _MAIN_SHARE:
         return ""
@@ -65,14 +66,13 @@ def find_differing_phase(first: Timeline, second: Timeline, resource: str) -> st
     return "detection" if (new - old) * total > 0 else "chance"
 
 
-def _list_periodic_detections(timeline: Timeline) -> list[MonitorFailureRecord]:
-    """Return the failures that a monitor operation found as soon as it ran, rather than by timing out."""
-    failures = [record for episode in timeline.episodes for record in episode.select(MonitorFailureRecord)]
-    return [record for record in failures if not record.status]
+def _get_interval(record: EventRecord | None) -> float:
+    """Return the interval in seconds of a monitor that found a failure as soon as it ran, or 0 for any other event."""
+    return record.interval / 1000 if isinstance(record, MonitorFailureRecord) and not record.status else 0
 
 
 def _find_longest_interval(timeline: Timeline) -> float:
-    return max((record.interval / 1000 for record in _list_periodic_detections(timeline)), default=0)
+    return max((_get_interval(record) for episode in timeline.episodes for record in episode.records), default=0)
 
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
@@ -200,6 +200,8 @@ def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_c
     if lost := _list_inquorate(session.timeline()):
         policy = read_setting(session.world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
+        if policy == "ignore" and session.timeline().fencings:
+            key = "ignore.fencing"
         return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(lost, lang), policy=policy)
     if len(session.nodes) == 2 and any(row.state == "split" for row in session.timeline().node_states):
         return translate("what_if.why.two_node", lang)

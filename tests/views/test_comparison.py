@@ -43,7 +43,9 @@ def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
     differing = {name for name in before if not agree({name: before[name]}, after)}
     if "No difference" in text:
         assert not differing, text
-        assert sessions[0].timeline().fencings == () or sessions[1].timeline().fencings
+        assert [each.node for each in sessions[0].timeline().fencings] == [
+            each.node for each in sessions[1].timeline().fencings
+        ]
     if "Nothing else changes" in text:
         assert differing <= {comparison.resource}, text
     for name in differing:
