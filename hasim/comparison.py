@@ -128,8 +128,8 @@ class Comparison(Generic[ReplayT]):
         -------
         pandas.DataFrame
             The rows "original" and "alternative". The columns are ``resource``; its final ``state`` ("running",
-            "promoted", "unpromoted", "stopped", "blocked", "duplicated", or "unavailable" to clients); ``nodes`` and
-            ``promoted``, tuples of the nodes on which it finally runs and is promoted;
+            "promoted", "unpromoted", "stopped", "blocked", "duplicated", "unavailable" to clients, or "absent" from the
+            configuration); ``nodes`` and ``promoted``, tuples of the nodes on which it finally runs and is promoted;
             ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime`` (simulated seconds), as
             in `Session.downtime`; ``duplicated``, the seconds in which it ran or was promoted on too many nodes;
             ``fenced``, a tuple of nodes; and ``skipped``, the number of actions that were not possible.

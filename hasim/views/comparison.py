@@ -138,7 +138,10 @@ class ComparisonWriter:
         if state == "duplicated" and is_partitioned:
             state = "split"
         nodes = format_list(summary.promoted or summary.nodes, self._lang)
-        return self._say(f"{prefix}.{state}", resource=summary.resource, nodes=nodes)
+        unpromoted = format_list([node for node in summary.nodes if node not in summary.promoted], self._lang)
+        if state == "promoted" and unpromoted:
+            state = "promoted.partly"
+        return self._say(f"{prefix}.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
 
     def explain(self) -> list[str]:
         """Return sentences that say what differs most, why, and what else changes. Some may be empty."""
@@ -170,6 +173,8 @@ class ComparisonWriter:
     def _list_reasons(self, kinds: Sequence[str], phase: str, turn: str, fencing: str) -> list[str]:
         """Return the reasons for the differences. `turn` describes the first placement that differs."""
         builder, lang = self._builder, self._lang
+        if "absent" in (self.before.state, self.after.state):
+            return []
         if self.before.state != self.after.state and not self.after.is_healthy:
             return [reasons.explain_final_state(builder.alternative, self.primitive, lang)]
         has_timing_reason = kinds == ["downtime"] and phase not in ("", "waiting")

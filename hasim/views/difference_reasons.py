@@ -40,6 +40,11 @@ class _Change(NamedTuple):
     episode: Episode
     outcome: Outcome
 
+    @property
+    def key(self) -> tuple[int, str, bool]:
+        """What must match in two sessions. A start and a move to the same node have the same result."""
+        return self.action_count, self.outcome.node, self.outcome.kind == "promoted"
+
 
 def find_differing_phase(first: Timeline, second: Timeline, resource: str) -> str:
     """Return the phase of the outages that explains a difference in downtime, "chance", or "" if there is none."""
@@ -117,7 +122,7 @@ def explain_first_difference(builder: AlternativeBuilder[Any], resource: str, la
     before = _list_changes(original, resource, [action.original.time for action in builder.actions])
     after = _list_changes(alternative, resource, [action.alternative.time for action in builder.actions])
     for old, new in zip_longest(before, after):
-        if old and new and (old.action_count, old.outcome.node) == (new.action_count, new.outcome.node):
+        if old and new and old.key == new.key:
             continue
         if new and (not old or new.action_count <= old.action_count):
             reaction = _explain_change(alternative, new, lang)
@@ -203,7 +208,8 @@ def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_c
         if policy == "ignore" and session.timeline().fencings:
             key = "ignore.fencing"
         return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(lost, lang), policy=policy)
-    if len(session.nodes) == 2 and any(row.state == "split" for row in session.timeline().node_states):
+    has_two_node = any(stack.corosync and stack.corosync.two_node for stack in session.world.stacks.values())
+    if has_two_node and any(row.state in ("split", "off") for row in session.timeline().node_states):
         return translate("what_if.why.two_node", lang)
     if _list_inquorate(builder.original.timeline()):
         return translate("what_if.why.quorum.kept", lang)

@@ -70,7 +70,9 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
     duplications = _list_duplications(timeline, name, series)
     duplicated = sum(timeline.resolve_end(end) - start for start, end in duplications)
-    if not final.nodes:
+    if name not in timeline.configuration.members:
+        state = "absent"
+    elif not final.nodes:
         state = "stopped"
     elif duplications and duplications[-1][1] is None:
         state = "duplicated"

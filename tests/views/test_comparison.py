@@ -121,3 +121,16 @@ def test_lowering_clone_max_makes_no_earlier_instance_a_duplicate() -> None:
     session.run("a", "crm resource meta jobs set clone-max 1")
     session.settle()
     assert session.what_if(stickiness=7).summary()["duplicated"].tolist() == [0, 0]
+
+
+def test_missing_unpromoted_instance_and_deleted_resource_are_named() -> None:
+    configuration = """property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+primitive job Dummy
+"""
+    session = Session.from_config(configuration, nodes=["ash", "elm"])
+    session.kill("db", "ash")
+    text = session.what_if(migration_threshold=1).explanation
+    assert text.startswith("db ends up promoted on elm instead of promoted on elm and unpromoted on ash.")
+    assert session.what_if(command="pcs resource delete job").outcomes[1] == "job is not configured"

@@ -107,6 +107,12 @@ class WhatIfModel:
 
     # Choices
 
+    def list_settings(self) -> list[str]:
+        """Return the settings that have another value to try, and those that are in use."""
+        in_use = {self.setting, *self.changes}
+        names = get_alternative_settings()
+        return [name for name in names if name in in_use or len(list_possible_values(self._session, name)) > 1]
+
     def list_resources(self) -> list[str]:
         """Return the resources to which the selected setting can be limited."""
         if get_alternative_settings()[self.setting].scope == "property":

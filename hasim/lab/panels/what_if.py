@@ -62,8 +62,7 @@ class WhatIfPanel:
         self._controller, self._lang, self._is_showing = controller, lang, False
         self.model = model = WhatIfModel(controller)
         self._choices: list[Choice] = []
-        names = [(translate(f"setting.name.{name}", lang), name) for name in get_alternative_settings()]
-        self.setting = widgets.Dropdown(options=names, description=translate("what_if.panel.setting", lang))
+        self.setting = widgets.Dropdown(description=translate("what_if.panel.setting", lang))
         self.resource = widgets.Dropdown(description=translate("toolbar.resource", lang))
         self.slider = widgets.SelectionSlider(options=[""])
         self.command = widgets.Text(
@@ -144,6 +143,8 @@ class WhatIfPanel:
 
     def _show_controls(self) -> None:
         model, lang = self.model, self._lang
+        settings = tuple((translate(f"setting.name.{name}", lang), name) for name in model.list_settings())
+        set_options(self.setting, settings)
         update_traits(self.setting, value=model.setting)
         resources = [(name, name) for name in model.list_resources()]
         set_options(self.resource, ((translate("what_if.panel.all", lang), ""), *resources))

@@ -151,9 +151,10 @@ def test_first_setting_follows_the_last_action(board: Board, act: Callable[[Boar
 
 def test_inapplicable_setting_gives_the_reason() -> None:
     panel = open_panel(Board(Session("bare")))
-    choose(panel, "node_count", "3")
+    assert "node_count" not in dict(panel.setting.options).values()
+    choose(panel, "fencing", "on")
     request(panel)
-    assert "installed by hand" in request(panel)["text"]
+    assert "not running on any node" in request(panel)["text"]
     assert panel.adopt.disabled
 
 
