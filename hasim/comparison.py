@@ -136,6 +136,8 @@ class Comparison(Generic[ReplayT]):
 
         Notes
         -----
+        Write ``summary["duplicated"]``, because ``summary.duplicated`` is a method of every DataFrame.
+
         Do not rank the sessions by ``downtime`` alone. A split brain may have none, and an outage that has not ended
         counts only until now. The `explanation` says whether a difference is due to the timing of the monitors.
 
