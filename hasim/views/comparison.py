@@ -101,7 +101,7 @@ class ComparisonWriter:
     def _choose_preferred(self) -> str:
         """Return the primitive that the question is most likely about."""
         failures = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
-        failed = [name for name in failures if name in self._with_clients]
+        failed: list[str] = [name for name in failures if name in self._with_clients]
         for change in self._builder.changes:
             if change.resource:
                 return choose_resource(self._first, ResourceSelection(change.resource))
@@ -255,7 +255,9 @@ class ComparisonWriter:
         if kind not in ("downtime", "duplicated") or not self._builder.actions:
             return False
         start = self._builder.actions[0]
-        delay = (self._second.end - start.alternative.time / 1000) - (self._first.end - start.original.time / 1000)
+        delay: float = (self._second.end - start.alternative.time / 1000) - (
+            self._first.end - start.original.time / 1000
+        )
         seconds: float = getattr(self.after, kind) - getattr(self.before, kind)
         return seconds * delay > 0 and abs(seconds) <= abs(delay) + TOLERANCE_SECONDS
 
