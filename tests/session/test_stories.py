@@ -8,6 +8,15 @@ from tests.support.stories import SETTINGS, TOLERANCE_SECONDS, agree, make_story
 
 pytestmark = pytest.mark.slow
 
+TRIGGERS = {
+    "reboot": "fault.power",
+    "standby": "node.standby",
+    "typed-standby": "node.standby",
+    "partition": ("fault.cut", "fault.heal"),
+    "move": ("move_requested", "cleared"),
+}
+"""The prefixes of the triggers that each kind of action can have."""
+
 
 @pytest.mark.exhaustive(sample=7)
 @pytest.mark.parametrize("seed", generate_seeds(42))
@@ -44,3 +53,20 @@ def test_saved_cluster_continues_alike_with_either_loader(seed: int) -> None:
         copy.kill("mail")
     assert len({copy.dumps() for copy in copies}) == 1
     assert cluster.downtime("mail").seconds.sum() == pytest.approx(5, abs=0.3)
+
+
+@pytest.mark.exhaustive(sample=5)
+@pytest.mark.parametrize("seed", generate_seeds(30))
+def test_why_names_the_last_event_that_moved_a_resource(seed: int) -> None:
+    kind = list(TRIGGERS)[seed % len(TRIGGERS)]
+    story = make_story(seed)
+    cluster, hosts = play(story._replace(actions=[*story.actions, ("wait", ""), (kind, "web")]))
+    last_wait = max(step.world.time for step in cluster.history if step.input.to_json().get("wait") == 1000)
+    starts = [row for row in cluster.timeline().placement if row.resource == "web" and row.start > last_wait / 1000]
+    if starts and cluster.running()["web"]:
+        reaction = cluster.why("web").reaction
+        assert reaction is not None
+        assert reaction.triggers
+        for trigger in reaction.triggers:
+            assert trigger.time >= last_wait, (story, hosts, reaction)
+            assert trigger.kind.startswith(TRIGGERS[kind]), (story, hosts, reaction)
