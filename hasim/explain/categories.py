@@ -43,6 +43,3 @@ CONSTRAINT_BAN = {"location", "location-negative", "cli-ban", "anti-colocation",
 COLOCATION = {"colocation", "colocation-unpromoted", "colocation-elsewhere"}
 EQUAL_SCORES = {"equal", "equal-stays", "equal-balanced", "equal-starts"}
 UNCERTAIN = {"unknown-attribute.stub", "unknown-attribute.no-status", "unknown-ticket"}
-
-VARIANTS = (OFFLINE, NO_QUORUM, UNCLEAN, UNFENCED, STANDBY, ATTRIBUTE, COLOCATION, EQUAL_SCORES)
-"""The categories whose keys word the same fact in more or less detail."""

@@ -39,7 +39,7 @@ def summarize_explanation(explanation: Explanation) -> str:
     >>> session = Session("tutorial")
     >>> session.kill("httpd")
     >>> summarize_explanation(session.why("httpd"))  # doctest: +ELLIPSIS
-    'The cluster restarted httpd on node1 at ... because httpd was killed on node1. The monitor operation, ...'
+    'The cluster restarted httpd on node1 at ... because httpd was killed on node1. The monitor, ...'
     """
     lang, reaction = explanation.lang, explanation.reaction
     if reaction and reaction.decider:

@@ -356,7 +356,7 @@ class _EpisodeBuilder:
             case records.PanicRecord() | records.WatchdogRecord() if not self._has_node_loss():
                 self._add_trigger(Effect(classify_reset(record), (), here, time=time), time)
             case records.TransitionRecord() if record.actions:
-                latest = max([current.start, *(each.time for each in (*current.records[-1:], *current.triggers[-1:]))])
+                latest = current.records[-1].time if current.records else current.start
                 if current.is_closed or time - latest > QUIET_MS:
                     self._begin(time)
         self._update(records=(*self.episodes[-1].records, record))

@@ -204,7 +204,8 @@ class _CaptionExplainer:
 
     def _explain_input(self, with_rules: bool) -> CaptionAnswer:
         """Say that the cluster had nothing to do, and what the last input means."""
-        sentences, settings = [], ()
+        sentences = []
+        settings: tuple[str, ...] = ()
         events = (record for step in self.narrative.steps for record in step.records)
         has_acted = any(isinstance(record, OperationStartRecord | FenceRequestRecord) for record in events)
         is_running = any(resource.running for resource in self.narrative.last.resources)
