@@ -15,6 +15,9 @@ def test_every_declared_key_is_a_cause() -> None:
     assert {key for keys in vars(categories).values() if isinstance(keys, set) for key in keys} <= KEYS
 
 
-@pytest.mark.parametrize("variants", categories.VARIANTS, ids=min)
-def test_no_variant_is_left_out(variants: set[str]) -> None:
+@pytest.mark.parametrize(
+    "name", ["OFFLINE", "NO_QUORUM", "UNCLEAN", "UNFENCED", "STANDBY", "ATTRIBUTE", "COLOCATION", "EQUAL_SCORES"]
+)
+def test_no_variant_is_left_out(name: str) -> None:
+    variants = getattr(categories, name)
     assert {key for key in KEYS if key.startswith(min(variants))} == variants
