@@ -79,14 +79,6 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
     return clause.replace("|", "")
 
 
-def describe_triggers(triggers: Sequence[Effect], lang: str) -> str:
-    """Return the last triggers as a statement that can stand alone, such as in a table, or "" if there are none."""
-    texts = list(dict.fromkeys(describe_trigger(each, lang) for each in _merge_triggers(triggers)))[-MAX_TRIGGERS:]
-    if len(texts) > 1:
-        texts = [translate("reaction.both", lang, first=texts[0], second=texts[1])]
-    return translate("reaction.trigger", lang, trigger=texts[0]) if texts else ""
-
-
 def is_current(cause: Cause, world: World) -> bool:
     """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
     if cause.key != "unreachable":
@@ -107,6 +99,14 @@ def _merge_triggers(triggers: Sequence[Effect]) -> list[Effect]:
         else:
             merged.append(trigger)
     return merged
+
+
+def describe_triggers(triggers: Sequence[Effect], lang: str) -> str:
+    """Return the last triggers as a statement that can stand alone, such as in a table, or "" if there are none."""
+    texts = list(dict.fromkeys(describe_trigger(each, lang) for each in _merge_triggers(triggers)))[-MAX_TRIGGERS:]
+    if len(texts) > 1:
+        texts = [translate("reaction.both", lang, first=texts[0], second=texts[1])]
+    return translate("reaction.trigger", lang, trigger=texts[0]) if texts else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,7 @@ from hasim.comparison import Comparison
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.replay.alternative import (
+    COMMAND,
     NODE_COUNT,
     AlternativeBuilder,
     SettingChange,
@@ -19,7 +20,7 @@ from hasim.replay.alternative import (
 )
 from hasim.replay.settings import read_setting
 from hasim.session import Session, SessionError
-from hasim.views.comparison import format_setting, format_value
+from hasim.views.comparison import format_change, format_setting, format_value
 
 RECENT_ACTIONS: Final = 10
 """The number of actions that `suggest_setting` considers."""
@@ -82,7 +83,7 @@ class WhatIfModel:
         self.resource: str | None = None
         self.changes: dict[str, SettingChange] = {}
         self.comparison: Comparison[Session] | None = None
-        self.enforce = self.is_overridden = self.is_canceled = False
+        self.is_canceled = False
         self.version, self.error, self.progress = 0, "", (0, 0)
 
     def _take_snapshot(self) -> Session:
@@ -105,6 +106,12 @@ class WhatIfModel:
             self._builder = builder if builder.can_continue else None
 
     # Choices
+
+    def list_settings(self) -> list[str]:
+        """Return the settings that have another value to try, and those that are in use."""
+        in_use = {self.setting, *self.changes}
+        names = get_alternative_settings()
+        return [name for name in names if name in in_use or len(list_possible_values(self._session, name)) > 1]
 
     def list_resources(self) -> list[str]:
         """Return the resources to which the selected setting can be limited."""
@@ -138,6 +145,8 @@ class WhatIfModel:
 
     def describe_change(self, change: SettingChange) -> str:
         """Return a label such as "Migration threshold: 3 → 1"."""
+        if change.name == COMMAND:
+            return format_change(change, self._lang)
         actual = self._read_actual_values(change.name, change.resource) or [None]
         old = " / ".join(format_value(change.name, value, self._lang) for value in actual)
         return f"{format_setting(change, self._lang)}: {old} → {format_value(change.name, change.value, self._lang)}"
@@ -167,12 +176,13 @@ class WhatIfModel:
     def remove(self, name: str) -> None:
         """Remove the change to a setting, if there is one."""
         self.changes.pop(name, None)
-        self.set_enforce(self.enforce and bool(self.changes))
-
-    def set_enforce(self, enforce: bool) -> None:
-        """Set whether the changes stay in force when one of the user's commands overrides them."""
-        self.enforce = enforce
         self.restart()
+
+    def set_command(self, line: str) -> None:
+        """Set the command that runs before the user's first action. A blank line removes it."""
+        self.remove(COMMAND)
+        if line.strip():
+            self.changes[COMMAND] = SettingChange(COMMAND, line.strip())
 
     def restart(self) -> None:
         """Discard the result and any unfinished work."""
@@ -197,7 +207,7 @@ class WhatIfModel:
             alternative = builder.alternative
         changes = translate("list.separator", self._lang).join(map(self.describe_change, self.changes.values()))
         self.changes.clear()
-        self.set_enforce(False)
+        self.restart()
         self._controller.close_what_if()
         self._controller.adopt(alternative, translate("what_if.adopted_changes", self._lang, changes=changes))
 
@@ -225,7 +235,7 @@ class WhatIfModel:
                 if done < total and time.monotonic() >= deadline:
                     builder.alternative.timeline(actions=1)  # Sampling all steps at the end would block the kernel.
                     return
-            self.comparison, self.is_overridden = Comparison(builder, lang=self._lang), bool(builder.overrides)
+            self.comparison = Comparison(builder, lang=self._lang, is_on_board=True)
         except Exception as error:
-            self._builder, self.is_overridden = None, False
+            self._builder = None
             self.error = str(error) if isinstance(error, SessionError) else self._controller.handle_error(error)
