@@ -61,7 +61,7 @@ class Comparison(Generic[ReplayT]):
         self.resource, self.primitive = writer.resource, writer.primitive
         self._summaries = writer.before, writer.after
         self.outcomes = writer.describe_outcomes()
-        self.explanation = join_sentences(writer.explain(), lang)
+        self.explanation = join_sentences(dict.fromkeys(writer.explain()), lang)
         self.notes = tuple(comparison.list_notes(builder, lang))
         self.action_times = tuple((each.original.time / 1000, each.alternative.time / 1000) for each in builder.actions)
         self.original, self.alternative = builder.original.fork(), builder.alternative.fork()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
@@ -10,7 +11,7 @@ from math import inf
 from typing import Any, Final
 
 from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.duration import read_duration
+from hasim.cib.duration import parse_duration, read_duration
 from hasim.cib.edits.nvpairs import find_pairs, set_pair
 from hasim.cib.ids import ElementIdIndex
 from hasim.cib.rule import RuleContext
@@ -79,6 +80,8 @@ class Setting:
 
     def _read_number(self, value: Any) -> float | None:
         number = configuration.read_whole_number(value)
+        if self.unit == "seconds" and isinstance(value, str) and re.fullmatch(r"\d+ ?(s|m|min|h)", value):
+            return parse_duration(value) // 1000
         if self.name == "failure_timeout" and (value is None or number in (inf, INFINITY)):
             return 0  # Pacemaker's value for "never"
         if number is None or self.unit == "seconds":

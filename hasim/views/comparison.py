@@ -12,6 +12,8 @@ from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.actions import Action
 from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
+from hasim.replay.outage_phases import PHASES
+from hasim.replay.settings import has_fence_device
 from hasim.replay.timeline import Timeline
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
@@ -19,14 +21,13 @@ from hasim.views.differences import (
     ResourceSummary,
     choose_member,
     choose_subject,
+    compare_phases,
     list_differences,
     summarize_resources,
 )
 from hasim.views.timeline_series import ResourceSelection, choose_resource, format_action
 
 _MAX_COMMAND_CHARACTERS: Final = 60
-_DETECTION_SETTINGS: Final = ("monitor_interval", "node_count", COMMAND)
-"""The changes that can affect how soon a failure is detected."""
 
 
 def format_value(name: str, value: Any, lang: str) -> str:
@@ -144,102 +145,112 @@ class ComparisonWriter:
         return self._say(f"{prefix}.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
 
     def explain(self) -> list[str]:
-        """Return sentences that say what differs most, why, and what else changes. Some may be empty."""
+        """Return sentences that say what differs most, why, and what else changes. Some may be empty or repeated."""
         builder, lang = self._builder, self._lang
         if not builder.commands and builder.original.nodes == builder.alternative.nodes:
             return [self._say("unchanged")]
         kinds = [difference.kind for difference in list_differences(self.before, self.after)]
-        turn = reasons.explain_first_difference(builder, self.primitive, lang)
         fencing, others = self._describe_fencing(), self._list_others()
         if not kinds:
-            return self._explain_sameness(turn, fencing, others)
+            return self._explain_sameness(fencing, others)
 
-        phase = reasons.find_differing_phase(self._first, self._second, self.resource) if "downtime" in kinds else ""
-        if phase == "waiting" and not turn:  # The cluster did the same, so it waited for the same action of the user.
-            phase = ""
-        if phase == "detection" and all(change.name not in _DETECTION_SETTINGS for change in builder.changes):
-            phase = ""
-        sentences = [self._describe_difference(self.resource, kind, phase) for kind in kinds]
-        sentences += [self._warn_about_duplicates(), fencing, *self._list_reasons(kinds, phase, turn, fencing)]
-
-        has_same_counts = all(old.fail_count == new.fail_count for old, new in self._summaries.values())
+        sentences = []
+        for kind in kinds:
+            if kind == "downtime":
+                sentences += self._explain_downtime()
+            else:
+                sentences.append(self._describe_difference(self.resource, kind))
+            if kind == "placement":
+                sentences += [*self._list_facts(kinds), *self._explain_end(self.primitive, self.before, self.after)]
+        if "placement" not in kinds and self.before.outages != self.after.outages:
+            sentences.append(reasons.explain_last_decision(builder, self.primitive, lang))
+        sentences += [self._warn_about_duplicates(), *fencing, *self._list_facts(kinds)]
         if others:
             named = [name for name in others if name in self._with_clients] or others
             sentences.append(self._say("others", names=format_names(named, lang)))
-        elif has_same_counts and not (turn or fencing or builder.skipped or "placement" in kinds):
-            sentences.append(self._say("nothing_else"))
         return sentences
 
-    def _list_reasons(self, kinds: Sequence[str], phase: str, turn: str, fencing: str) -> list[str]:
-        """Return the reasons for the differences. `turn` describes the first placement that differs."""
+    def _explain_end(self, primitive: str, before: ResourceSummary, after: ResourceSummary) -> list[str]:
+        """Say why a resource ends as it does in the alternative, and what kept it down in the original."""
         builder, lang = self._builder, self._lang
-        if "absent" in (self.before.state, self.after.state):
+        if "absent" in (before.state, after.state):
             return []
-        if self.before.state != self.after.state and not self.after.is_healthy:
-            return [reasons.explain_final_state(builder.alternative, self.primitive, lang)]
-        has_timing_reason = kinds == ["downtime"] and phase not in ("", "waiting")
-        if turn and not has_timing_reason and self.before.state != "duplicated":
-            return [turn, *self._list_facts(is_idle=False)]
-        if fencing:
-            return [reasons.explain_added_fencing(builder, lang), *self._list_facts(is_idle=False)]
-        if "placement" in kinds and self.before.is_healthy:
-            return [reasons.explain_staying(builder.alternative, self.primitive, lang)]
-        if not phase and self._can_pauses_explain(kinds[0]):
-            return [self._say("why.pauses"), *self._list_facts(is_idle=not turn)]
-        if phase == "detection" and [change.name for change in builder.changes] == ["node_count"]:
-            is_larger = len(self._second.nodes) > len(self._first.nodes)
-            return [self._say("why.token")] if is_larger == (self.after.downtime > self.before.downtime) else []
-        return self._list_facts(is_idle=phase == "chance" and not turn)
+        if not after.is_healthy:
+            return [reasons.explain_problem(builder.alternative, primitive, builder.changes, lang)]
+        decision = reasons.explain_last_decision(builder, primitive, lang)
+        if before.is_healthy:
+            return [decision or reasons.explain_place(builder.alternative, primitive, lang)]
+        if before.state == "duplicated":
+            return [decision]
+        obstacle = reasons.explain_problem(builder.original, primitive, builder.changes, lang)
+        return [decision, obstacle and self._say("why.original", text=obstacle)]
 
-    def _explain_sameness(self, turn: str, fencing: str, others: Sequence[str]) -> list[str]:
-        """Explain a comparison in which no resource with clients differs."""
-        if others or fencing:
-            sentences = [self._say("same.services"), fencing, reasons.explain_added_fencing(self._builder, self._lang)]
+    def _explain_downtime(self) -> list[str]:
+        """Give the two downtimes, and the one part that makes the difference or the figures of each part that does."""
+        parts = compare_phases(self._builder, self.resource)
+        changes = {part: new - old for part, (old, new) in parts.items()}
+        total = self.after.downtime - self.before.downtime
+        notable = [part for part in parts if abs(changes[part]) > TOLERANCE_SECONDS / 2]
+        notable.sort(key=lambda part: (part in ("pause", "chance"), -abs(changes[part])))
+        if len(notable) == 1 and notable[0] in PHASES and abs(total - changes[notable[0]]) <= TOLERANCE_SECONDS:
+            direction = "longer" if total > 0 else "shorter"
+            sentences = [self._describe_difference(self.resource, "downtime", f".{notable[0]}.{direction}")]
         else:
-            sentences = [self._say("same")]
-        for name in others[:1]:
+            sentences = [self._describe_difference(self.resource, "downtime")]
+            for part in notable:
+                old, new = self._format_durations(*parts[part])
+                sentences.append(self._say(f"part.{part}", before=old, after=new))
+        added_nodes = len(self._second.nodes) - len(self._first.nodes)
+        if "detection" in notable and added_nodes * changes["detection"] > 0:
+            sentences.append(self._say("why.token"))
+        return sentences
+
+    def _explain_sameness(self, fencing: Sequence[str], others: Sequence[str]) -> list[str]:
+        """Explain a comparison in which no resource with clients differs."""
+        builder, lang = self._builder, self._lang
+        sentences = [self._say("same.services" if others or fencing else "same"), *fencing]
+        if others:
+            name = others[0]
             largest, *_ = list_differences(*self._summaries[name])
-            sentences.append(self._describe_difference(name, largest.kind, ""))
-        if others[1:]:
-            sentences.append(self._say("others", names=format_names(others[1:], self._lang)))
-        if not self._builder.actions and all(change.name != "preferred_node" for change in self._builder.changes):
+            sentences.append(self._describe_difference(name, largest.kind))
+            if largest.kind == "placement":
+                sentences += self._explain_end(name, *self._summaries[name])
+            if others[1:]:
+                sentences.append(self._say("others", names=format_names(others[1:], lang)))
+            return [*sentences, *self._list_facts([largest.kind])]
+        if not builder.actions and all(change.name != "preferred_node" for change in builder.changes):
             return [*sentences, self._say("no_actions")]
-        if turn:
-            return [*sentences, self._say("why.path"), turn]
-        return [*sentences, *self._list_facts(is_idle=not fencing)]
+        if decision := reasons.explain_last_decision(builder, self.primitive, lang):
+            return [*sentences, self._say("why.path"), decision, *self._list_facts(["placement"])]
+        return [*sentences, *self._list_facts([])]
 
-    def _list_facts(self, *, is_idle: bool) -> list[str]:
-        """Return facts about the changed settings. `is_idle` means that they have changed no decision."""
-        facts = []
-        for change in self._builder.changes:
-            # An outcome does not tell how long detection can take, or who had quorum.
-            has_detected = change.name == "monitor_interval" and self._second.fail_counts
-            if is_idle or has_detected or change.name in ("no_quorum_policy", "node_count"):
-                fact = reasons.describe_setting(self._builder, change, self.primitive, self._lang, self._is_on_board)
-                facts.append(fact)
-        return list(dict.fromkeys(facts))
+    def _list_facts(self, kinds: Sequence[str]) -> list[str]:
+        """Return facts about the changed settings, except those that the reason for a placement names anyway."""
+        named = ["stickiness", "preferred_node", "migration_threshold"] if "placement" in kinds else []
+        if self.before.is_healthy and not self.after.is_healthy:
+            named += ["no_quorum_policy", "node_count"]
+        builder, lang = self._builder, self._lang
+        changes = [change for change in builder.changes if change.name not in named]
+        return [reasons.describe_setting(builder, each, self.primitive, lang, self._is_on_board) for each in changes]
 
-    def _describe_difference(self, name: str, kind: str, phase: str) -> str:
-        """Return a sentence with the two figures of a difference. `phase` is the reason for one in downtime."""
-        (before, after), key = self._summaries[name], kind
-        old: object
-        new: object
+    def _describe_difference(self, name: str, kind: str, suffix: str = "") -> str:
+        """Return a sentence with the two figures of a difference. `suffix` selects a message that has the reason."""
+        before, after = self._summaries[name]
         if kind == "placement":
             old = self._describe_state("state", before, self._first)
             new = self._describe_state("state", after, self._second)
         elif kind == "outages":
-            old, new = before.outages, after.outages
+            old, new = str(before.outages), str(after.outages)
         else:
-            old, new = (format_duration(getattr(summary, kind), self._lang) for summary in (before, after))
-            if old == new:  # The unit is too large to show the difference.
-                seconds = (format_seconds(getattr(summary, kind)) for summary in (before, after))
-                old, new = (translate("duration.seconds", self._lang, number=number) for number in seconds)
-        if kind == "downtime" and phase == "chance":
-            key = "downtime.chance"
-        elif kind == "downtime" and phase:
-            direction = "longer" if after.downtime > before.downtime else "shorter"
-            key = f"downtime.{phase}.{direction}"
-        return self._say(f"differs.{key}", resource=name, before=old, after=new, count=after.outages)
+            old, new = self._format_durations(getattr(before, kind), getattr(after, kind))
+        return self._say(f"differs.{kind}{suffix}", resource=name, before=old, after=new, count=after.outages)
+
+    def _format_durations(self, *seconds: float) -> list[str]:
+        texts = [format_duration(number, self._lang) for number in seconds]
+        if len(set(texts)) > 1:
+            return texts
+        # The unit is too large to show the difference.
+        return [translate("duration.seconds", self._lang, number=format_seconds(number)) for number in seconds]
 
     def _warn_about_duplicates(self) -> str:
         """Keep the session in which a resource ran twice from looking better because it had less downtime."""
@@ -250,28 +261,21 @@ class ComparisonWriter:
         is_riskier = ends_worse or (shorter.duplicated and not longer.duplicated)
         return self._say("why.duplicates") if is_riskier and shorter.downtime < longer.downtime else ""
 
-    def _can_pauses_explain(self, kind: str) -> bool:
-        """Return whether a duration differs by no more than the lengths of the sessions do."""
-        if kind not in ("downtime", "duplicated") or not self._builder.actions:
-            return False
-        start = self._builder.actions[0]
-        delay: float = (self._second.end - start.alternative.time / 1000) - (
-            self._first.end - start.original.time / 1000
-        )
-        seconds: float = getattr(self.after, kind) - getattr(self.before, kind)
-        return seconds * delay > 0 and abs(seconds) <= abs(delay) + TOLERANCE_SECONDS
-
-    def _describe_fencing(self) -> str:
-        """Say which nodes are fenced, if that differs."""
+    def _describe_fencing(self) -> list[str]:
+        """Say which nodes are fenced and why, if that differs."""
+        lang = self._lang
         old, new = (Counter(event.node for event in timeline.fencings) for timeline in (self._first, self._second))
         if old == new:
-            return ""
-        before, after = _format_counts(old, self._lang), _format_counts(new, self._lang)
-        if not old:
-            return self._say("differs.fenced.added", after=after)
+            return []
+        before, after = _format_counts(old, lang), _format_counts(new, lang)
         if not new:
-            return self._say("differs.fenced.removed", before=before)
-        return self._say("differs.fenced", before=before, after=after)
+            return [self._say("differs.fenced.removed", before=before)]
+        key = "differs.fenced" if old else "differs.fenced.added"
+        sentences = [self._say(key, before=before, after=after), reasons.explain_added_fencing(self._builder, lang)]
+        cib = self._builder.original.cib()
+        if cib and not has_fence_device(cib) and SettingChange("fencing", True) in self._builder.changes:
+            sentences.append(self._say("why.device.delayed" if len(self._second.nodes) == 2 else "why.device"))
+        return sentences
 
     def _list_others(self) -> list[str]:
         """Return the other resources that differ. A group or clone is left out if a member stands for it."""

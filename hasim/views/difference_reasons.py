@@ -1,83 +1,33 @@
-"""Say why two sessions differ or do not, from their episodes and other recorded facts."""
+"""Say why two sessions end differently or do not, from their episodes and other recorded facts."""
 
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import defaultdict
 from collections.abc import Sequence
-from itertools import zip_longest
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from hasim.cib import INFINITY
-from hasim.cluster.status.records import MonitorFailureRecord
-from hasim.engine import EventRecord
-from hasim.explain.explanation import Explanation, Reaction
+from hasim.explain.causes.resource import explain_resource
+from hasim.explain.explanation import Explanation, describe_links
+from hasim.explain.live.history import to_epoch
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.statement import SITUATION
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration
+from hasim.linux.time_formats import get_timezone
 from hasim.replay.alternative import AlternativeBuilder, SettingChange
 from hasim.replay.episodes import Episode, Outcome
 from hasim.replay.replay import Replay
 from hasim.replay.settings import read_setting
 from hasim.replay.timeline import Timeline
-from hasim.views.differences import TOLERANCE_SECONDS
+from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed
 
 FAILURE_SETTINGS: Final = ("migration_threshold", "failure_timeout", "monitor_interval")
 """The settings that are about the failures of resources."""
-_MAIN_SHARE: Final = 0.75
-"""The part of a difference in downtime that one phase must account for to be called its reason."""
 _JOIN_SECONDS: Final = 10
 """A node that has just booted has no quorum for up to this long, until it meets the others."""
-
-
-class _Change(NamedTuple):
-    """An outcome, after the given number of the user's actions."""
-
-    action_count: int
-    episode: Episode
-    outcome: Outcome
-
-    @property
-    def key(self) -> tuple[int, str, bool]:
-        """What must match in two sessions. A start and a move to the same node have the same result."""
-        return self.action_count, self.outcome.node, self.outcome.kind == "promoted"
-
-
-def find_differing_phase(first: Timeline, second: Timeline, resource: str) -> str:
-    """Return the phase of the outages that explains a difference in downtime, "chance", or "" if there is none."""
-    before, after = first.select_outages([resource]), second.select_outages([resource])
-    if len(before) != len(after) or any(outage.end is None for outage in (*before, *after)):
-        return ""
-    seconds: defaultdict[str, float] = defaultdict(float)
-    for timeline, outages, sign in ((first, before, -1), (second, after, 1)):
-        for outage in outages:
-            phases = timeline.split_outage(resource, outage.start, outage.end)
-            for phase, length in phases.seconds.items():
-                is_periodic = (
-                    phase == "detection" and 0 < length <= _get_interval(phases.detected_by) + TOLERANCE_SECONDS
-                )
-                seconds["monitor" if is_periodic else phase] += sign * length
-    total = sum(seconds.values())
-    phase = max(seconds, key=lambda name: seconds[name] / total)
-    if seconds[phase] / total < _MAIN_SHARE:
-        return ""
-    if phase != "monitor":
-        return phase
-    # The interval is the reason only if it has changed in the same direction as the downtime.
-    old, new = (_find_longest_interval(timeline) for timeline in (first, second))
-    return "detection" if (new - old) * total > 0 else "chance"
-
-
-def _get_interval(record: EventRecord | None) -> float:
-    """Return the interval in seconds of a monitor that found a failure as soon as it ran, or 0 for any other event."""
-    return record.interval / 1000 if isinstance(record, MonitorFailureRecord) and not record.status else 0
-
-
-def _find_longest_interval(timeline: Timeline) -> float:
-    return max((_get_interval(record) for episode in timeline.episodes for record in episode.records), default=0)
 
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
@@ -87,65 +37,87 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
         return None
 
 
-def explain_final_state(session: Replay, resource: str, lang: str) -> str:
-    """Say what keeps a resource down, or why it runs twice."""
+def explain_problem(session: Replay, resource: str, changes: Sequence[SettingChange], lang: str) -> str:
+    """Say what keeps a resource down, starting with a changed setting, or why it runs twice."""
     present = _explain_present(session, resource, lang)
     if present is None:
         return ""
     if present.situation == "running":
-        present = add_reaction(present, session.timeline().episodes, session.world)
-    return present.cause
+        return add_reaction(present, session.timeline().episodes, session.world).cause
+    options = {change.name.replace("_", "-") for change in changes}
+    tried = [cause for cause in present.causes if any(setting.name in options for setting in cause.settings)]
+    if present.situation != "stopped" or not tried:
+        return present.cause
+    causes = [*tried, *(cause for cause in present.causes if cause not in tried)]
+    clauses = [*(cause.describe(lang) for cause in causes), *describe_links(causes, lang)]
+    return translate("situation.stopped", lang, subject=resource, causes=translate("why.separator", lang).join(clauses))
 
 
-def explain_staying(session: Replay, resource: str, lang: str) -> str:
-    """Say what keeps a running resource on its node."""
+def explain_place(session: Replay, resource: str, lang: str) -> str:
+    """Say which preference last moved a running resource or, if none did, what keeps it on its node."""
     present = _explain_present(session, resource, lang)
     if present is None or present.situation != "running" or len(present.nodes) != 1:
         return ""
+    placements = [each for each in _list_outcomes(session, resource) if each[1].kind != "restarted"]
+    # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
+    if placements and _compare_scores(session, placements[-1][1], lang):
+        return _explain_outcome(session, *placements[-1], lang)
     return join_sentences((each.describe(lang) for each in present.headline if each.role is SITUATION), lang)
 
 
+def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
+    """Return the scores at the time of a move that a preference decided, or "" for any other outcome."""
+    if outcome.kind != "moved":
+        return ""
+    now, zone = to_epoch(session.world, outcome.decision.time), get_timezone(session.world.timezone)
+    then = explain_resource(outcome.decision.cib, now, outcome.resource, lang=lang, zone=zone)
+    for cause in then.causes[:1]:
+        if cause.key == "preferred" and outcome.origin in cause.nodes:
+            return translate("what_if.why.scores", lang, cause=cause.describe(lang))
+    return ""
+
+
+def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: str) -> str:
+    reaction = ReactionExplainer(session.timeline().episodes, session.world, lang).explain_outcome(episode, outcome)
+    return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
+
+
+def explain_last_decision(builder: AlternativeBuilder[Any], resource: str, lang: str) -> str:
+    """Explain the last decision about a primitive that the sessions do not share, if the alternative made it."""
+    before = _index_outcomes(builder.original, resource, [action.original.time for action in builder.actions])
+    after = _index_outcomes(builder.alternative, resource, [action.alternative.time for action in builder.actions])
+    added = [key for key in after if key not in before and after[key][1].kind not in ("stopped", "demoted")]
+    if not added or any(key[0] > added[-1][0] for key in before if key not in after):
+        return ""
+    return _explain_outcome(builder.alternative, *after[added[-1]], lang)
+
+
+def _list_outcomes(session: Replay, resource: str) -> list[tuple[Episode, Outcome]]:
+    episodes = session.timeline().episodes
+    return [(episode, outcome) for episode in episodes for outcome in episode.outcomes if outcome.resource == resource]
+
+
+def _index_outcomes(
+    session: Replay, resource: str, action_times_ms: Sequence[int]
+) -> dict[tuple[int, str, str], tuple[Episode, Outcome]]:
+    """Return the outcomes by what must match in two sessions: the number of earlier actions, the kind, and the node."""
+    outcomes = {}
+    for episode, outcome in _list_outcomes(session, resource):
+        kind = "started" if outcome.kind == "moved" else outcome.kind
+        node = "" if kind == "restarted" else outcome.node  # A restart does not choose a node.
+        outcomes[bisect_right(action_times_ms, outcome.decision.time), kind, node] = episode, outcome
+    return outcomes
+
+
 def explain_added_fencing(builder: AlternativeBuilder[Any], lang: str) -> str:
-    """Say why the alternative fences the first node that the original does not."""
+    """Say why the alternative fences the last node that the original does not."""
     known = {event.node for event in builder.original.timeline().fencings}
-    for episode in builder.alternative.timeline().episodes:
+    for episode in reversed(builder.alternative.timeline().episodes):
         for fencing in episode.fencings:
             if fencing.node not in known:
                 reaction = ReactionExplainer([episode], builder.alternative.world, lang).explain_fencing(fencing.node)
                 return reaction.decider if reaction else ""
     return ""
-
-
-def explain_first_difference(builder: AlternativeBuilder[Any], resource: str, lang: str) -> str:
-    """Describe the first time that the cluster placed a primitive differently, or return "" if it never did."""
-    original, alternative = builder.original, builder.alternative
-    before = _list_changes(original, resource, [action.original.time for action in builder.actions])
-    after = _list_changes(alternative, resource, [action.alternative.time for action in builder.actions])
-    for old, new in zip_longest(before, after):
-        if old and new and old.key == new.key:
-            continue
-        if new and (not old or new.action_count <= old.action_count):
-            reaction = _explain_change(alternative, new, lang)
-            return translate("what_if.why.first", lang, text=join_sentences([reaction.event, reaction.decider], lang))
-        omitted = translate("what_if.why.omitted", lang, text=_explain_change(original, old, lang).event)
-        # The present reason for staying was the reason then only if the resource has not been placed since.
-        return join_sentences([omitted, "" if new else explain_staying(alternative, resource, lang)], lang)
-    return ""
-
-
-def _explain_change(session: Replay, change: _Change, lang: str) -> Reaction:
-    explainer = ReactionExplainer(session.timeline().episodes, session.world, lang)
-    return explainer.explain_outcome(change.episode, change.outcome)
-
-
-def _list_changes(session: Replay, resource: str, action_times_ms: Sequence[int]) -> list[_Change]:
-    """Return the outcomes that put a primitive on a node. A stop or demotion is only the first half of one."""
-    changes = []
-    for episode in session.timeline().episodes:
-        for outcome in episode.outcomes:
-            if outcome.resource == resource and outcome.kind not in ("stopped", "demoted"):
-                changes.append(_Change(bisect_right(action_times_ms, outcome.decision.time), episode, outcome))
-    return changes
 
 
 def describe_setting(
@@ -160,7 +132,7 @@ def describe_setting(
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "stickiness" | "preferred_node":
-            return explain_staying(session, resource, lang)
+            return explain_place(session, resource, lang)
         case "fencing" if not first.fencings and not second.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:
@@ -173,15 +145,17 @@ def describe_setting(
             if highest.fail_count < change.value:
                 return translate("what_if.why.below", lang, resource=highest.resource, highest=highest.fail_count)
         case "failure_timeout" if change.value:
-            if any(row.cause == "expired" for row in counts):
-                return translate("what_if.why.expired", lang)
+            if expired := [row for row in counts if row.cause == "expired"]:
+                name = resource if any(row.resource == resource for row in expired) else expired[-1].resource
+                nodes = format_list(sorted({row.node for row in expired if row.resource == name}), lang)
+                return translate("what_if.why.expired", lang, resource=name, nodes=nodes, seconds=change.value)
             sentences = [translate("what_if.why.not_expired", lang, seconds=change.value)]
             if set(list_failed(second)).intersection(concerned):
                 key = "what_if.wait.board" if is_on_board else "what_if.wait.python"
                 sentences.append(translate(key, lang, seconds=change.value))
             return join_sentences(sentences, lang)
         case "monitor_interval":
-            old, new = _find_longest_interval(first), _find_longest_interval(second)
+            old, new = find_longest_interval(first), find_longest_interval(second)
             if old and new and old != new:
                 times = {"before": format_duration(old, lang), "after": format_duration(new, lang)}
                 return translate("what_if.why.interval", lang, **times)

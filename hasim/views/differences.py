@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from math import inf
-from typing import Final, Literal, NamedTuple
+from typing import Any, Final, Literal, NamedTuple
 
 from hasim.cib import INFINITY
 from hasim.cluster.status.cluster_status import unpack_cached
+from hasim.cluster.status.records import MonitorFailureRecord
+from hasim.engine import EventRecord
+from hasim.replay.alternative import AlternativeBuilder
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import Timeline
+from hasim.replay.timeline import OutageInterval, Timeline
 from hasim.views.timeline_series import PlacementSegment, StepSeries, build_placement_series
 
 TOLERANCE_SECONDS: Final = 1.0
@@ -171,3 +176,59 @@ def choose_member(summaries: Mapping[str, SummaryPair], timeline: Timeline, reso
     """Return the primitive that represents a resource: the member that differs most."""
     members = timeline.configuration.members.get(resource, (resource,))
     return max(members, key=lambda name: (list_differences(*summaries[name])[:1], name == preferred))
+
+
+def compare_phases(builder: AlternativeBuilder[Any], resource: str) -> dict[str, list[float]]:
+    """Return the seconds in the original and in the alternative of each part of a resource's downtime.
+
+    Besides the phases, the parts are "chance" (detection by an unchanged monitor), "pause" (waiting for the same action
+    of the user, or for the end), and "unshared" (the outages that only one session has).
+    """
+    timelines = builder.original.timeline(), builder.alternative.timeline()
+    times = (
+        [each.original.time / 1000 for each in builder.actions],
+        [each.alternative.time / 1000 for each in builder.actions],
+    )
+    outages = [_index_outages(timelines[side], resource, times[side]) for side in (0, 1)]
+    old_interval, new_interval = map(find_longest_interval, timelines)
+    parts: defaultdict[str, list[float]] = defaultdict(lambda: [0.0, 0.0])
+    for side, timeline in enumerate(timelines):
+        for key, outage in outages[side].items():
+            twin = outages[1 - side].get(key)
+            if twin is None:
+                parts["unshared"][side] += timeline.resolve_end(outage.end) - outage.start
+                continue
+            phases = timeline.split_outage(resource, outage.start, outage.end)
+            seconds = dict(phases.seconds)
+            if _get_interval(phases.detected_by) and old_interval == new_interval:
+                seconds["chance"] = seconds.pop("detection")
+            last = bisect_left(times[side], outage.end or inf)
+            if outage.end is None and twin.end is None:
+                seconds["pause"] = seconds.pop("waiting")
+            elif outage.end and twin.end and last > key[0] and last == bisect_left(times[1 - side], twin.end):
+                seconds["pause"] = timeline.split_outage(resource, outage.start, times[side][last - 1]).waiting
+                seconds["waiting"] -= seconds["pause"]
+            for part, length in seconds.items():
+                parts[part][side] += length
+    return parts
+
+
+def _index_outages(
+    timeline: Timeline, resource: str, action_times: Sequence[float]
+) -> dict[tuple[int, int], OutageInterval]:
+    """Return the outages by the number of earlier actions, and by their position after the last of those."""
+    outages: dict[tuple[int, int], OutageInterval] = {}
+    for outage in timeline.select_outages([resource]):
+        count = bisect_right(action_times, outage.start)
+        outages[count, sum(key[0] == count for key in outages)] = outage
+    return outages
+
+
+def _get_interval(record: EventRecord | None) -> float:
+    """Return the interval in seconds of a monitor that found a failure as soon as it ran, or 0 for any other event."""
+    return record.interval / 1000 if isinstance(record, MonitorFailureRecord) and not record.status else 0
+
+
+def find_longest_interval(timeline: Timeline) -> float:
+    """Return the longest interval in seconds of the monitors that found a failure, or 0 if none did."""
+    return max((_get_interval(record) for episode in timeline.episodes for record in episode.records), default=0)

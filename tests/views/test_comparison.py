@@ -8,6 +8,7 @@ import pytest
 from hasim import Cluster, Session
 from hasim.i18n.display import format_duration
 from tests.support import generate_seeds
+from tests.support.lesson_cards import list_cards
 from tests.support.stories import SETTINGS, agree, make_story, measure, play
 
 pytestmark = pytest.mark.slow
@@ -46,8 +47,6 @@ def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
         assert [each.node for each in sessions[0].timeline().fencings] == [
             each.node for each in sessions[1].timeline().fencings
         ]
-    if "Nothing else changes" in text:
-        assert differing <= {comparison.resource}, text
     for name in differing:
         assert re.search(rf"\b{name}\b", text), (name, text)
     for name, new, old in re.findall(r"(\w+) is down for ([\d.]+ \w+) instead of ([\d.]+ \w+)", text):
@@ -68,7 +67,7 @@ def test_subject_is_resource_that_differs_and_not_last_one_affected() -> None:
     assert comparison.explanation.startswith(
         f"web is down for {new} instead of {old}, because the failures are detected"
     )
-    assert comparison.explanation.endswith("Nothing else changes.")
+    assert "also differs" not in comparison.explanation
     assert comparison.primitive == "web"
     assert "highest fail count was 2 (web)" in cluster.what_if(migration_threshold=5).explanation
     assert "because its recovery waits for fencing" in cluster.what_if(fencing=True).explanation
@@ -134,3 +133,37 @@ primitive job Dummy
     text = session.what_if(migration_threshold=1).explanation
     assert text.startswith("db ends up promoted on elm instead of promoted on elm and unpromoted on ash.")
     assert session.what_if(command="pcs resource delete job").outcomes[1] == "job is not configured"
+
+
+def test_end_is_explained_by_last_decision_and_by_obstacle_in_original() -> None:
+    cluster = Cluster(["n1", "n2"], migration_threshold=1)
+    cluster.add_resource("web")
+    cluster.kill("web")
+    cluster.kill("web")
+    changed, _, original = cluster.what_if(migration_threshold=3).explanation.partition("Without the change")
+    assert "fail count (2) is below migration-threshold (3)" in changed
+    assert "migration threshold on n1 and n2" in original
+
+
+def test_scores_are_those_at_time_of_move() -> None:
+    cluster = Cluster(["n1", "n2"])
+    cluster.add_resource("web")
+    cluster.add_location("web", "n1", 100)
+    cluster.standby("n1")
+    cluster.online("n1")
+    assert "total score 100, compared with 50 on n2" in cluster.what_if(stickiness=50).explanation
+
+
+def test_detection_is_told_apart_from_timing_of_replay() -> None:
+    session = next(card.session for card in list_cards("02-status-and-logs") if card.name.endswith("/kill-now"))
+    comparison = session.what_if(monitor_interval="2s")
+    runs = comparison.original, comparison.alternative
+    old, new = (format_duration(each.downtime("httpd")["detection"].sum(), "en") for each in runs)
+    assert f"Detecting failures takes {new} instead of {old}. Waiting for your next action" in comparison.explanation
+
+
+def test_added_fence_device_is_mentioned() -> None:
+    cluster = Cluster(["n1", "n2"])
+    cluster.add_resource("web")
+    cluster.partition(["n1"])
+    assert "added a fence device, with a delay" in cluster.what_if(fencing=True).explanation
