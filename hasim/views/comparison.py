@@ -155,15 +155,18 @@ class ComparisonWriter:
             return self._explain_sameness(fencing, others)
 
         sentences = []
-        for kind in kinds:
-            if kind == "downtime":
-                sentences += self._explain_downtime()
-            else:
-                sentences.append(self._describe_difference(self.resource, kind))
-            if kind == "placement":
-                sentences += [*self._list_facts(kinds), *self._explain_end(self.primitive, self.before, self.after)]
-        if "placement" not in kinds and self.before.outages != self.after.outages:
-            sentences.append(reasons.explain_last_decision(builder, self.primitive, lang))
+        if "placement" in kinds:
+            sentences += [self._describe_difference(self.resource, "placement"), *self._list_facts(kinds)]
+            sentences += self._explain_end(self.primitive, self.before, self.after)
+        sentences += [
+            self._describe_difference(self.resource, kind) for kind in ("duplicated", "outages") if kind in kinds
+        ]
+        if "downtime" in kinds:
+            sentences += self._explain_downtime()
+        if "placement" not in kinds:
+            sentences.append(
+                self._explain_shared_problem() or reasons.explain_last_decision(builder, self.primitive, lang)
+            )
         sentences += [self._warn_about_duplicates(), *fencing, *self._list_facts(kinds)]
         if others:
             named = [name for name in others if name in self._with_clients] or others
@@ -177,7 +180,7 @@ class ComparisonWriter:
             return []
         if not after.is_healthy:
             return [reasons.explain_problem(builder.alternative, primitive, builder.changes, lang)]
-        decision = reasons.explain_last_decision(builder, primitive, lang)
+        decision = reasons.explain_last_decision(builder, primitive, lang, must_be_final=True)
         if before.is_healthy:
             return [decision or reasons.explain_place(builder.alternative, primitive, lang)]
         if before.state == "duplicated":
@@ -185,12 +188,21 @@ class ComparisonWriter:
         obstacle = reasons.explain_problem(builder.original, primitive, builder.changes, lang)
         return [decision, obstacle and self._say("why.original", text=obstacle)]
 
+    def _explain_shared_problem(self) -> str:
+        """Say what keeps the resource down if it ends that way in both sessions."""
+        if self.after.state not in ("stopped", "blocked"):
+            return ""
+        return reasons.explain_problem(self._builder.alternative, self.primitive, self._builder.changes, self._lang)
+
     def _explain_downtime(self) -> list[str]:
         """Give the two downtimes, and the one part that makes the difference or the figures of each part that does."""
         parts = compare_phases(self._builder, self.resource)
         changes = {part: new - old for part, (old, new) in parts.items()}
         total = self.after.downtime - self.before.downtime
-        notable = [part for part in parts if abs(changes[part]) > TOLERANCE_SECONDS / 2]
+        notable = [part for part in parts if abs(changes[part]) > max(TOLERANCE_SECONDS / 2, abs(total) / 10)]
+        if all(change.name not in ("monitor_interval", "node_count", COMMAND) for change in self._builder.changes):
+            # No other change affects detection. The outage has only begun at another moment.
+            notable = [part for part in notable if part != "detection"]
         notable.sort(key=lambda part: (part in ("pause", "chance"), -abs(changes[part])))
         if len(notable) == 1 and notable[0] in PHASES and abs(total - changes[notable[0]]) <= TOLERANCE_SECONDS:
             direction = "longer" if total > 0 else "shorter"
@@ -209,6 +221,7 @@ class ComparisonWriter:
         """Explain a comparison in which no resource with clients differs."""
         builder, lang = self._builder, self._lang
         sentences = [self._say("same.services" if others or fencing else "same"), *fencing]
+        sentences.append(self._explain_shared_problem())
         if others:
             name = others[0]
             largest, *_ = list_differences(*self._summaries[name])

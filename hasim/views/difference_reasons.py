@@ -82,12 +82,14 @@ def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: 
     return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
 
 
-def explain_last_decision(builder: AlternativeBuilder[Any], resource: str, lang: str) -> str:
-    """Explain the last decision about a primitive that the sessions do not share, if the alternative made it."""
+def explain_last_decision(
+    builder: AlternativeBuilder[Any], resource: str, lang: str, *, must_be_final: bool = False
+) -> str:
+    """Explain the last placement that only the alternative has. If final, the original has no later one."""
     before = _index_outcomes(builder.original, resource, [action.original.time for action in builder.actions])
     after = _index_outcomes(builder.alternative, resource, [action.alternative.time for action in builder.actions])
     added = [key for key in after if key not in before and after[key][1].kind not in ("stopped", "demoted")]
-    if not added or any(key[0] > added[-1][0] for key in before if key not in after):
+    if not added or (must_be_final and any(key[0] > added[-1][0] for key in before if key not in after)):
         return ""
     return _explain_outcome(builder.alternative, *after[added[-1]], lang)
 
@@ -154,6 +156,8 @@ def describe_setting(
                 key = "what_if.wait.board" if is_on_board else "what_if.wait.python"
                 sentences.append(translate(key, lang, seconds=change.value))
             return join_sentences(sentences, lang)
+        case "failure_timeout" if all(row.cause != "expired" for row in first.fail_counts):
+            return translate("what_if.why.never_expired", lang)
         case "monitor_interval":
             old, new = find_longest_interval(first), find_longest_interval(second)
             if old and new and old != new:
