@@ -299,7 +299,8 @@ def _find_config_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -
     can_be_counted = {effect.kind for effect in others} in ({"constraint.added"}, {"constraint.removed"})
     if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
         others = [make("changed")]
-    return effects + [effect for effect in others if effect.kind != "changed" or not effects]
+    is_told = bool(effects) or any(effect.kind == "operation.set" for effect in others)
+    return effects + [effect for effect in others if effect.kind != "changed" or not is_told]
 
 
 def _find_parents(cib: Cib) -> dict[str, list[str]]:
@@ -376,10 +377,17 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
             return _describe_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
         case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
             return _describe_constraint(element, make, new=True)
-        case changes.OperationChange(resource, old, new) if old is not None and new is not None:
-            edited = sorted(item for item in new.attributes.items() - old.attributes.items() if item[0] != "id")
-            if len(edited) == 1:
-                values = {"operation": new.get("name"), "name": edited[0][0], "value": edited[0][1]}
+        case changes.OperationChange(resource, old, new) if new is not None:
+            # An operation with another interval counts as a new one.
+            edited = (
+                dict(new.attributes.items() - old.attributes.items())
+                if old is not None
+                else {"interval": new.get("interval")}
+            )
+            edited.pop("id", None)
+            if len(edited) == 1 and (old is not None or new.get("name") == "monitor"):
+                ((name, value),) = edited.items()
+                values = {"operation": new.get("name"), "name": name, "value": value}
                 return make("operation.set", resources=(resource,), values=values)
         case changes.ConstraintClearing(resource):
             return make("cleared", resources=(resource,))

@@ -37,10 +37,11 @@ DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
 _NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shutting-down", "pending"}
 """The causes that only repeat a trigger such as "node1 lost power"."""
 _DEPARTURES: Final = (*NODE_LOSSES, "node.standby.on")
+_TIES: Final = categories.EQUAL_SCORES | {"allowed"}
 _PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
 _PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
 _SCORE: Final = re.compile(r"-?(\d+|INFINITY)")
-_ORIGINAL_WORDING: Final = re.compile(r" ?\[[a-z][^]]*\]")
+_ORIGINAL_WORDING: Final = re.compile(r" ?[\[［][a-z][^]］]*[]］]")
 """Pacemaker's own words for a reason, which only the details need."""
 
 
@@ -256,18 +257,15 @@ class ReactionExplainer:
             return text
         return text[0].upper() + text[1:]
 
-    def _describe_cause(self, cause: Cause) -> Clause:
-        """Describe a cause without its scores, together with the dependency through which it applies."""
+    def _describe_cause(self, cause: Cause, *, with_tie: bool = False) -> Clause:
+        """Describe a cause briefly, together with the dependency through which it applies."""
         text = cause.describe(self.lang)
-        # A total that consists mostly of another term names that term, so it cannot be left out.
-        is_plain = _SCORE.fullmatch(cause.fields.get("score", "0"))
+        # The totals matter if the other node has a score too, or if the total names a larger term.
+        is_plain = cause.fields.get("rival") == "0" and _SCORE.fullmatch(cause.fields["score"])
         if is_plain and has_message(key := f"reaction.cause.{cause.key}"):
             text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
         texts = [*describe_links([cause], self.lang)[:1], text]
-        if cause.links and cause.key in (
-            *categories.EQUAL_SCORES,
-            "allowed",
-        ):  # How a tie placed the other resource is a detail.
+        if cause.links and cause.key in _TIES and not with_tie:  # How a tie placed the other resource is a detail.
             return Clause(texts[0])
         setting = cause.settings[0].name if cause.settings else ""
         return Clause(translate("why.separator", self.lang).join(texts), setting)
@@ -278,7 +276,7 @@ class ReactionExplainer:
         """Return what keeps a running resource on its node. A preference that loses comes with what beats it."""
         causes = [cause for cause in present.causes if cause.key not in _PAST_FAILURES]
         contested = [replace(cause, links=()) for cause in causes[1:2] if cause.key in ("tied", "outweighed")]
-        return [self._describe_cause(cause) for cause in (*causes[:1], *contested)]
+        return [self._describe_cause(cause, with_tie=True) for cause in (*causes[:1], *contested)]
 
     def list_obstacles(self, present: Explanation) -> list[Clause]:
         """Return what keeps a resource down, unless a fault outside the cluster's view explains that better."""

@@ -20,7 +20,7 @@ from hasim.i18n import has_message, join_sentences, translate
 from hasim.replay.effects import Effect
 from hasim.replay.episodes import NODE_LOSSES
 from hasim.session import Session, SessionError
-from hasim.views.captions.claims import MINOR, Claim
+from hasim.views.captions.claims import MINOR, START_KEYS, Claim
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative
 from hasim.views.captions.results import PROBLEM_KEYS, RUNNING_KEYS
@@ -95,20 +95,27 @@ class _CaptionExplainer:
     def explain(self, with_rules: bool) -> CaptionAnswer:
         """Return the first answer that applies, from the most to the least important result."""
         main = [claim for claim in self.results if claim.priority > MINOR]
+        changes = [claim for claim in main if not claim.key.startswith("result.running") and self._is_placed(claim)]
         answer = (
             self._explain_resource(main, PROBLEM_CLAIMS)
             or self._explain_separation()
             or self._explain_outage(is_new=True)
-            or self._explain_resource(main, PLACEMENT_CLAIMS)
+            or self._explain_resource(changes, PLACEMENT_CLAIMS)
             or self._explain_node()
             or self._explain_quorum()
             or self._explain_outage(is_new=False)
             or self._explain_resource(self.causes, ("fail",))
             or self._explain_stay()
             or self._explain_join()
+            or self._explain_resource(self.causes, ("added",))
             or self._explain_resource(self.results, (*PLACEMENT_CLAIMS, "result.stopped"))
         )
         return answer or self._explain_input(with_rules)
+
+    def _is_placed(self, claim: Claim) -> bool:
+        """Return whether the cluster started a resource of a claim during the captioned steps."""
+        starts = (each for each in self.narrative.claims if each.key in (*START_KEYS, "promoted"))
+        return any(start.resources[0] in claim.resources for start in starts)
 
     def _ask_why(self, name: str) -> Explanation | None:
         try:
@@ -123,7 +130,6 @@ class _CaptionExplainer:
     def _explain_resource(self, claims: Sequence[Claim], prefixes: tuple[str, ...]) -> CaptionAnswer | None:
         """Explain one resource of the matching claims. The one that a cause names speaks for those that followed it."""
         matching = [claim for claim in claims if claim.key.startswith(prefixes)]
-        matching = [claim for claim in matching if not claim.key.startswith("result.running")] or matching
         matching.sort(key=lambda claim: claim.key not in ("promoted", "failed_over"))
         names = [name for claim in matching for name in claim.resources]
         members = self.session.timeline(actions=1).configuration.members
