@@ -65,7 +65,7 @@ class AnswerForm:
         node = max(controller.session.nodes, key=lambda node: controller.session.world.machines[node].on)
         action = UserAction({"at": node, "run": format_command(fields)}, format_answer(fields, self._lang))
         DOCK.activate(self._view)
-        controller.run_actions(lambda: action)
+        controller.run_actions(action)
 
 
 def format_answer(fields: Sequence[str], lang: str) -> str:

@@ -122,7 +122,7 @@ def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
         key = "step.wait" if "wait" in data else "board.settle.command"
         action = UserAction(data, translate(key, lang, seconds=data.get("wait")))
     transcript = f"{action.describe(controller.session.world)}\n{data.get('text', '')}".rstrip()
-    controller.run_actions(lambda: action)
+    controller.run_actions(action)
     return transcript
 
 

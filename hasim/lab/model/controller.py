@@ -341,16 +341,17 @@ class BoardController(ObservableBoardState):
         if self.autosave:
             self.autosave.watch_branches()
 
-    def run_actions(self, create_action: Callable[[], UserAction | None]) -> None:
-        """Apply the action from `create_action` and its prerequisites as one step. Settle if `should_settle` is set."""
+    def run_actions(self, *user_actions: UserAction) -> None:
+        """Apply actions as one step, up to the first that fails. Settle if `should_settle` is set."""
 
         def action() -> None:
-            last = create_action()
-            if last is None:
-                return
             self.pause()
-            for user_action in (*last.first, last):
-                if not self._run_action(user_action) and not last.always:
+            for user_action in user_actions:
+                self._log_input(user_action)
+                result = self.session.apply(user_action.data).result
+                self.show_progress()
+                self._log_result(result)
+                if result.exit:
                     break
             if self.should_settle:
                 self._settle()
@@ -370,14 +371,6 @@ class BoardController(ObservableBoardState):
                     self._settle()
 
         self.run_step("", action, grouped=True)
-
-    def _run_action(self, action: UserAction) -> bool:
-        """Apply one action and return whether its command succeeded."""
-        self._log_input(action)
-        result = self.session.apply(action.data).result
-        self.show_progress()
-        self._log_result(result)
-        return not result.exit
 
     def _log_input(self, action: UserAction) -> None:
         self.outcome.lines += self.outcome.printed.splitlines()

@@ -11,16 +11,10 @@ from hasim.replay.terminal.shell_input import format_prompt
 
 @dataclass(frozen=True, slots=True)
 class UserAction:
-    """A session input, with the text to log if it is not a command.
-
-    `first` holds prerequisite actions, such as saving a file. If a prerequisite fails, the remaining actions are
-    skipped unless `always` is set.
-    """
+    """A session input, with the text to log if it is not a command."""
 
     data: Mapping[str, Any]
     note: str = ""
-    first: tuple["UserAction", ...] = ()
-    always: bool = False
 
     def describe(self, world: World) -> str:
         """Return the note, or else the prompt and the command."""

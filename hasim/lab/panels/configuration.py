@@ -18,7 +18,7 @@ from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
+from hasim.lab.model.user_actions import create_run_action, create_write_action
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled, update_traits
 from hasim.lab.widgets.cluster_builder import ClusterBuilder
 from hasim.lab.widgets.equivalent_commands import CommandList
@@ -225,19 +225,11 @@ class ConfigurationPanel:
         self._update_buttons()
 
     def _store(self) -> None:
-        trial = self._trial
-        self._controller.run_actions(self._create_apply_action)
-        if (
-            trial is not None
-            and self._node
-            and trial.after == read_configuration(self._controller.session, self._node, xml=False)
-        ):
-            self._reload()  # The text has been applied, so it is no longer an edit.
-
-    def _create_apply_action(self) -> UserAction | None:
-        """Return the action that saves the text on the node and applies it in one step."""
+        """Save the text on the node and apply it, in one step."""
         trial = self._trial
         if trial is None or not trial.accepted:
-            return None
-        saved = create_write_action(trial.node, trial.path, trial.text, self._lang)
-        return UserAction(create_run_action(trial.node, trial.command).data, first=(saved,))
+            return
+        save = create_write_action(trial.node, trial.path, trial.text, self._lang)
+        self._controller.run_actions(save, create_run_action(trial.node, trial.command))
+        if self._node and trial.after == read_configuration(self._controller.session, self._node, xml=False):
+            self._reload()  # The text has been applied, so it is no longer an edit.

@@ -106,15 +106,15 @@ class RemedyPicker:
         """Apply the selected remedy as one undoable step."""
         remedy = self._get_selected()
         if remedy is not None:
-            self._controller.run_actions(lambda: _combine_changes(self._controller, remedy.changes))
+            _apply_changes(self._controller, remedy.changes)
 
     def apply_on_branch(self) -> None:
         """Apply the selected remedy on a new branch."""
-        if self._get_selected() is not None and self._found is not None:
-            remedy = self._get_selected()
+        remedy = self._get_selected()
+        if remedy is not None and self._found is not None:
             self._controller.fork_branch(self._choose_branch_name(self._found))
-            if remedy is not None and not self._controller.outcome.error:
-                self._controller.run_actions(lambda: _combine_changes(self._controller, remedy.changes))
+            if not self._controller.outcome.error:
+                _apply_changes(self._controller, remedy.changes)
 
     def _choose_branch_name(self, result: RemedySearchResult) -> str:
         name = translate("whatif.branch", self._lang, resource=result.resource, node=result.node)
@@ -126,14 +126,13 @@ class RemedyPicker:
         )
 
 
-def _combine_changes(controller: BoardController, changes: Sequence[RemedyChange]) -> UserAction:
-    """Combine changes into one action that lets the cluster settle between them."""
+def _apply_changes(controller: BoardController, changes: Sequence[RemedyChange]) -> None:
+    """Apply changes as one step, and let the cluster settle between them."""
+    settle = UserAction({"settle": True}, translate("board.settle.command", controller.lang))
     actions: list[UserAction] = []
     for change in changes:
-        settle = UserAction({"settle": True}, translate("board.settle.command", controller.lang))
         actions += [_create_action(controller, change), settle]
-    *first, last = actions[:-1]
-    return UserAction(last.data, last.note, tuple(first))
+    controller.run_actions(*actions[:-1])
 
 
 def _create_action(controller: BoardController, change: RemedyChange) -> UserAction:

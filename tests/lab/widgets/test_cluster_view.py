@@ -11,6 +11,7 @@ import pytest
 
 from hasim.i18n import translate
 from hasim.lab import Board
+from hasim.lab.model.user_actions import create_run_action
 from hasim.lab.widgets import cluster_view
 from hasim.session import Session
 from hasim.views.diagram.serialize import describe_outage
@@ -60,7 +61,7 @@ def test_query_keeps_events_of_previous_step_until_it_is_undone(board: Board) ->
         return [event["text"] for frame in board.view.cluster_widget.view_data["frames"] for event in frame["events"]]
 
     def query() -> None:
-        board.controller.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
+        board.controller.run_actions(create_run_action("node1", "crm_mon -1"))
 
     board.kill("httpd", "node1")
     events = list_events()
