@@ -66,53 +66,28 @@ class GradedPrediction:
 
 @dataclass(slots=True)
 class PredictionLog:
-    """A log of pending and graded predictions, oldest first. `on_change` is called when it needs to be saved."""
+    """A log of graded predictions, oldest first. `on_change` is called when it needs to be saved."""
 
     on_change: Callable[[], None] = field(default=lambda: None)
-    _pending: dict[ClusterQuestion, Prediction] = field(default_factory=dict)
     graded: list[GradedPrediction] = field(default_factory=list)
 
-    @property
-    def pending(self) -> tuple[Prediction, ...]:
-        """The predictions that have not been revealed."""
-        return tuple(self._pending.values())
-
-    def add(self, prediction: Prediction) -> None:
-        """Add a prediction, replacing any pending answer to the same question."""
-        self._pending[prediction.question] = prediction
+    def add(self, result: GradedPrediction) -> None:
+        """Add a prediction whose result has been revealed."""
+        self.graded.append(result)
         self.on_change()
-
-    def reset(self) -> None:
-        """Remove pending and graded predictions without calling `on_change`."""
-        self._pending.clear()
-        self.graded.clear()
-
-    def reveal(self, session: Session) -> list[GradedPrediction]:
-        """Grade and return all pending predictions."""
-        results = [prediction.grade(session) for prediction in self.pending]
-        self.graded += results
-        self._pending.clear()
-        self.on_change()
-        return results
 
     def to_json(self) -> list[list[Any]]:
-        """Serialize all predictions. Graded rows end with the correct answer and the time it was revealed."""
-        graded = [[*result.prediction.to_json(), result.truth, result.time] for result in self.graded]
-        return [*graded, *(prediction.to_json() for prediction in self.pending)]
+        """Serialize all predictions. Each row ends with the correct answer and the time it was revealed."""
+        return [[*result.prediction.to_json(), result.truth, result.time] for result in self.graded]
 
     def load_json(self, rows: Any) -> None:
         """Restore the output of `to_json`, skipping invalid rows."""
         for row in rows if isinstance(rows, list) else []:
             match row:
-                case [str(kind), str(resource), str(node), str(answer), int() | float() as time, *rest] if (
-                    kind in KINDS
-                ):
-                    prediction = Prediction(ClusterQuestion(kind, resource, node), answer, time)
-                    match rest:
-                        case [str(truth), int() | float() as revealed]:
-                            self.graded.append(GradedPrediction(prediction, truth, revealed))
-                        case []:
-                            self._pending[prediction.question] = prediction
+                case [kind, resource, node, answer, int() | float() as time, truth, int() | float() as revealed]:
+                    if all(isinstance(text, str) for text in (kind, resource, node, answer, truth)) and kind in KINDS:
+                        prediction = Prediction(ClusterQuestion(kind, resource, node), answer, time)
+                        self.graded.append(GradedPrediction(prediction, truth, revealed))
 
     def to_frame(self) -> "pd.DataFrame":
         """Return one row per graded prediction."""

@@ -268,7 +268,7 @@ class PredictionPrompt:
         """Record the answer ("" to skip), run the cell, and show the result after the animation."""
         self._answer, self._note = answer, ""
         self._render()
-        controller, log = self._controller, self._controller.prediction_log
+        controller = self._controller
         controller.clock_running = False  # The verdict needs the cluster to settle.
         is_valid = True
         with self._out:
@@ -281,15 +281,12 @@ class PredictionPrompt:
         if self in _pending:
             _pending.remove(self)
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
-        if answer:
-            log.add(prediction)
         with self._out, mirror_results(self._result_id):
             _run(self._cell)
         self._lesson.finish()
-        if answer:
-            log.reveal(controller.session)
         html, edge = self._render_verdict(result := prediction.grade(controller.session))
         if answer:
+            controller.prediction_log.add(result)
             question = format_question(self._question, self._lang)
             commands = "; ".join(line for line in self._cell.splitlines() if line and not line.startswith("%%"))
             texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}

@@ -67,7 +67,7 @@ class BoardController(ObservableBoardState):
         """Switch to an unrelated session, after archiving the autosave file of the current one."""
         if self.autosave:
             self.autosave.archive()
-        self.prediction_log.reset()
+        self.prediction_log.graded.clear()
         note = note or translate("save.opened", self.lang, count=len(session.history))
         self.replace_branches(BranchSet(session, self.lang), note)
 

@@ -109,24 +109,23 @@ def test_resume_restores_all_branches(folder: str) -> None:
 @pytest.mark.slow
 def test_resume_restores_predictions(folder: str) -> None:
     board = create_board(folder, "tutorial")
-    board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.session.wait(1)
-    board.controller.prediction_log.reveal(board.session)
-    board.controller.prediction_log.add(Prediction(ClusterQuestion("fail_count", "httpd", "node1"), "3", 1.0))
+    prediction = Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0)
+    board.controller.prediction_log.add(prediction.grade(board.session))
     again = create_board(folder, "tutorial")
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert again.controller.prediction_log.graded == board.controller.prediction_log.graded != []
-    assert again.controller.prediction_log.pending == board.controller.prediction_log.pending != ()
     again.open(Session("bare"))
-    assert (again.controller.prediction_log.graded, again.controller.prediction_log.pending) == ([], ())
+    assert again.controller.prediction_log.graded == []
 
 
 def test_invalid_saved_predictions_are_ignored() -> None:
     log = PredictionLog()
-    log.load_json([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "a", "", "n", 2], None])
+    log.load_json([1, [], ["where", "a"], ["where", "a", "", "n", "late"], ["where", "b", "", "n", 2], None])
+    log.load_json([["where", "a", "", "n", 2, "n", 3], ["who", "c", "", "n", 2, "n", 3], [[], "d", "", "n", 2, "n", 3]])
     log.load_json("x")
-    assert [each.question.resource for each in log.pending] == ["a"]
+    assert [each.prediction.question.resource for each in log.graded] == ["a"]
 
 
 @pytest.mark.slow

@@ -69,9 +69,9 @@ def test_oversized_link_shows_error(board: Board) -> None:
 
 
 def test_report_includes_predictions(board: Board) -> None:
-    board.controller.prediction_log.add(Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0))
     board.power("node1", False)
-    board.controller.prediction_log.reveal(board.session)
+    prediction = Prediction(ClusterQuestion("where", "httpd"), "node2", 0.0)
+    board.controller.prediction_log.add(prediction.grade(board.session))
     panel = open_panel(board, "save")
     panel._make_report()
     name, page = read_download(panel._report.value)
