@@ -91,9 +91,6 @@ def predict(line: str, cell: str) -> None:
     Traceback (most recent call last):
     IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE | ...
     """
-    view = kernel.CURRENT.view
-    if view is None:
-        kernel.get_session()  # Raises if there is no session either.
     question = parse_question(line, kernel.get_session().lang)
     run_pending_cell()
     check_names(question, kernel.get_session(), cell)

@@ -123,7 +123,6 @@ class ConfigurationPanel:
         self._controller, self._lang = controller, lang
         self._read = ""
         self._trial: DryRun | None = None
-        self._filling = False
         forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
         self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
         self._text = widgets.Textarea(
@@ -185,9 +184,7 @@ class ConfigurationPanel:
 
     def _fill(self, text: str) -> None:
         self._read = text
-        self._filling = True
         update_traits(self._text, value=text)
-        self._filling = False
 
     def _update_buttons(self) -> None:
         set_disabled(self._preview, "" if self._node else translate("panel.configure.no_cluster", self._lang))
@@ -195,9 +192,8 @@ class ConfigurationPanel:
         set_disabled(self._apply, "" if is_accepted else translate("disabled.apply", self._lang))
 
     def _on_edit(self) -> None:
-        if not self._filling:
-            self._clear_preview()
-            self._update_buttons()
+        self._clear_preview()
+        self._update_buttons()
 
     def _clear_preview(self) -> None:
         """Drop the result of the preview, because the text or the configuration has changed."""

@@ -68,7 +68,6 @@ class OutageSearchPanel:
         self.widget.children = (self._start,)
         if box is not None:
             dispose(box.widget)
-        self._on_progress()
         self.refresh()
 
     def _on_progress(self) -> None:

@@ -33,7 +33,6 @@ class RemedyPicker:
         self._controller, self._lang = controller, lang
         self._resource: str | None = None
         self._found: RemedySearchResult | None = None
-        self._following = False
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="9em", margin="2px"))
         self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
         self._apply_button = create_button(translate("whatif.apply", lang), self.apply, icon="check")
@@ -58,17 +57,11 @@ class RemedyPicker:
         """Set the resource, keeping the selected node."""
         self._resource = resource
         nothing = (translate("whatif.no_node", self._lang), "")
-        self._following = True
-        try:
-            set_options(self._node, (nothing, *((name, name) for name in self._controller.session.nodes)))
-        finally:
-            self._following = False
+        set_options(self._node, (nothing, *((name, name) for name in self._controller.session.nodes)))
         self._search()
 
     def _search(self) -> None:
         """Search for remedies if a node is selected."""
-        if self._following:
-            return
         session = self._controller.session
         cib = session.cib()
         self._found = None
@@ -80,16 +73,10 @@ class RemedyPicker:
             remedies = verifier.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
             self._found = replace(found, remedies=tuple(remedies))
         offers = len(self._found.remedies) if self._found is not None else 0
-        self._following = True
-        try:
-            set_options(self._offer, tuple((str(number), number) for number in range(1, offers + 1)))
-        finally:
-            self._following = False
+        set_options(self._offer, tuple((str(number), number) for number in range(1, offers + 1)))
         self._show()
 
     def _show(self) -> None:
-        if self._following:
-            return
         chosen = self._get_selected()
         update_traits(self._action_row.layout, display="none" if chosen is None else None)
         for button in (self._apply_button, self._branch_button):
