@@ -26,8 +26,8 @@ from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
 
-PRELOADED: Final = ("hasim.views.captions.input_captions", "hasim.tools.completion")
-"""The modules to preload, which the first steps need but the first view does not."""
+PRELOADED: Final = "hasim.tools.completion"
+"""The module to preload, which the first steps need but the first view does not."""
 PRELOAD_DELAY_SECONDS: Final = 1.0
 STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"
 _boardless_animators: dict[str, ClusterAnimator] = {}
@@ -36,7 +36,7 @@ _mirror_ids: list[str] = []
 
 
 def display_results(source: str) -> None:
-    """Display the result for each session that the last cell changed, then preload modules for the next steps."""
+    """Display the result for each session that the last cell changed, then preload a module for the next steps."""
     displayed, has_changed = _pop_displayed_state(), False
     for session, animator in _iter_sessions():
         change = animator.finish()
@@ -44,10 +44,9 @@ def display_results(source: str) -> None:
             _display_result(change, session, animator.lang, with_plot=displayed is not session.world)
             has_changed |= session is kernel.CURRENT.session
     _display_inline_board(source, has_changed=has_changed)
-    for module in PRELOADED:
-        if module not in sys.modules:
-            with suppress(RuntimeError):  # There is no event loop.
-                asyncio.get_running_loop().call_later(PRELOAD_DELAY_SECONDS, import_module, module)
+    if PRELOADED not in sys.modules:
+        with suppress(RuntimeError):  # There is no event loop.
+            asyncio.get_running_loop().call_later(PRELOAD_DELAY_SECONDS, import_module, PRELOADED)
 
 
 @contextmanager

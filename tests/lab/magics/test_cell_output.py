@@ -74,3 +74,7 @@ def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> No
     assert page.count('<figure class="hasim-result"') == len(CAPTIONS)
     # One cell draws its own plot, which is not counted.
     assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(CAPTIONS) - 1
+
+
+def test_preloaded_module_exists() -> None:
+    assert find_spec(PRELOADED) is not None
