@@ -13,7 +13,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from hasim.core.errors import SessionError
 from hasim.replay.inputs import AUTOSAVE_KEY, CHECKSUM_KEY, SessionInput, format_session_file, parse_session_file
 
 FIRST_ANSWER_KEY = "first_answer"
@@ -259,16 +258,3 @@ def iter_sibling_paths(path: str, label: str) -> Iterator[str]:
 def _starts_with(inputs: Sequence[SessionInput], prefix: Sequence[SessionInput]) -> bool:
     """Return whether `inputs` starts with `prefix`, comparing by identity because inputs are never copied."""
     return len(inputs) >= len(prefix) and all(a is b for a, b in zip(inputs, prefix, strict=False))
-
-
-__all__ = [
-    "AutosaveJournal",
-    "BranchLog",
-    "JournalConflictError",
-    "JournalContents",
-    "SavedState",
-    "SessionError",
-    "drop_partial_line",
-    "has_same_start",
-    "parse_journal",
-]

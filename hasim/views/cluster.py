@@ -271,11 +271,6 @@ class ClusterView:
         return tuple(item for item in self.resources if self.has_status and not (item.roles or item.failed))
 
     @property
-    def unreachable(self) -> list[tuple[str, str]]:
-        """The (node, host) pairs in which the node cannot reach the external host."""
-        return sorted((node, host.name) for host in self.hosts for node in host.unreachable_from)
-
-    @property
     def cut_within_partitions(self) -> list[tuple[str, str]]:
         """The cut links between nodes in the same partition."""
         partitions = {node.name: node.partition for node in self.nodes}

@@ -15,7 +15,7 @@ from hasim.export.markdown import render_markdown
 from hasim.export.report import render_report
 from hasim.lab import Board, demo, exercise, import_cluster, incident, your_turn
 from hasim.lab.lesson.step import StepPanel
-from hasim.lab.panels.area import PANELS
+from hasim.lab.panels.registry import PANEL_CLASSES
 from hasim.lab.widgets.base import ClickableHtml
 from hasim.lab.widgets.card import Card
 from tests.support import ROOT
@@ -65,7 +65,7 @@ def pages(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[str]]:
 
 
 def open_panels(board: Board) -> None:
-    for key in PANELS:
+    for key in PANEL_CLASSES:
         assert board.view.panels.open(key) is not None
 
 

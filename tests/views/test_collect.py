@@ -35,7 +35,7 @@ def test_view_of_settled_cluster_lists_nodes_and_resources(session: Session) -> 
         ("clone_ping > ping", {"node1": "Started", "node2": "Started"}, 3),
     ]
     assert [host.name for host in view.hosts] == ["192.168.0.1"]
-    assert not view.unreachable
+    assert not any(host.unreachable_from for host in view.hosts)
     assert not view.cut
 
 
@@ -68,7 +68,8 @@ def test_powered_off_node_is_shown_as_off(session: Session) -> None:
 
 def test_unreachable_gateway_is_reported(session: Session) -> None:
     session.fault("unreachable", node="node1", host="192.168.0.1")
-    assert build_cluster_view(session).unreachable == [("node1", "192.168.0.1")]
+    hosts = build_cluster_view(session).hosts
+    assert [(node, host.name) for host in hosts for node in host.unreachable_from] == [("node1", "192.168.0.1")]
 
 
 def test_non_gateway_host_is_shown_only_if_down_or_pinged(start: Session) -> None:

@@ -42,10 +42,6 @@ class BranchSet:
         """The session of the current branch."""
         return self._sessions[self.name]
 
-    def get(self, name: str) -> Session | None:
-        """Return the session of a branch, or None."""
-        return self._sessions.get(name)
-
     def fork(self, name: str) -> Session:
         """Fork the current branch and switch to the fork. Raises BranchError if the name is empty or in use."""
         return self.add(name, self.current.fork(name))

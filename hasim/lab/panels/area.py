@@ -15,7 +15,6 @@ from hasim.lab.widgets.html_fragments import render_alert
 
 MENU_PANELS: Final = ("inputs", "events", "logs", "configuration", "plots", "outages", "save", "keys")
 """The panels that the toolbar's menu lists."""
-PANELS: Final = ("terminal", "what_if", "why", "commands", *MENU_PANELS)
 
 
 class BoardPanel(Protocol):

@@ -2,7 +2,6 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable
-from contextlib import ExitStack
 from html import escape
 from typing import Any
 
@@ -32,26 +31,15 @@ class ObservingView(ABC):
 
     def __init__(self, controller: BoardController) -> None:
         self._controller = controller
-        self._subscriptions = ExitStack()
         self._observe(controller, "revision", self.refresh)
 
     @abstractmethod
     def refresh(self) -> None:
         """Update the widgets from the controller."""
 
-    def dispose(self) -> None:
-        """Stop observing and close the widgets."""
-        self._subscriptions.close()
-        dispose(self.widget)
-
     def _observe(self, source: HasTraits, trait: str, callback: Callable[[], None]) -> None:
-        """Call `callback` whenever a trait changes, until the view is disposed."""
-
-        def handler(_: object) -> None:
-            callback()
-
-        source.observe(handler, trait)
-        self._subscriptions.callback(source.unobserve, handler, trait)
+        """Call `callback` whenever a trait changes."""
+        source.observe(lambda _: callback(), trait)
 
 
 def create_button(

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from hasim.lab.panels.area import PANELS
+from hasim.lab.panels.registry import PANEL_CLASSES
 from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
 
 pytestmark = pytest.mark.browser
@@ -40,7 +40,7 @@ def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, l
     lab_page.wait_for_board()
     with lab_page.use_theme(theme):
         lab_page.click(".hasim-action-kill")
-        for panel in PANELS:
+        for panel in PANEL_CLASSES:
             lab_page.open_tab(panel)
             for size in sizes if lang == "ja" else reversed(sizes):
                 page.set_viewport_size(size)

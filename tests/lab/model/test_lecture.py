@@ -11,7 +11,7 @@ from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board
 from hasim.lab.dock import DOCK
 from hasim.lab.model.lecture import parse_scenes
-from hasim.lab.panels.area import PANELS
+from hasim.lab.panels.registry import PANEL_CLASSES
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SHORTCUTS
 from hasim.session import Session
 from tests.lab.board_inspection import get_items, get_widget_states
@@ -195,7 +195,7 @@ def test_hidden_result_does_not_leak_and_is_animated_on_reveal(board: Board) -> 
     hidden_view = board.view.cluster_widget.view_data
     assert hidden_view["frames"] == [seen["frames"][-1] | {"events": []}]
     assert (hidden_view["summary"], hidden_view["translation"], hidden_view["moved"]) == ("", "", {})
-    for key in PANELS:
+    for key in PANEL_CLASSES:
         board.view.panels.open(key)
     board.view.panels.open("events")
     assert "results are hidden" in board.view.panels._pages["events"].children[0].value
@@ -301,7 +301,7 @@ def test_large_mode_toggles_css_class(board: Board) -> None:
 
 def test_shortcut_keys_are_unique(board: Board) -> None:
     assert len(HANDLED_KEYS) == len(set(HANDLED_KEYS))
-    assert set(PANEL_KEYS.values()) <= set(PANELS)
+    assert set(PANEL_KEYS.values()) <= set(PANEL_CLASSES)
     assert all(len(each.keys) for each in SHORTCUTS)
 
 

@@ -7,7 +7,7 @@ from ipywidgets.widgets import widget
 
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
-from hasim.lab.panels.area import PANELS
+from hasim.lab.panels.registry import PANEL_CLASSES
 from hasim.session import Session
 from tests.lab.board_inspection import get_widget_states
 
@@ -96,7 +96,7 @@ def test_every_panel_opens_and_explains_its_disabled_controls(start: Session, la
     session = start.fork("") if scenario == "tutorial" else Session("bare", dialect="1.1")
     board = Board(session, lang=lang)
     disabled = []
-    for key in PANELS:
+    for key in PANEL_CLASSES:
         panel = board.view.panels.open(key)
         assert board.view.panels._pages[key].children == (panel.widget,), key
         disabled += [state for state in map(json.loads, get_widget_states(board)) if state.get("disabled")]
@@ -119,4 +119,4 @@ def test_actions_with_open_panel_create_no_widgets(board: Board) -> None:
         board.view.panels.open(key)
         return len(widget._instances) - before
 
-    assert dict.fromkeys(PANELS, 0) == {key: count_new_widgets(key) for key in PANELS}
+    assert dict.fromkeys(PANEL_CLASSES, 0) == {key: count_new_widgets(key) for key in PANEL_CLASSES}

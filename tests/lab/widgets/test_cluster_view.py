@@ -140,7 +140,6 @@ from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from hasim.export.report import render_report
 from hasim.lab.libraries import LIBRARIES, get_plot_status
-from hasim.lab.panels.area import PANELS
 from hasim.lab import Board
 from hasim.session import Session
 from tests.lab.board_inspection import request_plot
@@ -155,7 +154,8 @@ with capture_output() as captured:
 (output,) = captured.outputs
 assert "httpd failed" in output.data["text/html"] and status in output.data["text/html"]
 assert request_plot(board)["status"] == status
-for name in PANELS:
+from hasim.lab.panels.registry import PANEL_CLASSES
+for name in PANEL_CLASSES:
     board.view.panels.open(name).refresh()
 assert board.view.panels.open("plots").links.value == ""
 assert "httpd on node1: 0" in render_report(board.session)
