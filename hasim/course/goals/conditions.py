@@ -443,7 +443,8 @@ class ConditionChecker:
     def check_cli_constraint(self, kind: str, /) -> Iterator[Finding]:
         """Check that a move has left a constraint of the kind "ban", "prefer", or "any"."""
         prefix = {"any": "cli-", "ban": "cli-ban-", "prefer": "cli-prefer-"}[kind]
-        names = [name for name in queries.list_cli_constraints(self._session) if name.startswith(prefix)]
+        locations = queries.list_constraints(self._session, "rsc_location")
+        names = [location.id for location in locations if location.id.startswith(prefix)]
         yield self._report(names, "constraint" if names else "no_constraint", name=names[0] if names else prefix)
 
     def check_property(self, /, **values: Any) -> Iterator[Finding]:

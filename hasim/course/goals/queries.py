@@ -77,13 +77,6 @@ def _list_referenced_ids(constraint: Element) -> set[str]:
     return direct | {element.get("id") or "" for element in constraint.walk() if element.tag == "resource_ref"}
 
 
-def list_cli_constraints(session: Session) -> list[str]:
-    """List the ids of location constraints left by ``move`` or ``ban``."""
-    return [
-        constraint.id for constraint in list_constraints(session, "rsc_location") if constraint.id.startswith("cli-")
-    ]
-
-
 def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS, client: str = "") -> str:
     """Return the node that answers an HTTP request to the address, or "". The default client is a local one."""
     response = request_page(Simulation(session.world), address, client or ADDRESS)

@@ -86,7 +86,7 @@ class LessonFollower:
     """
 
     def __init__(self, lesson: Lesson, cells: Sequence[RecordedCell], lang: str, tools: str) -> None:
-        self._lesson, self._lang, self._tools = lesson, lang, tools
+        self.lesson, self._lang, self._tools = lesson, lang, tools
         self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
         inputs = getattr(getattr(get_ipython(), "history_manager", None), "input_hist_raw", [""])
         # Another notebook can borrow a lesson's cluster, and its cells may look like the lesson's.
@@ -113,11 +113,6 @@ class LessonFollower:
         """The open steps, by the index of their cell. All but the first are paused."""
         self._timer: asyncio.TimerHandle | None = None
 
-    @property
-    def lesson(self) -> Lesson:
-        """The open lesson."""
-        return self._lesson
-
     def open_board(self, session: Session, title: str) -> Board:
         """Create the Board of a cluster that the running cell starts."""
         index = self._running_index
@@ -135,7 +130,7 @@ class LessonFollower:
     def _create_board(self, session: Session, title: str) -> Board:
         board = Board(session, title=title)
         controller = board.controller
-        controller.tools, controller.pause_seconds = self._tools, self._lesson.pause_seconds
+        controller.tools, controller.pause_seconds = self._tools, self.lesson.pause_seconds
         controller.has_quick_clicks = False
         controller.graded = self.is_project
         controller.observe(lambda change: rebind_variables(change["old"], change["new"]), "session")
@@ -154,7 +149,7 @@ class LessonFollower:
             if is_unedited:
                 self.leave_steps(len(self._cells) if self._cells[index].header else index)  # It replaces the Board.
             self.last_index = index
-            if self._lesson.folder is None:  # Never run code from a file that came with a notebook.
+            if self.lesson.folder is None:  # Never run code from a file that came with a notebook.
                 self.define_names(index)
             self._select_cluster(index)
             if is_unedited and not self.is_project and self._cells[index].uses_lesson_cluster:

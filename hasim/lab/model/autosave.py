@@ -6,9 +6,10 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any
 from weakref import WeakValueDictionary
 
+from hasim.course.questions.predictions import PredictionLog
 from hasim.host_files import HostStorage, read_text, write_text
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import (
@@ -31,16 +32,6 @@ from hasim.session import ReplayError, Session, SessionError
 ProgressCallback = Callable[[int, int], None]
 
 
-class SavablePredictions(Protocol):
-    """The learner's predictions, which are saved with the session."""
-
-    def to_json(self) -> list[list[Any]]:
-        """Return all predictions as JSON values."""
-
-    def load_json(self, rows: Any) -> None:
-        """Restore saved predictions."""
-
-
 _autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
 """The autosave that writes to each file. Rerunning a cell transfers the file to its new Board."""
 
@@ -52,7 +43,7 @@ class Autosave:
     reason why saving fails, or "".
     """
 
-    def __init__(self, state: ObservableBoardState, path: str, predictions: SavablePredictions) -> None:
+    def __init__(self, state: ObservableBoardState, path: str, predictions: PredictionLog) -> None:
         self._state = state
         self._predictions = predictions
         self._lang = state.lang

@@ -49,12 +49,12 @@ class BackgroundSearch:
     @property
     def is_running(self) -> bool:
         """Whether the search is running."""
-        return bool(self._player.playing)
+        return self._player.playing
 
     def resume(self) -> None:
         """Continue the search for up to `TIME_BUDGET_SECONDS` seconds of work."""
         self._remaining_seconds = TIME_BUDGET_SECONDS
-        self._player.play("search", self._tick)
+        self._player.play(self._tick)
 
     def stop(self) -> None:
         """Pause the search and keep its findings."""

@@ -36,7 +36,7 @@ class RealTimeClock:
             self.timer.stop()
             return
         self._ticked_at = self._refreshed_at = self._used_at = monotonic()
-        self.timer.play("clock", self.tick)
+        self.timer.play(self.tick)
 
     def _pause(self, _: object = None) -> None:
         self._state.clock_running = False

@@ -3,30 +3,26 @@
 import asyncio
 from collections.abc import Callable
 
-from traitlets import HasTraits, Unicode
-
-Tick = Callable[[], bool]
-"""A function that performs one playback step and returns False after the last step."""
+from traitlets import Bool, HasTraits
 
 
 class TimerLoop(HasTraits):
     """A timer that repeats a step in the kernel's event loop, without threads."""
 
-    playing = Unicode()
-    """The name of the running playback, or ""."""
+    playing = Bool()
 
-    def __init__(self, interval: float = 1.0) -> None:
+    def __init__(self, interval: float) -> None:
         super().__init__()
         self.interval = interval
         self._task: asyncio.Task[None] | None = None
 
-    def play(self, name: str, tick: Tick) -> None:
-        """Call `tick` every `interval` seconds. Raises RuntimeError if no event loop is running."""
+    def play(self, tick: Callable[[], bool]) -> None:
+        """Call `tick` every `interval` seconds until it returns False. Raises RuntimeError without an event loop."""
         self.stop()
         self._task = asyncio.get_running_loop().create_task(self._run(tick))
-        self.playing = name
+        self.playing = True
 
-    async def _run(self, tick: Tick) -> None:
+    async def _run(self, tick: Callable[[], bool]) -> None:
         while tick():
             await asyncio.sleep(self.interval)
         self._task = None
@@ -37,4 +33,4 @@ class TimerLoop(HasTraits):
         if self._task is not None:
             self._task.cancel()
             self._task = None
-        self.playing = ""
+        self.playing = False

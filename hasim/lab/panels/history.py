@@ -76,7 +76,7 @@ class HistoryPanel:
 
     def _create_branch_row(self) -> widgets.HBox:
         controller, lang = self._controller, self._lang
-        self._branch = widgets.Dropdown(options=[], layout=_width("8em"))
+        self._branch = widgets.Dropdown(options=[], layout=widgets.Layout(width="8em", margin="2px"))
         self._branch.observe(self._on_branch_change, "value")
         self._branch.add_class("hasim-branches")
         self._name = widgets.Text(placeholder=translate("panel.history.name", lang), layout=widgets.Layout(width="8em"))
@@ -120,7 +120,3 @@ class HistoryPanel:
     def _on_branch_change(self, event: dict[str, str]) -> None:
         if not self._following and event["new"]:
             self._controller.switch_branch(event["new"])
-
-
-def _width(width: str) -> widgets.Layout:
-    return widgets.Layout(width=width, margin="2px")

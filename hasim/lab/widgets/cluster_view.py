@@ -34,9 +34,6 @@ class ClusterWidget(FrontendWidget):
     scores: ScoreOverlayData | None = create_json_trait()
     """The result of `build_score_overlay`."""
 
-    def __init__(self, board: str) -> None:
-        super().__init__(board=board)
-
     @property
     def number(self) -> int:
         """The number of the current animation, or 0 before the first one."""

@@ -67,7 +67,7 @@ def test_diagram_shows_current_time_and_latest_headline(board: Board, wait: Wait
 
 @pytest.mark.parametrize("is_replaced", [False, True])
 def test_diagram_follows_a_rewind_while_the_clock_runs(start: Session, is_replaced: bool) -> None:
-    session, widget = start.fork(), ClusterWidget("board")
+    session, widget = start.fork(), ClusterWidget(board="board")
     animator = ClusterAnimator(widget, "en")
     session.wait(1)
     checkpoint = session.fork()
