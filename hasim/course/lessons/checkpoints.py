@@ -170,12 +170,8 @@ def is_read_only(before: World, step: Step) -> bool:
 
 def has_same_files(before: World, after: World) -> bool:
     """Return whether no file has changed, apart from logs and the state of daemons."""
-    for name, machine in before.machines.items():
-        old, new = machine.files.entries, after.machines[name].files.entries
-        changed = (path for path in {*old, *new} if old.get(path) is not new.get(path))
-        if old is not new and not all(path.startswith(_VOLATILE_FOLDERS) for path in changed):
-            return False
-    return True
+    pairs = ((machine.files, after.machines[name].files) for name, machine in before.machines.items())
+    return all(old.has_same_entries(new, *_VOLATILE_FOLDERS) for old, new in pairs)
 
 
 def summarize_state(world: World) -> object:

@@ -6,12 +6,8 @@ from html import escape
 
 from hasim.i18n import translate
 from hasim.lab.model.user_actions import StepOutcome
+from hasim.lab.widgets.base import ALERT_STYLE
 from hasim.views.palette import THEME
-
-LOG_ALERT_STYLE = (
-    f"background:{THEME.error_surface};color:{THEME.text};border-left:4px solid {THEME.error};"
-    f"margin:4px 0;padding:4px 10px;white-space:pre-wrap"
-)
 
 
 def render_lecture_note(note: Mapping[str, str]) -> str:
@@ -22,7 +18,7 @@ def render_lecture_note(note: Mapping[str, str]) -> str:
 
 def render_alert(text: str) -> str:
     """Render an error message that screen readers announce."""
-    return f'<div role="alert" style="{LOG_ALERT_STYLE}">{escape(text)}</div>'
+    return f'<div role="alert" style="{ALERT_STYLE};white-space:pre-wrap">{escape(text)}</div>'
 
 
 def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
