@@ -21,7 +21,6 @@ from hasim.lab.notebook import get_cell_id, wait_for_delivery
 from hasim.lab.panels.area import MENU_PANELS, BoardPanel, PanelArea
 from hasim.lab.panels.plots import PlotsPanel
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SEARCH_KEY, handle_key
-from hasim.lab.widgets.base import update_traits
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
@@ -212,7 +211,7 @@ class BoardView:
             warning = translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))
             note = {lang: controller.trial_note or warning}
         if self._lecture_rows.children or note or controller.lecture.scenes or controller.hidden or controller.large:
-            update_traits(self._note, value=render_lecture_note(note))
+            self._note.value = render_lecture_note(note)
             self._lecture_rows.children = (self._note, self._lecture_bar.widget)
         previous = self.cluster_widget.number
         self.animator.second_language = controller.lecture.second_language
@@ -231,7 +230,7 @@ class BoardView:
         controller.captioned_steps = self.animator.captioned_steps
         if self.cluster_widget.number != previous and not controller.is_ticking:
             wait_for_delivery()  # This step had no separate first frame.
-        update_traits(self._log, value=render_log(lang, controller.outcome, hidden=controller.hidden))
+        self._log.value = render_log(lang, controller.outcome, hidden=controller.hidden)
 
     def _update_scores(self) -> None:
         """Show the scores of the chosen resource, unless they would reveal a hidden result."""

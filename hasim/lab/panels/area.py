@@ -10,7 +10,7 @@ import ipywidgets as widgets
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
-from hasim.lab.widgets.base import create_button, dispose, update_traits
+from hasim.lab.widgets.base import create_button, dispose
 from hasim.lab.widgets.html_fragments import render_alert
 
 MENU_PANELS: Final = ("inputs", "events", "logs", "configuration", "plots", "outages", "save", "keys")
@@ -91,16 +91,16 @@ class PanelArea:
         """Update a panel and return its widget, or a message that says why it is unavailable."""
         lang = self._controller.lang
         if self._controller.hidden and key != "keys":
-            update_traits(self._message, value=escape(translate("disabled.hidden", lang)))
+            self._message.value = escape(translate("disabled.hidden", lang))
             return self._message
         if key == "what_if" and self._controller.what_if_obstacle:
-            update_traits(self._message, value=escape(self._controller.what_if_obstacle))
+            self._message.value = escape(self._controller.what_if_obstacle)
             return self._message
         try:
             if key not in self._panels:
                 self._panels[key] = self._create(key)
             self._panels[key].refresh()
         except Exception as error:
-            update_traits(self._message, value=render_alert(translate("panel.error", lang, error=report_error(error))))
+            self._message.value = render_alert(translate("panel.error", lang, error=report_error(error)))
             return self._message
         return self._panels[key].widget

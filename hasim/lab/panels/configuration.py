@@ -19,7 +19,7 @@ from hasim.i18n import format_list, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import create_run_action, create_write_action
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled, update_traits
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled
 from hasim.lab.widgets.cluster_builder import ClusterBuilder
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
@@ -174,17 +174,14 @@ class ConfigurationPanel:
             self._clear_preview()
         key = "no_cluster" if self._node is None else "outdated" if behind else ""
         note = translate(f"panel.configure.{key}", self._lang) if key else ""
-        update_traits(
-            self._note,
-            value=f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>'
-            if note
-            else "",
+        self._note.value = (
+            f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>' if note else ""
         )
         self._update_buttons()
 
     def _fill(self, text: str) -> None:
         self._read = text
-        update_traits(self._text, value=text)
+        self._text.value = text
 
     def _update_buttons(self) -> None:
         set_disabled(self._preview, "" if self._node else translate("panel.configure.no_cluster", self._lang))
@@ -198,7 +195,7 @@ class ConfigurationPanel:
     def _clear_preview(self) -> None:
         """Drop the result of the preview, because the text or the configuration has changed."""
         self._trial = None
-        update_traits(self._found, value="")
+        self._found.value = ""
         self._commands.show(())
 
     def _reload(self) -> None:
@@ -216,7 +213,7 @@ class ConfigurationPanel:
         if self._trial.accepted:
             path = translate("panel.configure.commands", self._lang, path=self._trial.path)
             page += f'<div style="{PANEL_STYLE}">{escape(path)}</div>'
-        update_traits(self._found, value=page)
+        self._found.value = page
         self._commands.show([(tool, self._trial.command)] if self._trial.accepted else ())
         self._update_buttons()
 

@@ -11,7 +11,7 @@ from hasim.engine import EventRecord
 from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options
 from hasim.session import Session
 from hasim.views.palette import THEME
 
@@ -85,7 +85,7 @@ class EventsPanel:
         every = list(iter_event_rows(self._controller.session)) if found is None else found
         wanted = EventFilter(**{name: made.value for name, made in self._filters.items()}, lang=self._lang)
         passing = [each for each in every if wanted.matches(each)]
-        update_traits(self._table, html=_render_table(passing[-MAX_EVENTS:], len(passing), len(every), self._lang))
+        self._table.html = _render_table(passing[-MAX_EVENTS:], len(passing), len(every), self._lang)
 
 
 @dataclass(frozen=True, slots=True)

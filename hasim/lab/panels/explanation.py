@@ -19,7 +19,7 @@ from hasim.lab.model.caption_answer import CaptionAnswer, explain_caption
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.state import CAPTION
-from hasim.lab.widgets.base import PANEL_STYLE, render_more, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, render_more
 from hasim.lab.widgets.remedy_picker import RemedyPicker
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.settings import get_settings
@@ -63,9 +63,9 @@ class ExplanationPanel:
         if lead and not name:
             name = session.nodes[0]
         answer = render_answer(session, name or None, self._lang, controller.tools, lead=lead, with_link=may_reveal)
-        update_traits(self._answer, value=answer)
+        self._answer.value = answer
         primitive = _find_primitive(session, name)
-        update_traits(self._remedies.widget.layout, display=None if primitive else "none")
+        self._remedies.widget.layout.display = None if primitive else "none"
         self._remedies.set_resource(primitive)
 
 

@@ -9,7 +9,7 @@ from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import describe_input
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_disabled, set_options, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_disabled, set_options
 from hasim.session import Session, Step
 from hasim.views.palette import THEME
 
@@ -99,15 +99,15 @@ class HistoryPanel:
         past, future = controller.session.history, controller.session.redo_stack
         self._following = True
         try:
-            update_traits(self._slider, max=len(past) + len(future))
-            update_traits(self._slider, value=len(past))
+            self._slider.max = len(past) + len(future)
+            self._slider.value = len(past)
             set_options(self._branch, controller.branches.names)
-            update_traits(self._branch, value=controller.branches.name)
+            self._branch.value = controller.branches.name
         finally:
             self._following = False
         only_branch = translate("panel.history.only_branch", lang, name=controller.branches.name)
         set_disabled(self._delete, only_branch if len(controller.branches.names) == 1 else "")
-        update_traits(self._list, value=render_history(controller.session, lang))
+        self._list.value = render_history(controller.session, lang)
 
     def _on_slider_change(self, event: dict[str, int]) -> None:
         if not self._following:

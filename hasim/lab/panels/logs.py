@@ -8,7 +8,7 @@ import ipywidgets as widgets
 from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options
 from hasim.linux.filesystem import FileType
 from hasim.linux.machine import Machine
 from hasim.replay.steps import find_last_group
@@ -55,7 +55,7 @@ class LogsPanel:
         set_options(self._file, (journal, *((path, path) for path in list_log_files(machine))))
         before = get_world_after(session, find_last_group(session.history))
         page = _render_log(machine, before.machines[node], self._file.value or JOURNAL, self._text.value, self._lang)
-        update_traits(self._shown, html=page)
+        self._shown.html = page
 
 
 def get_world_after(session: Session, length: int) -> World:

@@ -12,7 +12,7 @@ from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
-from hasim.lab.widgets.base import set_options, update_traits
+from hasim.lab.widgets.base import set_options
 from hasim.plotting.rendering import RenderedPlot, render_overview, render_plot
 from hasim.session import Session
 
@@ -41,7 +41,7 @@ class MorePlotsPanel:
         session, kind, lang = self._controller.session, self.kind.value, self._lang
         if kind == "transition":
             set_options(self.transition, list_transitions(session, lang))
-        update_traits(self.transition.layout, display=None if kind == "transition" else "none")
+        self.transition.layout.display = None if kind == "transition" else "none"
         call_when_loaded(self.refresh)
         status = get_plot_status(lang)
         choice = (kind, self.transition.value, status)

@@ -11,7 +11,7 @@ from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import translate
 from hasim.lab.model.autosave import describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, create_button
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.autosave_journal import drop_partial_line
 from hasim.replay.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
@@ -62,20 +62,19 @@ class SaveOpenPanel:
             return
         self._shown = text
         name = f"{self._controller.session.scenario}.jsonl"
-        update_traits(
-            self._file,
-            value=render_download_link(text, name, "text/plain", translate("save.export", self._lang), "save-file"),
+        self._file.value = render_download_link(
+            text, name, "text/plain", translate("save.export", self._lang), "save-file"
         )
-        update_traits(self._link.layout, display="none")
-        update_traits(self._hint, value="")
-        update_traits(self._report, value="")
+        self._link.layout.display = "none"
+        self._hint.value = ""
+        self._report.value = ""
         autosave = self._controller.autosave
         where = (
             translate("save.location", self._lang, file=autosave.file_name)
             if autosave
             else translate("save.disabled", self._lang)
         )
-        update_traits(self._where, value=self._sheet(where))
+        self._where.value = self._sheet(where)
 
     def _sheet(self, text: str, role: str = "status") -> str:
         return f'<div role="{role}" lang="{self._lang}" style="{PANEL_STYLE}">{escape(text)}</div>' if text else ""
@@ -84,16 +83,13 @@ class SaveOpenPanel:
         try:
             link = self._controller.session.to_link()
         except LinkError:
-            update_traits(self._link.layout, display="none")
-            update_traits(
-                self._hint,
-                value=self._sheet(translate("save.link.too_large", self._lang, most=MAX_CHARACTERS), "alert"),
-            )
+            self._link.layout.display = "none"
+            self._hint.value = self._sheet(translate("save.link.too_large", self._lang, most=MAX_CHARACTERS), "alert")
             return
-        update_traits(self._link, value=link)
-        update_traits(self._link.layout, display=None)
+        self._link.value = link
+        self._link.layout.display = None
         hint = translate("save.link.hint", self._lang, count=len(link), most=MAX_CHARACTERS)
-        update_traits(self._hint, value=self._sheet(hint))
+        self._hint.value = self._sheet(hint)
 
     def _make_report(self) -> None:
         predictions = [PredictionRow(*judged.to_row()) for judged in self._controller.prediction_log.graded]
@@ -101,13 +97,13 @@ class SaveOpenPanel:
             self._controller.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
         )
         name, label = f"{self._controller.session.scenario}.html", translate("save.report.download", self._lang)
-        update_traits(self._report, value=render_download_link(page, name, "text/html", label, "save-report-file"))
-        update_traits(self._note, value="")
+        self._report.value = render_download_link(page, name, "text/html", label, "save-report-file")
+        self._note.value = ""
 
     def _progress(self, key: str) -> Any:
         def tell(done: int, of: int) -> None:
             if done % 10 == 0 or done == of:
-                update_traits(self._note, value=self._sheet(translate(key, self._lang, done=done, all=of)))
+                self._note.value = self._sheet(translate(key, self._lang, done=done, all=of))
 
         return tell
 
@@ -125,7 +121,7 @@ class SaveOpenPanel:
         if self._paste.value.strip():
             self._open(self._paste.value)
         else:
-            update_traits(self._note, value=self._sheet(translate("save.empty", self._lang), "alert"))
+            self._note.value = self._sheet(translate("save.empty", self._lang), "alert")
 
     def _open(self, text: str) -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
@@ -148,4 +144,4 @@ class SaveOpenPanel:
         self._controller.open(session, note="\n".join([opened, *describe_replay_mismatch(session, self._lang)]))
 
     def _show_error(self, reason: str) -> None:
-        update_traits(self._note, value=self._sheet(translate("save.unreadable", self._lang, error=reason), "alert"))
+        self._note.value = self._sheet(translate("save.unreadable", self._lang, error=reason), "alert")

@@ -18,7 +18,6 @@ from hasim.lab.panels.terminal_messages import (
     TerminalRequest,
     TerminalState,
 )
-from hasim.lab.widgets.base import update_traits
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.replay.inputs import ECHO_KEY, RunAction
 from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
@@ -90,7 +89,8 @@ class TerminalPane(FrontendWidget):
         if isinstance(mode, ClosedMode):
             text += translate("panel.terminal.offline", self._lang, node=node) + "\n"
         with self.hold_sync():
-            update_traits(self, text=text, state=state)
+            self.text = text
+            self.state = state
 
     def handle_request(self, message: TerminalMessage) -> None:
         """Handle a request from the browser once. The browser waits for the reply even if the request fails."""

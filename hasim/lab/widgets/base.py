@@ -69,7 +69,8 @@ def update_traits(widget: widgets.Widget, **traits: object) -> None:
 
 def set_disabled(widget: widgets.Widget, reason: str, *, tip: str = "") -> None:
     """Disable a control with `reason` as its tooltip. If `reason` is empty, enable it with `tip` as its tooltip."""
-    update_traits(widget, disabled=bool(reason), tooltip=reason or tip)
+    widget.disabled = bool(reason)
+    widget.tooltip = reason or tip
 
 
 def set_options(widget: widgets.Widget, options: tuple[Any, ...]) -> None:

@@ -13,7 +13,7 @@ from hasim.i18n import translate
 from hasim.lab.model import relations
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.lab.widgets.base import create_button, dispose, set_disabled, set_options, update_traits
+from hasim.lab.widgets.base import create_button, dispose, set_disabled, set_options
 from hasim.lab.widgets.html_fragments import render_alert
 from hasim.session import Session
 
@@ -88,7 +88,7 @@ class ClusterBuilder:
         """Show the current configuration. The form is hidden in graded work, and while no cluster is running."""
         session = self._controller.session
         cib = None if self._controller.graded else session.cib()
-        update_traits(self.widget.layout, display="none" if cib is None else None)
+        self.widget.layout.display = "none" if cib is None else None
         if cib is None:
             return
         if self._reported is not self._controller.outcome:

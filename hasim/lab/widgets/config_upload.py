@@ -11,7 +11,7 @@ from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, SchedulerForecast, parse_config
 from hasim.importers.cib_explainer import CibExplainer
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button, create_label, update_traits
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button, create_label
 from hasim.views.palette import THEME
 
 CELL = f"border:1px solid {THEME.divider};padding:3px 8px;text-align:left;vertical-align:top"
@@ -145,28 +145,26 @@ class ConfigUpload:
         else:
             self.show_notes(config)
             if self._text.value == data:  # Otherwise the pasted text would remain in the page and the notebook.
-                update_traits(self._text, value=config.dump_sanitized() or data)
+                self._text.value = config.dump_sanitized() or data
             if config.mode is ImportMode.LIVE:
                 self._live(config)
 
     def _show_error(self, reason: str) -> None:
-        update_traits(
-            self._notes, value=f'<div role="alert" lang="{self._lang}" style="{ALERT_STYLE}">{escape(reason)}</div>'
-        )
+        self._notes.value = f'<div role="alert" lang="{self._lang}" style="{ALERT_STYLE}">{escape(reason)}</div>'
 
     def show_notes(self, config: ImportedConfig) -> None:
         """Show the import notes of a configuration."""
         self._taken = config
-        update_traits(self._notes, value=render_import_notes(config, self._lang))
-        update_traits(self._answer, value="")
+        self._notes.value = render_import_notes(config, self._lang)
+        self._answer.value = ""
         static = config.mode is ImportMode.STATIC
         self._node.options = config.nodes if static else ()
         self._node.value = config.nodes[0] if static and config.nodes else None
-        update_traits(self._ask.layout, display=None if static else "none")
+        self._ask.layout.display = None if static else "none"
 
     def _forecast(self) -> None:
         if self._taken is None:
             return
         node = (self._node.value,) if self._node.value else ()
         dead, down = (node if self._event.value == event else () for event in (DEAD, DOWN))
-        update_traits(self._answer, value=render_forecast(self._taken.forecast(dead=dead, down=down), self._lang))
+        self._answer.value = render_forecast(self._taken.forecast(dead=dead, down=down), self._lang)

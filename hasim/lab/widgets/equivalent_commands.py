@@ -13,7 +13,7 @@ from hasim.cluster.status.cluster_status import get_node_cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import find_variable_name
-from hasim.lab.widgets.base import create_label, update_traits
+from hasim.lab.widgets.base import create_label
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.linux.shell.quoting import quote_command
 from hasim.replay.inputs import FaultAction, RunAction, WriteAction
@@ -97,7 +97,7 @@ class CommandList(FrontendWidget):
         rows: list[CommandRow] = [
             {"tool": translate(f"command.tool.{tool}", self._lang), "text": line} for tool, line in plain
         ]
-        update_traits(self, lines=rows)
+        self.lines = rows
 
 
 class EquivalentCommandsPanel:
@@ -116,6 +116,6 @@ class EquivalentCommandsPanel:
         commands = find_last_equivalents(session, find_variable_name(session, "session"))
         self.commands.show(commands)
         label = translate("panel.commands.last" if commands else "panel.commands.none", self._lang)
-        update_traits(self._label, value=escape(label))
+        self._label.value = escape(label)
         printed = escape(self._controller.outcome.printed)
-        update_traits(self._output, value=printed and f'<pre class="hasim-printed">{printed}</pre>')
+        self._output.value = printed and f'<pre class="hasim-printed">{printed}</pre>'

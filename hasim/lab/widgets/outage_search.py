@@ -10,7 +10,7 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import create_button, create_label, dispose, set_disabled, update_traits
+from hasim.lab.widgets.base import create_button, create_label, dispose, set_disabled
 
 if TYPE_CHECKING:
     from hasim.analysis import OutageFinding
@@ -80,7 +80,7 @@ class OutageSearchPanel:
         lang = self._controller.lang
         reason = "" if self._controller.can_search else translate("disabled.search", lang)
         set_disabled(self.button, reason)
-        update_traits(self._hint, value=escape(reason or translate("outage_search.find.tip", lang)))
+        self._hint.value = escape(reason or translate("outage_search.find.tip", lang))
         if self.replay_branch not in ("", self._controller.branches.name):
             self.replay_branch = ""
         if self._box is not None:

@@ -13,7 +13,7 @@ from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, fin
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.admin_node import require_admin_node
 from hasim.tools.equivalents.verbs import CRM
@@ -78,12 +78,12 @@ class RemedyPicker:
 
     def _show(self) -> None:
         chosen = self._get_selected()
-        update_traits(self._action_row.layout, display="none" if chosen is None else None)
+        self._action_row.layout.display = "none" if chosen is None else None
         for button in (self._apply_button, self._branch_button):
-            update_traits(button, disabled=chosen is not None and chosen.is_manual)
+            button.disabled = chosen is not None and chosen.is_manual
         found, tools = self._found, self._controller.tools
         page = render_remedies(found, self._offer.value, self._lang, tools) if found is not None else ""
-        update_traits(self._page, value=page)
+        self._page.value = page
 
     def _get_selected(self) -> Remedy | None:
         result, number = self._found, self._offer.value

@@ -19,7 +19,7 @@ from hasim.export.templating import render_table
 from hasim.i18n import translate
 from hasim.lab.model.background_search import BackgroundSearch
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import create_button, dispose, set_disabled, update_traits
+from hasim.lab.widgets.base import create_button, dispose, set_disabled
 from hasim.linux.time_formats import to_local_time
 
 
@@ -116,7 +116,7 @@ class _FindingRow:
     def show(self, explained: ExplainedFinding) -> None:
         """Update the text of the finding."""
         self._explained = explained
-        update_traits(self._text, value=render_finding(explained, self._box.lang))
+        self._text.value = render_finding(explained, self._box.lang)
 
 
 class SearchResultsBox:
@@ -155,7 +155,7 @@ class SearchResultsBox:
 
     def play(self, explained: ExplainedFinding) -> None:
         """Replay a finding on the Board."""
-        update_traits(self._seen, value=render_finding(explained, self.lang))
+        self._seen.value = render_finding(explained, self.lang)
         self._control.replay(explained.finding, describe_finding(explained.finding, self.lang))
         self._back.focus()
 
@@ -176,14 +176,14 @@ class SearchResultsBox:
         """Update the status, the findings and the failover table."""
         self._last = time.monotonic()
         replaying = bool(self._control.replay_branch)
-        update_traits(self._visit.layout, display=None if replaying else "none")
-        update_traits(self._all.layout, display="none" if replaying else None)
+        self._visit.layout.display = None if replaying else "none"
+        self._all.layout.display = "none" if replaying else None
         self._show_state()
         self._show_findings()
         analysis = self._search.analysis
         rows = analysis.failover_table if self._table.value and analysis is not None else ()
-        update_traits(self._effects, value=render_failover_table(rows, self.lang) if rows else "")
-        update_traits(self._found.layout, display="none" if rows else None)
+        self._effects.value = render_failover_table(rows, self.lang) if rows else ""
+        self._found.layout.display = "none" if rows else None
 
     def _show_state(self) -> None:
         search, controller = self._search, self._controller
@@ -192,9 +192,10 @@ class SearchResultsBox:
         if not self._control.replay_branch and controller.session.world is not search.initial_world:
             clock = f"{to_local_time(search.initial_world.now, search.initial_world.timezone):%H:%M:%S}"
             earlier = translate("outage_search.outdated", self.lang, clock=clock)
-        update_traits(self._state, value=render_search_status(search, self.lang, error, earlier))
+        self._state.value = render_search_status(search, self.lang, error, earlier)
         key, icon = ("stop", "stop") if search.is_running else ("continue", "search")
-        update_traits(self._stop, description=translate(f"outage_search.{key}", self.lang), icon=icon)
+        self._stop.description = translate(f"outage_search.{key}", self.lang)
+        self._stop.icon = icon
         set_disabled(self._stop, translate("disabled.finished", self.lang) if search.is_finished else "")
 
     def _show_findings(self) -> None:
@@ -206,4 +207,4 @@ class SearchResultsBox:
             if key not in self._rows:
                 self._rows[key] = _FindingRow(self, explained)
             self._rows[key].show(explained)
-        update_traits(self._found, children=tuple(self._rows[key].widget for key in findings))
+        self._found.children = tuple(self._rows[key].widget for key in findings)

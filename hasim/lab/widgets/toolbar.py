@@ -19,7 +19,7 @@ from hasim.lab.model.kill_and_move_targets import (
     find_kill_node,
     list_movable,
 )
-from hasim.lab.widgets.base import ClickHandler, ObservingView, create_button, set_disabled, set_options, update_traits
+from hasim.lab.widgets.base import ClickHandler, ObservingView, create_button, set_disabled, set_options
 from hasim.replay.admin_node import read_resources
 from hasim.session import SessionError
 from hasim.views.palette import THEME
@@ -165,9 +165,9 @@ class Toolbar(ObservingView):
         if tuple(self._resource.options) != resources or self._selected not in resources:
             controller.selected = choose_resource(session, self._selected) or ""
         set_options(self._resource, resources)
-        update_traits(self._resource, value=self._selected or None)
+        self._resource.value = self._selected or None
         self._target = choose_move_target(session, self._find_moved_resource())
-        update_traits(self._move, description=translate("toolbar.move", controller.lang, node=self._target))
+        self._move.description = translate("toolbar.move", controller.lang, node=self._target)
 
 
 NOTE_STYLE = (
@@ -208,12 +208,9 @@ class AutosaveBar(ObservingView):
 
     def _show(self, lines: list[str], buttons: bool) -> None:
         text = "<br>".join(map(escape, lines))
-        update_traits(
-            self._text,
-            value=f'<div role="status" lang="{self._lang}" tabindex="0">{text}</div>' if text else "",
-        )
-        update_traits(self._buttons.layout, display=None if buttons else "none")
-        update_traits(self.widget.layout, display=None if text else "none")
+        self._text.value = f'<div role="status" lang="{self._lang}" tabindex="0">{text}</div>' if text else ""
+        self._buttons.layout.display = None if buttons else "none"
+        self.widget.layout.display = None if text else "none"
         (self.widget.add_class if buttons else self.widget.remove_class)("hasim-offer")
 
     def _resume(self) -> None:
@@ -277,8 +274,8 @@ class LectureBar(ObservingView):
             self.widget: last or controller.hidden or controller.large,
         }
         for control, visible in shown.items():
-            update_traits(control.layout, display=None if visible else "none")
+            control.layout.display = None if visible else "none"
         set_disabled(self._back, "" if position or off_script else translate("disabled.first_scene", controller.lang))
         set_disabled(self._next, translate("disabled.last_scene", controller.lang) if position == last else "")
         where = translate("lecture.position", controller.lang, position=position, last=last)
-        update_traits(self._position, value=escape(where))
+        self._position.value = escape(where)
