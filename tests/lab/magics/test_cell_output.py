@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
+from importlib.util import find_spec
 from xml.etree import ElementTree
 
 import nbclient
 import nbformat
 import pytest
+
+from hasim.lab.magics.cell_output import PRELOADED
 
 pytestmark = pytest.mark.slow
 
