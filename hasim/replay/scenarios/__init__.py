@@ -1,9 +1,21 @@
-"""Scenarios: registered functions that build a session's initial world from `ScenarioOptions`."""
+"""Scenarios: functions that build a session's initial world from `ScenarioOptions`."""
 
-from hasim.replay.scenarios import bare_servers, imported, running_cluster
-from hasim.replay.scenarios.header_validation import ScenarioOptions, build_initial_world, register_scenario
+from collections.abc import Mapping
+from typing import Any
 
-_BUILDERS = (bare_servers, imported, running_cluster)
-"""Modules that must be imported because they register scenarios."""
+from hasim.cluster.status.http_client import start_client
+from hasim.cluster.world import World
+from hasim.replay.handlers import register_subsystems
+from hasim.replay.scenarios.bare_servers import build_bare
+from hasim.replay.scenarios.header_validation import parse_header
+from hasim.replay.scenarios.imported import build_imported
+from hasim.replay.scenarios.running_cluster import build_tutorial, build_two_servers
 
-__all__ = ["ScenarioOptions", "build_initial_world", "register_scenario"]
+_BUILDERS = {"bare": build_bare, "own": build_imported, "tutorial": build_tutorial, "two-servers": build_two_servers}
+
+
+def build_initial_world(header: Mapping[str, Any]) -> World:
+    """Build the world that a header describes. Raises ValueError or CibError."""
+    register_subsystems()
+    options = parse_header(header, _BUILDERS)
+    return start_client(_BUILDERS[options.scenario](options))

@@ -12,7 +12,7 @@ from hasim.linux.network.state import POWER_SWITCH
 from hasim.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
 from hasim.linux.storage.layout import create_storage, prepare_disks, with_stable_names
 from hasim.linux.storage.mount_table import with_device
-from hasim.replay.scenarios.header_validation import ScenarioOptions, register_scenario
+from hasim.replay.scenarios.header_validation import ScenarioOptions
 
 
 def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
@@ -62,7 +62,6 @@ def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: in
     )
 
 
-@register_scenario("bare")
 def build_bare(options: ScenarioOptions) -> World:
     """Build the ``bare`` scenario."""
     return build_world(options, build_machines(options))

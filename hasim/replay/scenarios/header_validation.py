@@ -1,9 +1,9 @@
-"""Validation of session headers, and the scenario registry."""
+"""Validation of session headers."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any
@@ -13,15 +13,12 @@ from hasim.cib.timestamp import read_timestamp
 from hasim.cluster.corosync.conf import ConfError, CorosyncConf
 from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.remote.router_node import is_remote
-from hasim.cluster.status.http_client import start_client
-from hasim.cluster.world import World
 from hasim.core.errors import check_name
 from hasim.core.scheduler.remote import is_connection
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.i18n import LANGUAGES, translate
 from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
 from hasim.linux.time_formats import get_timezone
-from hasim.replay.handlers import register_subsystems
 from hasim.replay.scenarios.config_files import CLUSTER_NAME, format_default_conf
 from hasim.replay.scenarios.corosync import adapt_conf, read_imported_conf
 from hasim.replay.scenarios.host_requirements import find_addresses, read_cluster_name
@@ -82,33 +79,12 @@ class ScenarioOptions:
         return {name: address for name, address in self.addresses.items() if name not in self.remotes}
 
 
-ScenarioBuilder = Callable[[ScenarioOptions], World]
-_builders: dict[str, ScenarioBuilder] = {}
-
-
-def register_scenario(name: str) -> Callable[[ScenarioBuilder], ScenarioBuilder]:
-    """Return a decorator that registers a scenario builder."""
-
-    def register(builder: ScenarioBuilder) -> ScenarioBuilder:
-        _builders[name] = builder
-        return builder
-
-    return register
-
-
-def build_initial_world(header: Mapping[str, Any]) -> World:
-    """Build the world that a header describes. Raises ValueError or CibError."""
-    register_subsystems()
-    options = parse_header(header)
-    return start_client(_builders[options.scenario](options))
-
-
-def parse_header(header: Mapping[str, Any]) -> ScenarioOptions:
-    """Validate a header and apply the defaults."""
+def parse_header(header: Mapping[str, Any], scenarios: Iterable[str]) -> ScenarioOptions:
+    """Validate a header, which must name one of `scenarios`, and apply the defaults."""
     name = _parse_text(header, "scenario", "tutorial")
     lang = _parse_text(header, "lang", "en")
     check_name("language", lang, LANGUAGES, "en")
-    check_name("scenario", name, sorted(_builders), lang)
+    check_name("scenario", name, sorted(scenarios), lang)
     profile = _parse_profile(header, lang)
     dialect = Dialect.parse(str(header.get("dialect") or profile.dialect))
     timezone = _parse_text(header, "timezone", DEFAULT_ZONE)

@@ -25,7 +25,7 @@ from hasim.linux.packages.base_image import install
 from hasim.linux.packages.catalog import get_catalog
 from hasim.linux.packages.spellings import add_stub_unit
 from hasim.linux.services.systemd import reload_unit_files
-from hasim.replay.scenarios.header_validation import ScenarioOptions, register_scenario
+from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.replay.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 from hasim.replay.scenarios.restore_status import find_recorded_dc, restore_status
@@ -34,7 +34,6 @@ from hasim.replay.scenarios.running_cluster import apply_initial_config, start_c
 SCRIPT_TEXT = "#!/bin/sh\n# a stand-in: starts, stops and watches a daemon that does nothing\n"
 
 
-@register_scenario("own")
 def build_imported(options: ScenarioOptions) -> World:
     """Run the header's CIB on suitable servers, resuming from its status if it has one."""
     if options.cib is None:

@@ -30,7 +30,7 @@ from hasim.linux.power import without_power
 from hasim.linux.services.systemd import finish_jobs, reload_unit_files, start
 from hasim.replay.scenarios.bare_servers import build_machines, build_world
 from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
-from hasim.replay.scenarios.header_validation import ScenarioOptions, register_scenario
+from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.replay.scenarios.sbd import SbdSetup, enable_sbd, set_start_delay
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.tools.crm.language.draft_cib import DraftCib
@@ -91,13 +91,11 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     return reload_unit_files(replace(machine, files=files))
 
 
-@register_scenario("two-servers")
 def build_two_servers(options: ScenarioOptions) -> World:
     """Build a running cluster whose first node is the DC."""
     return apply_initial_config(start_cluster(options), options, "")
 
 
-@register_scenario("tutorial")
 def build_tutorial(options: ScenarioOptions) -> World:
     """Build a running cluster with the tutorial's configuration, adapted to the OS and the network."""
     network = options.network
