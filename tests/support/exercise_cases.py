@@ -7,10 +7,17 @@ from hasim.course.activities.factory import build_task
 from hasim.course.activities.revisions import update_archive
 from hasim.course.activities.task import Task
 from hasim.course.authoring.schema import compile_activity
+from hasim.course.goals.conditions import ConditionChecker
 from hasim.course.lessons.registry import PRACTICE_EXAM, get_table, register_activities
+from hasim.session import Session
 
 Inputs = tuple[Mapping[str, Any], ...]
 SETTLE: Mapping[str, Any] = {"settle": True}
+
+
+def is_met(session: Session, /, **condition: Any) -> bool:
+    """Return whether a session meets a condition that is given as keyword arguments."""
+    return ConditionChecker(session, session.lang).evaluate(condition).met
 
 
 def typed(node: str, *lines: str) -> Inputs:

@@ -76,11 +76,6 @@ class _MissingError(Exception):
     """A condition needs a resource that does not exist. Neither the condition nor its negation is met."""
 
 
-def is_met(session: Session, /, **condition: Any) -> bool:
-    """Return whether a session meets a condition that is given as keyword arguments."""
-    return ConditionChecker(session, session.lang).evaluate(condition).met
-
-
 def _split_arguments(value: Any) -> tuple[list[Any], Table]:
     return ([], value) if isinstance(value, Mapping) else ([value], {})
 

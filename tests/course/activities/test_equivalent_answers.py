@@ -6,8 +6,8 @@ import pytest
 
 from hasim import Session
 from hasim.course import load_task
-from hasim.course.goals.conditions import is_met
 from hasim.views.animation import build_animation
+from tests.support.exercise_cases import is_met
 
 pytestmark = pytest.mark.slow
 

@@ -12,9 +12,8 @@ from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.service_availability import Service, find_services
 from hasim.course import Task, get_exercise, load_exercises, load_incident
 from hasim.course.activities.factory import build_task
-from hasim.course.goals.conditions import is_met
 from hasim.course.lessons.selections import list_incident_ids
-from tests.support.exercise_cases import Inputs, list_other_solutions, list_solution
+from tests.support.exercise_cases import Inputs, is_met, list_other_solutions, list_solution
 
 TASKS = [name for name, exercise in load_exercises().items() if isinstance(exercise, Task)]
 

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from hasim.course import ExerciseResult, load_task
-from hasim.course.goals.conditions import is_met
 from hasim.i18n import has_message, translate
 from hasim.replay.sandbox import simulate
+from tests.support.exercise_cases import is_met
 
 pytestmark = pytest.mark.slow
 

@@ -10,7 +10,6 @@ import pytest
 
 from hasim.course.authoring.schema import describe_demo, validate_table
 from hasim.course.errors import TableError
-from hasim.course.goals.conditions import is_met
 from hasim.course.lessons import compiled as lessons
 from hasim.course.lessons.demos import verify_demo
 from hasim.course.lessons.notebooks import find_lesson
@@ -22,6 +21,7 @@ from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from tests.lab.board_inspection import get_widget_states
 from tests.support import ROOT
+from tests.support.exercise_cases import is_met
 from tests.support.lesson_runner import LESSONS
 
 ALL = list_demos()

@@ -3,9 +3,9 @@
 import pytest
 
 from hasim import Session
-from hasim.course.goals.conditions import is_met
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from hasim.replay.sandbox import simulate
+from tests.support.exercise_cases import is_met
 
 
 @pytest.mark.slow
