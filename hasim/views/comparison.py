@@ -2,44 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Any, NamedTuple
+from collections import Counter
+from collections.abc import Sequence
+from typing import Any, Final
 
-from hasim.cib import INFINITY
-from hasim.cib.edits.nvpairs import find_pairs
 from hasim.cib.score import format_score
-from hasim.cluster.status.cluster_status import find_running
-from hasim.core.resource import Resource
-from hasim.core.scheduler import schedule
+from hasim.explain.cause import format_names
 from hasim.i18n import format_list, translate
-from hasim.i18n.display import format_seconds
-from hasim.linux.time_formats import get_timezone
+from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.actions import Action
-from hasim.replay.alternative import AlternativeBuilder, SettingChange, get_alternative_settings
-from hasim.replay.replay import Replay
-from hasim.replay.settings import read_setting
-from hasim.replay.timeline import OutageInterval, Timeline
-from hasim.views.timeline_series import choose_resource, format_action
+from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
+from hasim.replay.timeline import Timeline
+from hasim.views import difference_reasons as reasons
+from hasim.views.differences import (
+    TOLERANCE_SECONDS,
+    ResourceSummary,
+    choose_member,
+    choose_subject,
+    list_differences,
+    summarize_resources,
+)
+from hasim.views.timeline_series import ResourceSelection, choose_resource, format_action
 
-_JOIN_SECONDS = 10
-
-
-class SessionOutcome(NamedTuple):
-    """What became of one primitive and of the service that contains it. `Comparison.summary` describes the fields."""
-
-    resource: str
-    nodes: tuple[str, ...]
-    fail_count: int
-    outages: int
-    downtime: float
-    fenced: tuple[str, ...]
-    skipped: int
+_MAX_COMMAND_CHARACTERS: Final = 60
+_DETECTION_SETTINGS: Final = ("monitor_interval", "node_count", COMMAND)
+"""The changes that can affect how soon a failure is detected."""
 
 
 def format_value(name: str, value: Any, lang: str) -> str:
     """Return the value of a setting as a control shows it.
 
-    >>> [format_value(*pair, "en") for pair in [("failure_timeout", 0), ("stickiness", INFINITY), ("fencing", True)]]
+    >>> [format_value(*pair, "en") for pair in [("failure_timeout", 0), ("stickiness", 1_000_000), ("fencing", True)]]
     ['never', 'INFINITY', 'on']
     """
     unit = get_alternative_settings()[name].unit
@@ -59,99 +52,20 @@ def format_setting(change: SettingChange, lang: str) -> str:
 
 
 def format_change(change: SettingChange, lang: str) -> str:
-    """Return a label such as "Migration threshold: 1"."""
-    if change.name == "command":
-        return str(change.value)
+    """Return a label such as "Migration threshold: 1", or the line of a command."""
+    if change.name == COMMAND:
+        return truncate(change.value, _MAX_COMMAND_CHARACTERS)
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
-def choose_subject(builder: AlternativeBuilder[Any]) -> str:
-    """Return the primitive that the user acted on, unless the changes name other resources or affect only others."""
-    timeline = builder.original.timeline()
-    members = timeline.configuration.members
-    named = [name for change in builder.changes for name in members.get(change.resource, ())]
-    candidates = named or _list_differing(builder)
-    acted_on = choose_resource(timeline)
-    return candidates[-1] if candidates and acted_on not in candidates else acted_on
-
-
-def _list_outages(timeline: Timeline, resource: str) -> list[OutageInterval]:
-    members = timeline.configuration.members
-    services = [name for name in timeline.configuration.services if resource in members[name]]
-    return timeline.select_outages(services or [resource])
-
-
-def measure_outcome(session: Replay, resource: str) -> SessionOutcome:
-    """Return the outcome for a primitive."""
-    timeline = session.timeline()
-    outages = _list_outages(timeline, resource)
-    counts = {row.node: row.fail_count for row in timeline.fail_counts if row.resource == resource}
-    return SessionOutcome(
-        resource,
-        tuple(session.running().get(resource, ())),
-        min(sum(counts.values()), INFINITY),
-        len(outages),
-        round(sum((timeline.resolve_end(each.end) - each.start for each in outages), 0.0), 3),
-        tuple(dict.fromkeys(event.node for event in timeline.fencings)),
-        sum(action.is_skipped for action in timeline.actions),
-    )
-
-
-def measure_outage_range(session: Replay, resource: str) -> tuple[float, float] | None:
-    """Return the seconds that the first recovered failure would cost just before and just after a monitor runs."""
-    timeline = session.timeline()
-    detections = [row.time for row in timeline.fail_counts if row.resource == resource and row.cause == "failure"]
-    for outage in _list_outages(timeline, resource):
-        for time in detections:
-            if outage.end is not None and outage.start <= time <= outage.end:
-                if any(time < action.time < outage.end for action in timeline.actions):
-                    continue  # The user repaired this outage, so its length says nothing about the monitor.
-                steps = (*session.setup_steps, *session.history)
-                world = next(step.world for step in steps if step.world.time >= round(time * 1000))
-                interval = read_setting(world, "monitor_interval", resource).get(resource)
-                return (outage.end - time, outage.end - time + interval) if interval else None
-    return None
-
-
-def describe_outcome(session: Replay, resource: str, lang: str, *, with_range: bool = False) -> str:
-    """Return one line, such as "httpd runs on node2, 3 outages"."""
-    if not resource:
-        return translate("what_if.outcome.empty", lang)
-    outcome = measure_outcome(session, resource)
-    parts = [_describe_placement(session, resource, outcome.nodes, lang)]
-    subject = _schedule_resource(session, resource) if outcome.fail_count else None
-    if subject and subject.failed and subject.blocked and len(outcome.nodes) == 1:
-        parts = [translate("what_if.outcome.blocked", lang, resource=resource, nodes=outcome.nodes[0])]
-    elif not _is_duplicate(session, resource, outcome.nodes):
-        key = {0: "none", 1: "one"}.get(outcome.outages, "several")
-        parts.append(translate(f"what_if.outages.{key}", lang, number=outcome.outages))
-    if outcome.fenced:
-        parts.append(translate("what_if.outcome.fenced", lang, nodes=format_list(outcome.fenced, lang)))
-    if with_range and (limits := measure_outage_range(session, resource)):
-        parts.append(
-            translate("what_if.outcome.range", lang, low=format_seconds(limits[0]), high=format_seconds(limits[1]))
-        )
-    return translate("list.separator", lang).join(parts)
-
-
-def _schedule_resource(session: Replay, resource: str) -> Resource | None:
-    """Return the scheduler's current view of a resource."""
-    cib = session.cib()
-    if cib is None:
-        return None
-    return schedule(cib, int(session.timestamp()), zone=get_timezone(session.world.timezone)).cluster.resource(resource)
-
-
-def _is_duplicate(session: Replay, resource: str, nodes: tuple[str, ...]) -> bool:
-    return len(nodes) > 1 and resource not in session.timeline().cloned
-
-
-def _describe_placement(session: Replay, resource: str, nodes: tuple[str, ...], lang: str) -> str:
-    key = "running" if nodes else "stopped"
-    if _is_duplicate(session, resource, nodes):
-        is_split = any(row.state in ("split", "inquorate") for row in session.timeline().node_states)
-        key = "split" if is_split else "running"
-    return translate(f"what_if.outcome.{key}", lang, resource=resource, nodes=format_list(nodes, lang))
+def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
+    """Return a sentence for each command that would have undone a change, and each action that was not possible."""
+    notes = []
+    for change, command in builder.overrides.items():
+        notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
+    for action, reason in builder.skipped:
+        notes.append(translate("what_if.skipped", lang, action=_name_action(builder, action, lang), reason=reason))
+    return notes
 
 
 def _name_action(builder: AlternativeBuilder[Any], action: Action, lang: str) -> str:
@@ -162,171 +76,213 @@ def _name_action(builder: AlternativeBuilder[Any], action: Action, lang: str) ->
     return translate("what_if.action.single", lang, action=label)
 
 
-def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
-    """Return a sentence for each overridden setting and each action that was not possible."""
-    notes = []
-    for change, command in builder.overrides.items():
-        notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
-    for action, reason in builder.skipped:
-        notes.append(translate("what_if.skipped", lang, action=_name_action(builder, action, lang), reason=reason))
-    return notes
+class ComparisonWriter:
+    """Words the results of a finished `AlternativeBuilder`.
 
+    Attributes
+    ----------
+    resource, primitive : str
+        The resource that differs most, and the primitive that represents it.
+    before, after : ResourceSummary
+        What became of `resource` in the original and in the alternative.
+    """
 
-def _list_differing(builder: AlternativeBuilder[Any]) -> list[str]:
-    """Return the primitives with clients whose placements or fail counts differ, regardless of their timing."""
-    first, second = builder.original.timeline(), builder.alternative.timeline()
-    shared_nodes = set(first.nodes) & set(second.nodes)
+    def __init__(self, builder: AlternativeBuilder[Any], lang: str, *, is_on_board: bool = False) -> None:
+        self._builder, self._lang, self._is_on_board = builder, lang, is_on_board
+        self._first, self._second = builder.original.timeline(), builder.alternative.timeline()
+        configuration = self._first.configuration
+        self._with_clients = {name for service in configuration.services for name in configuration.members[service]}
+        preferred = self._choose_preferred()
+        self._summaries = summarize_resources(builder.original, builder.alternative, preferred)
+        self.resource = choose_subject(self._summaries, self._first, preferred)
+        self.primitive = choose_member(self._summaries, self._first, self.resource, preferred)
+        self.before, self.after = self._summaries[self.resource]
 
-    def summarize(timeline: Timeline, name: str) -> object:
-        nodes = shared_nodes if name in timeline.cloned else timeline.nodes
-        places = [
-            (row.node, row.role, row.end is None)
-            for row in timeline.placement
-            if row.resource == name and row.node in nodes
-        ]
-        return places, [(row.node, row.fail_count) for row in timeline.fail_counts if row.resource == name]
+    def _choose_preferred(self) -> str:
+        """Return the primitive that the question is most likely about."""
+        failures = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
+        failed: list[str] = [name for name in failures if name in self._with_clients]
+        for change in self._builder.changes:
+            if change.resource:
+                return choose_resource(self._first, ResourceSelection(change.resource))
+            if change.name in reasons.FAILURE_SETTINGS and failed:
+                return failed[-1]
+        return choose_resource(self._first)
 
-    names = [name for service in first.configuration.services for name in first.configuration.members[service]]
-    return [name for name in names if summarize(first, name) != summarize(second, name)]
+    def _say(self, key: str, **fields: object) -> str:
+        return translate(f"what_if.{key}", self._lang, **fields)
 
+    def describe_outcomes(self) -> tuple[str, str]:
+        """Return a line for each session, such as "httpd runs on node2, down for 19.1 s (3 outages)"."""
+        return self._describe_outcome(self.before, self._first), self._describe_outcome(self.after, self._second)
 
-def explain_comparison(builder: AlternativeBuilder[Any], resource: str, lang: str) -> list[str]:
-    """Return sentences that say where the sessions first differ, or why they do not."""
-    original, alternative = builder.original, builder.alternative
-    if not builder.commands and original.nodes == alternative.nodes:
-        return [translate("what_if.unchanged", lang)]
-    names = [change.name for change in builder.changes if change.name != "command"]
-    fenced = [[event.node for event in each.timeline().fencings] for each in (original, alternative)]
-    if _list_differing(builder) or fenced[0] != fenced[1]:
-        sentences = [
-            _describe_first_difference(builder, resource, lang),
-            _describe_exclusion(alternative, resource, lang, with_fencing=fenced[0] != fenced[1]),
-        ]
-        if "failure_timeout" in names and any(row.cause == "expired" for row in alternative.timeline().fail_counts):
-            sentences.append(translate("what_if.why.expired", lang))
-        names = [name for name in names if name in ("no_quorum_policy", "node_count", "monitor_interval")]
-    elif "monitor_interval" in names and measure_outage_range(alternative, resource):
-        sentences = []
-    else:
-        sentences = [translate("what_if.same", lang)]
-        if not builder.actions and "preferred_node" not in names:
-            return [*sentences, translate("what_if.no_actions", lang)]
-    outcomes = [measure_outcome(each, resource) for each in (original, alternative)]
-    is_same_recovery = outcomes[0]._replace(downtime=0) == outcomes[1]._replace(downtime=0) and outcomes[0].fail_count
-    if is_same_recovery and abs(outcomes[0].downtime - outcomes[1].downtime) > 1 and "monitor_interval" not in names:
-        sentences.append(translate("what_if.why.chance", lang))
-    for name in names:
-        sentences += _explain_setting(name, alternative, resource, lang)
-    return list(dict.fromkeys(filter(None, sentences)))
+    def _describe_outcome(self, summary: ResourceSummary, timeline: Timeline) -> str:
+        if not summary.resource:
+            return self._say("outcome.empty")
+        lang, parts = self._lang, [self._describe_state("outcome", summary, timeline)]
+        if summary.duplicated:
+            key = "outcome.still_duplicated" if summary.state == "duplicated" else "outcome.overlap"
+            parts.append(self._say(key, time=format_duration(summary.duplicated, lang)))
+        if outages := timeline.select_outages([summary.resource]):
+            key = "outcome.still_down" if outages[-1].end is None else "outcome.down"
+            parts.append(self._say(key, time=format_duration(summary.downtime, lang), count=summary.outages))
+        elif summary.is_healthy:  # Otherwise, it would read as a success.
+            parts.append(self._say("outcome.no_downtime"))
+        if summary.fenced:
+            parts.append(self._say("outcome.fenced", nodes=format_list(summary.fenced, lang)))
+        return translate("list.separator", lang).join(parts)
 
+    def _describe_state(self, prefix: str, summary: ResourceSummary, timeline: Timeline) -> str:
+        state = summary.state
+        is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
+        if state == "duplicated" and is_partitioned:
+            state = "split"
+        nodes = format_list(summary.promoted or summary.nodes, self._lang)
+        unpromoted = format_list([node for node in summary.nodes if node not in summary.promoted], self._lang)
+        if state == "promoted" and unpromoted:
+            state = "promoted.partly"
+        return self._say(f"{prefix}.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
 
-def _describe_first_difference(builder: AlternativeBuilder[Any], resource: str, lang: str) -> str:
-    states = [(each.original, each.alternative) for each in builder.actions]
-    states.append((builder.original.world, builder.alternative.world))
-    causes = [None, *(each.action for each in builder.actions)]
-    for cause, (first, second) in zip(causes, states, strict=True):
-        nodes = find_running(second).get(resource, [])
-        if nodes != find_running(first).get(resource, []):
-            state = _describe_placement(builder.alternative, resource, tuple(nodes), lang)
-            if cause is None:
-                return translate("what_if.differs_initially", lang, state=state)
-            return translate("what_if.differs", lang, action=_name_action(builder, cause, lang), state=state)
-    return translate("what_if.same_placement", lang, resource=resource)
+    def explain(self) -> list[str]:
+        """Return sentences that say what differs most, why, and what else changes. Some may be empty."""
+        builder, lang = self._builder, self._lang
+        if not builder.commands and builder.original.nodes == builder.alternative.nodes:
+            return [self._say("unchanged")]
+        kinds = [difference.kind for difference in list_differences(self.before, self.after)]
+        turn = reasons.explain_first_difference(builder, self.primitive, lang)
+        fencing, others = self._describe_fencing(), self._list_others()
+        if not kinds:
+            return self._explain_sameness(turn, fencing, others)
 
+        phase = reasons.find_differing_phase(self._first, self._second, self.resource) if "downtime" in kinds else ""
+        if phase == "waiting" and not turn:  # The cluster did the same, so it waited for the same action of the user.
+            phase = ""
+        if phase == "detection" and all(change.name not in _DETECTION_SETTINGS for change in builder.changes):
+            phase = ""
+        sentences = [self._describe_difference(self.resource, kind, phase) for kind in kinds]
+        sentences += [self._warn_about_duplicates(), fencing, *self._list_reasons(kinds, phase, turn, fencing)]
 
-def _describe_exclusion(session: Replay, resource: str, lang: str, *, with_fencing: bool) -> str:
-    """Say so if a resource has reached its threshold on every node, or else which nodes were fenced."""
-    timeline = session.timeline()
-    counts = {row.node: row.fail_count for row in timeline.fail_counts if row.resource == resource}
-    threshold = timeline.configuration.thresholds.get(resource, INFINITY)
-    if all(counts.get(node, 0) >= threshold for node in session.nodes):
-        return translate("what_if.why.exhausted", lang)
-    if not with_fencing:
-        return ""
-    fenced = list(dict.fromkeys(event.node for event in timeline.fencings))
-    if len(fenced) == 1 and any(row.state == "split" for row in timeline.node_states) and (cib := session.cib()):
-        for option in ("pcmk_delay_base", "pcmk_delay_max"):
-            if find_pairs(cib.resources, "instance_attributes", option, deep=True):
-                return translate("what_if.why.fence_delay", lang, option=option)
-    return translate("what_if.why.fenced", lang, nodes=format_list(fenced, lang)) if fenced else ""
+        has_same_counts = all(old.fail_count == new.fail_count for old, new in self._summaries.values())
+        if others:
+            named = [name for name in others if name in self._with_clients] or others
+            sentences.append(self._say("others", names=format_names(named, lang)))
+        elif has_same_counts and not (turn or fencing or builder.skipped or "placement" in kinds):
+            sentences.append(self._say("nothing_else"))
+        return sentences
 
+    def _list_reasons(self, kinds: Sequence[str], phase: str, turn: str, fencing: str) -> list[str]:
+        """Return the reasons for the differences. `turn` describes the first placement that differs."""
+        builder, lang = self._builder, self._lang
+        if "absent" in (self.before.state, self.after.state):
+            return []
+        if self.before.state != self.after.state and not self.after.is_healthy:
+            return [reasons.explain_final_state(builder.alternative, self.primitive, lang)]
+        has_timing_reason = kinds == ["downtime"] and phase not in ("", "waiting")
+        if turn and not has_timing_reason and self.before.state != "duplicated":
+            return [turn, *self._list_facts(is_idle=False)]
+        if fencing:
+            return [reasons.explain_added_fencing(builder, lang), *self._list_facts(is_idle=False)]
+        if "placement" in kinds and self.before.is_healthy:
+            return [reasons.explain_staying(builder.alternative, self.primitive, lang)]
+        if not phase and self._can_pauses_explain(kinds[0]):
+            return [self._say("why.pauses"), *self._list_facts(is_idle=not turn)]
+        if phase == "detection" and [change.name for change in builder.changes] == ["node_count"]:
+            is_larger = len(self._second.nodes) > len(self._first.nodes)
+            return [self._say("why.token")] if is_larger == (self.after.downtime > self.before.downtime) else []
+        return self._list_facts(is_idle=phase == "chance" and not turn)
 
-def _explain_setting(name: str, session: Replay, resource: str, lang: str) -> Iterator[str]:
-    """Yield the facts about the alternative that decide whether a setting matters. There may be none."""
-    timeline = session.timeline()
-    highest = max((row.fail_count for row in timeline.fail_counts if row.resource == resource), default=0)
-    if name in ("no_quorum_policy", "node_count"):
-        yield from _explain_quorum(session, lang, is_policy_changed=name == "no_quorum_policy")
-    elif name in ("stickiness", "preferred_node"):
-        yield from _explain_scores(session, resource, lang)
-    elif name == "fencing":
-        if not timeline.fencings:
-            yield translate("what_if.why.not_fenced", lang)
-    elif not highest:
-        yield translate(
-            "what_if.why.no_failure", lang, setting=translate(f"setting.name.{name}", lang), resource=resource
+    def _explain_sameness(self, turn: str, fencing: str, others: Sequence[str]) -> list[str]:
+        """Explain a comparison in which no resource with clients differs."""
+        if others or fencing:
+            sentences = [self._say("same.services"), fencing, reasons.explain_added_fencing(self._builder, self._lang)]
+        else:
+            sentences = [self._say("same")]
+        for name in others[:1]:
+            largest, *_ = list_differences(*self._summaries[name])
+            sentences.append(self._describe_difference(name, largest.kind, ""))
+        if others[1:]:
+            sentences.append(self._say("others", names=format_names(others[1:], self._lang)))
+        if not self._builder.actions and all(change.name != "preferred_node" for change in self._builder.changes):
+            return [*sentences, self._say("no_actions")]
+        if turn:
+            return [*sentences, self._say("why.path"), turn]
+        return [*sentences, *self._list_facts(is_idle=not fencing)]
+
+    def _list_facts(self, *, is_idle: bool) -> list[str]:
+        """Return facts about the changed settings. `is_idle` means that they have changed no decision."""
+        facts = []
+        for change in self._builder.changes:
+            # An outcome does not tell how long detection can take, or who had quorum.
+            has_detected = change.name == "monitor_interval" and self._second.fail_counts
+            if is_idle or has_detected or change.name in ("no_quorum_policy", "node_count"):
+                fact = reasons.describe_setting(self._builder, change, self.primitive, self._lang, self._is_on_board)
+                facts.append(fact)
+        return list(dict.fromkeys(facts))
+
+    def _describe_difference(self, name: str, kind: str, phase: str) -> str:
+        """Return a sentence with the two figures of a difference. `phase` is the reason for one in downtime."""
+        (before, after), key = self._summaries[name], kind
+        old: object
+        new: object
+        if kind == "placement":
+            old = self._describe_state("state", before, self._first)
+            new = self._describe_state("state", after, self._second)
+        elif kind == "outages":
+            old, new = before.outages, after.outages
+        else:
+            old, new = (format_duration(getattr(summary, kind), self._lang) for summary in (before, after))
+            if old == new:  # The unit is too large to show the difference.
+                seconds = (format_seconds(getattr(summary, kind)) for summary in (before, after))
+                old, new = (translate("duration.seconds", self._lang, number=number) for number in seconds)
+        if kind == "downtime" and phase == "chance":
+            key = "downtime.chance"
+        elif kind == "downtime" and phase:
+            direction = "longer" if after.downtime > before.downtime else "shorter"
+            key = f"downtime.{phase}.{direction}"
+        return self._say(f"differs.{key}", resource=name, before=old, after=new, count=after.outages)
+
+    def _warn_about_duplicates(self) -> str:
+        """Keep the session in which a resource ran twice from looking better because it had less downtime."""
+        if self.before.state == "duplicated" and self.after.is_healthy and self.after.duplicated:
+            return self._say("why.overlap", time=format_duration(self.after.duplicated, self._lang))
+        shorter, longer = sorted((self.before, self.after), key=lambda summary: summary.downtime)
+        ends_worse = shorter.state == "duplicated" and longer.state != "duplicated"
+        is_riskier = ends_worse or (shorter.duplicated and not longer.duplicated)
+        return self._say("why.duplicates") if is_riskier and shorter.downtime < longer.downtime else ""
+
+    def _can_pauses_explain(self, kind: str) -> bool:
+        """Return whether a duration differs by no more than the lengths of the sessions do."""
+        if kind not in ("downtime", "duplicated") or not self._builder.actions:
+            return False
+        start = self._builder.actions[0]
+        delay: float = (self._second.end - start.alternative.time / 1000) - (
+            self._first.end - start.original.time / 1000
         )
-    elif name == "monitor_interval":
-        yield translate("what_if.why.phase", lang)
-    elif name == "failure_timeout":
-        if not any(row.cause == "expired" for row in timeline.fail_counts):
-            yield translate("what_if.why.not_expired", lang)
-    elif highest >= INFINITY:
-        yield translate("what_if.why.infinite", lang)
-    elif highest < timeline.configuration.thresholds.get(resource, INFINITY):
-        yield translate("what_if.why.below", lang, highest=highest)
+        seconds: float = getattr(self.after, kind) - getattr(self.before, kind)
+        return seconds * delay > 0 and abs(seconds) <= abs(delay) + TOLERANCE_SECONDS
+
+    def _describe_fencing(self) -> str:
+        """Say which nodes are fenced, if that differs."""
+        old, new = (Counter(event.node for event in timeline.fencings) for timeline in (self._first, self._second))
+        if old == new:
+            return ""
+        before, after = _format_counts(old, self._lang), _format_counts(new, self._lang)
+        if not old:
+            return self._say("differs.fenced.added", after=after)
+        if not new:
+            return self._say("differs.fenced.removed", before=before)
+        return self._say("differs.fenced", before=before, after=after)
+
+    def _list_others(self) -> list[str]:
+        """Return the other resources that differ. A group or clone is left out if a member stands for it."""
+        differing = [name for name, pair in self._summaries.items() if list_differences(*pair)]
+        others = []
+        for name in differing:
+            members = set(self._second.configuration.members.get(name, ())) - {name}
+            if name != self.resource and members.isdisjoint(differing):
+                others.append(name)
+        return others
 
 
-def _explain_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> Iterator[str]:
-    timeline = session.timeline()
-    # A node has no quorum while it joins, which matters only if it has to wait for the others.
-    boots = {(row.node, row.end) for row in timeline.node_states if row.state in ("off", "offline")}
-    lost = set()
-    for row in timeline.node_states:
-        is_brief = row.end is not None and row.end - row.start < _JOIN_SECONDS
-        if row.state == "inquorate" and not (is_brief and (row.node, row.start) in boots):
-            lost.add(row.node)
-    if lost:
-        policy = read_setting(session.world, "no_quorum_policy").get("")
-        key = policy if policy in ("ignore", "freeze", "stop") else "other"
-        yield translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(sorted(lost), lang), policy=policy)
-        has_overlapped = any(row.reason == "multiple active" for row in timeline.outage_reasons)
-        if policy == "stop" and has_overlapped and not timeline.fencings:
-            yield translate("what_if.why.overlap", lang)
-    elif len(session.nodes) == 2 and any(row.state in ("split", "off") for row in timeline.node_states):
-        yield translate("what_if.why.two_node", lang)
-    elif is_policy_changed:
-        yield translate("what_if.why.quorate", lang)
-
-
-def _explain_scores(session: Replay, resource: str, lang: str) -> Iterator[str]:
-    subject = _schedule_resource(session, resource)
-    if subject is None or subject.in_clone or len(session.running().get(resource, ())) != 1:
-        return
-    # The resource that the others must follow has the scores of them all.
-    leader, seen = next(subject.top.leaves()), set()
-    while leader not in seen:
-        seen.add(leader)
-        primaries = [each.primary for each in (*leader.this_with, *leader.top.this_with) if each.score >= INFINITY]
-        leader = next((next(each.top.leaves()) for each in primaries), leader)
-    scores = {entry.node.name: entry.score for entry in leader.scores.values() if entry.node.available}
-    (node,) = session.running()[resource]
-    if node not in scores or leader.in_clone:
-        return
-    own = scores.pop(node)
-    rival = max(scores, key=scores.__getitem__, default="")
-    if not rival or scores[rival] < 0:
-        yield translate("what_if.why.only_node", lang, resource=resource)
-    elif own == scores[rival] == INFINITY:
-        yield translate("what_if.why.tie_infinite", lang, resource=resource, node=node, rival=rival)
-    elif own >= scores[rival]:
-        key = "what_if.why.tie" if own == scores[rival] else "what_if.why.highest"
-        yield translate(
-            key,
-            lang,
-            resource=resource,
-            node=node,
-            rival=rival,
-            own=format_score(own),
-            other=format_score(scores[rival]),
-        )
+def _format_counts(counts: Counter[str], lang: str) -> str:
+    return format_list([name if count == 1 else f"{name} (×{count})" for name, count in counts.items()], lang)
