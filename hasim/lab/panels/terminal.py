@@ -2,7 +2,7 @@
 
 from collections import deque
 from dataclasses import asdict
-from typing import Any
+from typing import Any, cast
 from uuid import uuid4
 
 import ipywidgets as widgets
@@ -90,7 +90,7 @@ class TerminalPane(FrontendWidget):
             text += translate("panel.terminal.offline", self._lang, node=node) + "\n"
         with self.hold_sync():
             self.text = text
-            self.state = state
+            self.state = cast(TerminalState, state)
 
     def handle_request(self, message: TerminalMessage) -> None:
         """Handle a request from the browser once. The browser waits for the reply even if the request fails."""
