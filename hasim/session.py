@@ -39,13 +39,11 @@ from hasim.replay.dataframes import build_frame
 from hasim.replay.fault_arguments import build_fault, build_partition_faults
 from hasim.replay.inputs import CLUSTER_KEY, DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
 from hasim.replay.node_states import NodeStateReader
-from hasim.replay.outage_phases import PHASES
 from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
 from hasim.replay.settings import check_setting_name, convert_settings, get_settings
 from hasim.replay.share_link import decode_link, encode_link
 from hasim.replay.steps import Step
-from hasim.replay.timeline import OutageInterval
 from hasim.tools.equivalents.verbs import CRM
 from hasim.tools.runtime.shell_runner import CommandResult
 from hasim.views.graph_export import flatten_attributes
@@ -59,6 +57,7 @@ if TYPE_CHECKING:
     from hasim.explain.explanation import Explanation
     from hasim.explain.remedies import Remedy
     from hasim.plotting.accessor import PlotAccessor
+    from hasim.replay.timeline import OutageInterval
 
 __all__ = [
     "Cluster",
@@ -1149,8 +1148,8 @@ class Session(Replay):
         pandas.DataFrame
             One row per outage of a resource. The columns are ``resource``, ``reason`` ("not running", "not promoted",
             "unreachable", or "multiple active", at the start), ``start``, ``end``, and ``seconds`` (float, simulated
-            seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far. ``trigger`` says what
-            set the outage off, and is empty if that is unknown. Four more columns of seconds add up to ``seconds``:
+            seconds). For an ongoing outage, ``end`` is NaN and ``seconds`` is the duration so far. ``trigger`` says
+            what set the outage off, and is empty if that is unknown. Four more columns add up to ``seconds``:
 
             * ``detection``: until the cluster noticed the failure. A planned stop has none.
             * ``fencing``: from each request to fence a node until its result.
@@ -1173,6 +1172,7 @@ class Session(Replay):
         [[5.0, 0.0, 0.0, 0.0]]
         """
         from hasim.explain.live.reactions import describe_triggers
+        from hasim.replay.outage_phases import PHASES
 
         timeline = self.timeline()
         rows = []

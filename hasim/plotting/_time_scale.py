@@ -11,7 +11,9 @@ from typing import Final, NamedTuple
 _MIN_GAP_EM: Final = 0.08
 _LEAD_IN_EM: Final = 2.0
 _MAX_SQUEEZE: Final = 1.6
-"""By how much the labels since the last action may exceed the width before the axis begins after that action."""
+"""By how much the labels since the last action or outage may exceed the width before the axis begins after it."""
+_MAX_OUTAGE_SQUEEZE: Final = 2.0
+"""By how much the labels may exceed the width before the end of the latest outage is left to an earlier page."""
 _REACTION_SECONDS: Final = 120
 """The time after an action within which changes are drawn as the cluster's reaction to it."""
 _MIN_DISTANCE_RATIO: Final = 1.5
@@ -61,12 +63,18 @@ class TimeScale(NamedTuple):
 
 
 def compress_time(
-    changes: Iterable[float], spans: Sequence[Span], actions: Sequence[float], end: float, width: float
+    changes: Iterable[float],
+    spans: Sequence[Span],
+    actions: Sequence[float],
+    end: float,
+    width: float,
+    outage: tuple[float, float] | None = None,
 ) -> TimeScale:
     """Return a scale that ends at `end` and begins at the earliest of the `actions` for which all `spans` fit.
 
     `changes` are the times at which anything is drawn. An action at -inf stands for the whole history. The space that
     no label needs goes mostly to the state that each action led to, so that an effect stays next to its cause.
+    The labels are squeezed to show an `outage`, given as its start and end, from its cause or at least from its end.
     """
     times = sorted({time for time in (*changes, *actions) if -inf < time <= end})
     starts = sorted({bisect_left(times, time) for time in actions}, reverse=True)
@@ -81,6 +89,12 @@ def compress_time(
         if sum(widths) > width and first < len(times):
             break
         first = index
+    if outage is not None:
+        cause = next((index for index in starts if index < bisect_right(times, outage[0])), first)
+        last_period = max(bisect_left(times, outage[1]) - 1, 0)
+        for index, squeeze in ((cause, _MAX_SQUEEZE), (last_period, _MAX_OUTAGE_SQUEEZE)):
+            if index < first and sum(_allocate(times[index:], spans, actions, end)) <= width * squeeze:
+                first = index
     return fit_time(times[first:], spans, actions, end, width)
 
 

@@ -46,6 +46,8 @@ class OutagePhases:
         What set the outage off. It is empty if that is unknown.
     detected_by : EventRecord or None
         The event that ended the detection.
+    is_planned : bool
+        Whether an operation by the cluster began the outage.
     """
 
     detection: float = 0.0
@@ -54,6 +56,7 @@ class OutagePhases:
     waiting: float = 0.0
     triggers: tuple[Effect, ...] = ()
     detected_by: EventRecord | None = None
+    is_planned: bool = False
 
     @property
     def seconds(self) -> dict[str, float]:
@@ -78,19 +81,19 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     (0.0, ['node.standby.on'])
     """
     start_ms, end_ms = round(start * 1000), round(end * 1000)
-    first = bisect_right(episodes, start_ms, key=attrgetter("start")) - 1
+    first = _find_first_episode(episodes, primitives, start_ms)
     last = bisect_left(episodes, end_ms, key=attrgetter("start"))
     overlapping = episodes[max(first, 0) : max(last, first + 1)]
 
     triggers: Sequence[Effect] = ()
     detected_ms, sign = start_ms, None
-    if first >= 0:
-        triggers = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
-        if _is_planned(episodes[first], primitives, start_ms):
-            triggers = _find_plan_triggers(episodes[first], primitives, start_ms) or triggers
-        else:
-            triggers = [trigger for trigger in triggers if trigger.time == triggers[-1].time]
-            detected_ms, sign = _find_detection(overlapping, primitives, start_ms, end_ms)
+    is_planned = first >= 0 and _is_planned(episodes[first], primitives, start_ms)
+    if is_planned:
+        triggers = _find_plan_triggers(episodes[first], primitives, start_ms)
+    elif first >= 0:
+        earlier = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
+        triggers = [trigger for trigger in earlier if trigger.time == earlier[-1].time]
+        detected_ms, sign = _find_detection(overlapping, primitives, start_ms, end_ms)
 
     lengths_ms = dict.fromkeys(PHASES, 0)
     lengths_ms["detection"] = detected_ms - start_ms
@@ -98,7 +101,19 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     for (since, phase), (until, _) in pairwise([(start_ms, "waiting"), *changes, (end_ms, "")]):
         lengths_ms[phase] += max(0, min(until, end_ms) - max(since, detected_ms))
     detection, fencing, recovery, waiting = (length / 1000 for length in lengths_ms.values())
-    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), sign)
+    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), sign, is_planned)
+
+
+def _find_first_episode(episodes: Sequence[Episode], primitives: Collection[str], start_ms: int) -> int:
+    """Return the index of the episode in which an outage began, or -1 if it began before all of them."""
+    stop = bisect_right(episodes, start_ms, key=attrgetter("start"))
+    # A kill leaves the cluster at rest, so another episode can begin in the same millisecond.
+    for index in range(bisect_left(episodes, start_ms, key=attrgetter("start")), stop):
+        for trigger in episodes[index].triggers:
+            may_have_hit = not trigger.resources or any(name in primitives for name in trigger.resources)
+            if trigger.kind in KILLS and may_have_hit:
+                return index
+    return stop - 1
 
 
 def _acts_on(record: EventRecord, primitives: Collection[str]) -> bool:
@@ -126,7 +141,7 @@ def _find_plan_triggers(episode: Episode, primitives: Collection[str], start_ms:
     for outcome in episode.outcomes:
         if outcome.resource in primitives and outcome.decision.time <= start_ms <= outcome.time:
             return episode.find_triggers(outcome)
-    return []
+    return [trigger for trigger in episode.triggers if trigger.time <= start_ms]
 
 
 def _find_detection(
@@ -134,6 +149,8 @@ def _find_detection(
 ) -> tuple[int, EventRecord | None]:
     """Return when and by which event the cluster noticed a failure, or else when no node was left to notice it."""
     hosts = _find_hosts(episodes[0], primitives, start_ms)
+    if not hosts:  # It was not running, so nothing failed.
+        return start_ms, None
     observers = {node for node, stack in episodes[0].before.stacks.items() if stack.corosync}
     for record in (record for episode in episodes for record in episode.records):
         if record.time > end_ms:

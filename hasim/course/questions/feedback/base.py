@@ -13,9 +13,11 @@ from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation, describe_links
+from hasim.explain.live.reactions import is_current
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.linux.time_formats import get_timezone
+from hasim.replay.episodes import Episode, Outcome
 from hasim.session import Session
 
 LASTING_PROBLEMS = ("stopped", "blocked", "waiting", "stop-blocked", "unmanaged", "unpromoted")
@@ -29,6 +31,7 @@ class Explainer:
         self.question, self.answer, self.truth, self.lang = question, answer, truth, lang
         self.before, self.after, self.world, self.resource = before, after, after.world, question.resource
         self.events, self.zone = after.records()[len(before.records()) :], get_timezone(after.world.timezone)
+        self.episodes = after.timeline().episodes
         self.chosen, self.actual = ([] if names == NOWHERE else names.split(",") for names in (answer, truth))
         if answer == SEVERAL or answer.startswith("#"):
             names = measurements.list_running_services(before) if question.kind == "restarted" else after.machines
@@ -56,6 +59,10 @@ class Explainer:
         events = (event for event in self.events if isinstance(event, kinds))
         return [event for event in events if all(getattr(event, name) == value for name, value in fields.items())]
 
+    def _list_outcomes(self, episode: Episode) -> list[Outcome]:
+        """List the outcomes of an episode that followed the question."""
+        return [outcome for outcome in episode.outcomes if outcome.time > self.before.world.time]
+
     def _search(self, node: str = "", past: TransitionRecord | None = None) -> BlockerSearch:
         """Run the scheduler on the input of a past transition, or on the present CIB as `node` sees it."""
         node = node if node in self.after.nodes and self.after.cib(node) else ""
@@ -81,11 +88,7 @@ class Explainer:
         return all(name not in names for name, _ in actual - known)
 
     def _is_current(self, cause: Cause) -> bool:
-        """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
-        hosts = cause.fields["hosts"].split() if cause.key == "unreachable" else ()
-        is_reachable = self.world.network.is_host_reachable
-        wired = [node for node in cause.nodes if hosts and self.world.machines[node].addresses]
-        return not any(all(is_reachable(node, host) for host in hosts) for node in wired)
+        return is_current(cause, self.world)
 
     def _diagnose(self, search: BlockerSearch, resource: str) -> Explanation:
         now = search.cluster.now

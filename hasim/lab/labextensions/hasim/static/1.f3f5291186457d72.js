@@ -697,6 +697,27 @@
 .hasim-scrubber { position: absolute; cursor: ew-resize; touch-action: pan-y; }
 .hasim-plots :focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: -1px; }
 
+/* The labels of the outages are links to their phases. */
+.hasim-plot :is([data-gid="duration"], [data-gid="reason"]) text { text-decoration: underline; cursor: pointer; }
+.hasim-outage { position: absolute; min-width: 14px; padding: 0; border: 0; background: none; translate: -50%; cursor: pointer; }
+.hasim-outage:is(:hover, [aria-expanded="true"]) { box-shadow: 0 0 0 2px var(--hasim-text); }
+.hasim-outage-card { position: absolute; box-sizing: border-box; width: 28em; max-width: 98%; margin-top: 5px; padding: .45em .7em;
+  border: 1px solid var(--hasim-border); border-radius: 5px; font-size: 12px; line-height: 1.35; background: var(--hasim-background);
+  box-shadow: 0 2px 6px rgb(0 0 0 / 25%); }
+.hasim-large .hasim-outage-card { font-size: var(--hasim-min-font-size); }
+.hasim-outage-title { margin-right: .7em; font-weight: bold; }
+.hasim-outage-bar { display: flex; gap: 1px; height: 1em; margin: .35em 0; }
+.hasim-outage-key { display: grid; grid-template-columns: .8em auto auto 1fr; gap: 0 .6em; align-items: baseline; }
+.hasim-outage-key > .hasim-phase { height: .8em; }
+.hasim-phase { min-width: 2px; }
+.hasim-phase.detection { background: var(--hasim-warning); }
+.hasim-phase.fencing { background: var(--hasim-series-1); }
+.hasim-phase.recovery { background: var(--hasim-accent); }
+.hasim-phase.waiting { background: var(--hasim-muted); }
+.hasim-phase-name, .hasim-phase-duration { white-space: nowrap; }
+.hasim-phase-duration { text-align: right; font-variant-numeric: tabular-nums; }
+.hasim-phase-meaning { color: var(--hasim-muted); }
+
 /* The buttons share the row of the timeline's title. */
 .hasim-stepper { position: absolute; top: 0; right: 4px; display: flex; gap: .3em; align-items: center; font-size: 12px; white-space: nowrap; }
 .hasim-stepper button { min-width: 2.3em; height: 1.67em; padding: 0 .5em; border: 1px solid var(--hasim-border); border-radius: 4px;
