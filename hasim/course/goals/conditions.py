@@ -76,11 +76,6 @@ class _MissingError(Exception):
     """A condition needs a resource that does not exist. Neither the condition nor its negation is met."""
 
 
-def is_met(session: Session, /, **condition: Any) -> bool:
-    """Return whether a session meets a condition that is given as keyword arguments."""
-    return ConditionChecker(session, session.lang).evaluate(condition).met
-
-
 def _split_arguments(value: Any) -> tuple[list[Any], Table]:
     return ([], value) if isinstance(value, Mapping) else ([value], {})
 
@@ -443,7 +438,8 @@ class ConditionChecker:
     def check_cli_constraint(self, kind: str, /) -> Iterator[Finding]:
         """Check that a move has left a constraint of the kind "ban", "prefer", or "any"."""
         prefix = {"any": "cli-", "ban": "cli-ban-", "prefer": "cli-prefer-"}[kind]
-        names = [name for name in queries.list_cli_constraints(self._session) if name.startswith(prefix)]
+        locations = queries.list_constraints(self._session, "rsc_location")
+        names = [location.id for location in locations if location.id.startswith(prefix)]
         yield self._report(names, "constraint" if names else "no_constraint", name=names[0] if names else prefix)
 
     def check_property(self, /, **values: Any) -> Iterator[Finding]:

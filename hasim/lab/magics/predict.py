@@ -91,9 +91,6 @@ def predict(line: str, cell: str) -> None:
     Traceback (most recent call last):
     IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE | ...
     """
-    view = kernel.CURRENT.view
-    if view is None:
-        kernel.get_session()  # Raises if there is no session either.
     question = parse_question(line, kernel.get_session().lang)
     run_pending_cell()
     check_names(question, kernel.get_session(), cell)
@@ -268,7 +265,7 @@ class PredictionPrompt:
         """Record the answer ("" to skip), run the cell, and show the result after the animation."""
         self._answer, self._note = answer, ""
         self._render()
-        controller, log = self._controller, self._controller.prediction_log
+        controller = self._controller
         controller.clock_running = False  # The verdict needs the cluster to settle.
         is_valid = True
         with self._out:
@@ -281,15 +278,12 @@ class PredictionPrompt:
         if self in _pending:
             _pending.remove(self)
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
-        if answer:
-            log.add(prediction)
         with self._out, mirror_results(self._result_id):
             _run(self._cell)
         self._lesson.finish()
-        if answer:
-            log.reveal(controller.session)
         html, edge = self._render_verdict(result := prediction.grade(controller.session))
         if answer:
+            controller.prediction_log.add(result)
             question = format_question(self._question, self._lang)
             commands = "; ".join(line for line in self._cell.splitlines() if line and not line.startswith("%%"))
             texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}

@@ -13,7 +13,7 @@ from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, fin
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options, update_traits
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options
 from hasim.linux.time_formats import get_timezone
 from hasim.replay.admin_node import require_admin_node
 from hasim.tools.equivalents.verbs import CRM
@@ -33,7 +33,6 @@ class RemedyPicker:
         self._controller, self._lang = controller, lang
         self._resource: str | None = None
         self._found: RemedySearchResult | None = None
-        self._following = False
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="9em", margin="2px"))
         self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
         self._apply_button = create_button(translate("whatif.apply", lang), self.apply, icon="check")
@@ -58,17 +57,11 @@ class RemedyPicker:
         """Set the resource, keeping the selected node."""
         self._resource = resource
         nothing = (translate("whatif.no_node", self._lang), "")
-        self._following = True
-        try:
-            set_options(self._node, (nothing, *((name, name) for name in self._controller.session.nodes)))
-        finally:
-            self._following = False
+        set_options(self._node, (nothing, *((name, name) for name in self._controller.session.nodes)))
         self._search()
 
     def _search(self) -> None:
         """Search for remedies if a node is selected."""
-        if self._following:
-            return
         session = self._controller.session
         cib = session.cib()
         self._found = None
@@ -80,23 +73,17 @@ class RemedyPicker:
             remedies = verifier.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
             self._found = replace(found, remedies=tuple(remedies))
         offers = len(self._found.remedies) if self._found is not None else 0
-        self._following = True
-        try:
-            set_options(self._offer, tuple((str(number), number) for number in range(1, offers + 1)))
-        finally:
-            self._following = False
+        set_options(self._offer, tuple((str(number), number) for number in range(1, offers + 1)))
         self._show()
 
     def _show(self) -> None:
-        if self._following:
-            return
         chosen = self._get_selected()
-        update_traits(self._action_row.layout, display="none" if chosen is None else None)
+        self._action_row.layout.display = "none" if chosen is None else None
         for button in (self._apply_button, self._branch_button):
-            update_traits(button, disabled=chosen is not None and chosen.is_manual)
+            button.disabled = chosen is not None and chosen.is_manual
         found, tools = self._found, self._controller.tools
         page = render_remedies(found, self._offer.value, self._lang, tools) if found is not None else ""
-        update_traits(self._page, value=page)
+        self._page.value = page
 
     def _get_selected(self) -> Remedy | None:
         result, number = self._found, self._offer.value
@@ -106,15 +93,15 @@ class RemedyPicker:
         """Apply the selected remedy as one undoable step."""
         remedy = self._get_selected()
         if remedy is not None:
-            self._controller.run_actions(lambda: _combine_changes(self._controller, remedy.changes))
+            _apply_changes(self._controller, remedy.changes)
 
     def apply_on_branch(self) -> None:
         """Apply the selected remedy on a new branch."""
-        if self._get_selected() is not None and self._found is not None:
-            remedy = self._get_selected()
+        remedy = self._get_selected()
+        if remedy is not None and self._found is not None:
             self._controller.fork_branch(self._choose_branch_name(self._found))
-            if remedy is not None and not self._controller.outcome.error:
-                self._controller.run_actions(lambda: _combine_changes(self._controller, remedy.changes))
+            if not self._controller.outcome.error:
+                _apply_changes(self._controller, remedy.changes)
 
     def _choose_branch_name(self, result: RemedySearchResult) -> str:
         name = translate("whatif.branch", self._lang, resource=result.resource, node=result.node)
@@ -126,14 +113,13 @@ class RemedyPicker:
         )
 
 
-def _combine_changes(controller: BoardController, changes: Sequence[RemedyChange]) -> UserAction:
-    """Combine changes into one action that lets the cluster settle between them."""
+def _apply_changes(controller: BoardController, changes: Sequence[RemedyChange]) -> None:
+    """Apply changes as one step, and let the cluster settle between them."""
+    settle = UserAction({"settle": True}, translate("board.settle.command", controller.lang))
     actions: list[UserAction] = []
     for change in changes:
-        settle = UserAction({"settle": True}, translate("board.settle.command", controller.lang))
         actions += [_create_action(controller, change), settle]
-    *first, last = actions[:-1]
-    return UserAction(last.data, last.note, tuple(first))
+    controller.run_actions(*actions[:-1])
 
 
 def _create_action(controller: BoardController, change: RemedyChange) -> UserAction:
