@@ -18,8 +18,8 @@ from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.user_actions import UserAction, create_run_action, create_write_action
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled, update_traits
+from hasim.lab.model.user_actions import create_run_action, create_write_action
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled
 from hasim.lab.widgets.cluster_builder import ClusterBuilder
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
@@ -123,7 +123,6 @@ class ConfigurationPanel:
         self._controller, self._lang = controller, lang
         self._read = ""
         self._trial: DryRun | None = None
-        self._filling = False
         forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
         self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
         self._text = widgets.Textarea(
@@ -175,19 +174,14 @@ class ConfigurationPanel:
             self._clear_preview()
         key = "no_cluster" if self._node is None else "outdated" if behind else ""
         note = translate(f"panel.configure.{key}", self._lang) if key else ""
-        update_traits(
-            self._note,
-            value=f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>'
-            if note
-            else "",
+        self._note.value = (
+            f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>' if note else ""
         )
         self._update_buttons()
 
     def _fill(self, text: str) -> None:
         self._read = text
-        self._filling = True
-        update_traits(self._text, value=text)
-        self._filling = False
+        self._text.value = text
 
     def _update_buttons(self) -> None:
         set_disabled(self._preview, "" if self._node else translate("panel.configure.no_cluster", self._lang))
@@ -195,14 +189,13 @@ class ConfigurationPanel:
         set_disabled(self._apply, "" if is_accepted else translate("disabled.apply", self._lang))
 
     def _on_edit(self) -> None:
-        if not self._filling:
-            self._clear_preview()
-            self._update_buttons()
+        self._clear_preview()
+        self._update_buttons()
 
     def _clear_preview(self) -> None:
         """Drop the result of the preview, because the text or the configuration has changed."""
         self._trial = None
-        update_traits(self._found, value="")
+        self._found.value = ""
         self._commands.show(())
 
     def _reload(self) -> None:
@@ -220,24 +213,16 @@ class ConfigurationPanel:
         if self._trial.accepted:
             path = translate("panel.configure.commands", self._lang, path=self._trial.path)
             page += f'<div style="{PANEL_STYLE}">{escape(path)}</div>'
-        update_traits(self._found, value=page)
+        self._found.value = page
         self._commands.show([(tool, self._trial.command)] if self._trial.accepted else ())
         self._update_buttons()
 
     def _store(self) -> None:
-        trial = self._trial
-        self._controller.run_actions(self._create_apply_action)
-        if (
-            trial is not None
-            and self._node
-            and trial.after == read_configuration(self._controller.session, self._node, xml=False)
-        ):
-            self._reload()  # The text has been applied, so it is no longer an edit.
-
-    def _create_apply_action(self) -> UserAction | None:
-        """Return the action that saves the text on the node and applies it in one step."""
+        """Save the text on the node and apply it, in one step."""
         trial = self._trial
         if trial is None or not trial.accepted:
-            return None
-        saved = create_write_action(trial.node, trial.path, trial.text, self._lang)
-        return UserAction(create_run_action(trial.node, trial.command).data, first=(saved,))
+            return
+        save = create_write_action(trial.node, trial.path, trial.text, self._lang)
+        self._controller.run_actions(save, create_run_action(trial.node, trial.command))
+        if self._node and trial.after == read_configuration(self._controller.session, self._node, xml=False):
+            self._reload()  # The text has been applied, so it is no longer an edit.

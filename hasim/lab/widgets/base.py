@@ -2,7 +2,6 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable
-from contextlib import ExitStack
 from html import escape
 from typing import Any
 
@@ -32,26 +31,15 @@ class ObservingView(ABC):
 
     def __init__(self, controller: BoardController) -> None:
         self._controller = controller
-        self._subscriptions = ExitStack()
         self._observe(controller, "revision", self.refresh)
 
     @abstractmethod
     def refresh(self) -> None:
         """Update the widgets from the controller."""
 
-    def dispose(self) -> None:
-        """Stop observing and close the widgets."""
-        self._subscriptions.close()
-        dispose(self.widget)
-
     def _observe(self, source: HasTraits, trait: str, callback: Callable[[], None]) -> None:
-        """Call `callback` whenever a trait changes, until the view is disposed."""
-
-        def handler(_: object) -> None:
-            callback()
-
-        source.observe(handler, trait)
-        self._subscriptions.callback(source.unobserve, handler, trait)
+        """Call `callback` whenever a trait changes."""
+        source.observe(lambda _: callback(), trait)
 
 
 def create_button(
@@ -81,7 +69,8 @@ def update_traits(widget: widgets.Widget, **traits: object) -> None:
 
 def set_disabled(widget: widgets.Widget, reason: str, *, tip: str = "") -> None:
     """Disable a control with `reason` as its tooltip. If `reason` is empty, enable it with `tip` as its tooltip."""
-    update_traits(widget, disabled=bool(reason), tooltip=reason or tip)
+    widget.disabled = bool(reason)
+    widget.tooltip = reason or tip
 
 
 def set_options(widget: widgets.Widget, options: tuple[Any, ...]) -> None:

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
+from importlib.util import find_spec
 from xml.etree import ElementTree
 
 import nbclient
 import nbformat
 import pytest
+
+from hasim.lab.magics.cell_output import PRELOADED
 
 pytestmark = pytest.mark.slow
 
@@ -74,3 +77,7 @@ def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> No
     assert page.count('<figure class="hasim-result"') == len(CAPTIONS)
     # One cell draws its own plot, which is not counted.
     assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(CAPTIONS) - 1
+
+
+def test_preloaded_module_exists() -> None:
+    assert find_spec(PRELOADED) is not None

@@ -11,6 +11,7 @@ import pytest
 
 from hasim.i18n import translate
 from hasim.lab import Board
+from hasim.lab.model.user_actions import create_run_action
 from hasim.lab.widgets import cluster_view
 from hasim.session import Session
 from hasim.views.diagram.serialize import describe_outage
@@ -60,7 +61,7 @@ def test_query_keeps_events_of_previous_step_until_it_is_undone(board: Board) ->
         return [event["text"] for frame in board.view.cluster_widget.view_data["frames"] for event in frame["events"]]
 
     def query() -> None:
-        board.controller.run_actions(lambda: board.session.run("node1", "crm_mon -1"))
+        board.controller.run_actions(create_run_action("node1", "crm_mon -1"))
 
     board.kill("httpd", "node1")
     events = list_events()
@@ -139,7 +140,6 @@ from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 from hasim.export.report import render_report
 from hasim.lab.libraries import LIBRARIES, get_plot_status
-from hasim.lab.panels.area import PANELS
 from hasim.lab import Board
 from hasim.session import Session
 from tests.lab.board_inspection import request_plot
@@ -154,7 +154,8 @@ with capture_output() as captured:
 (output,) = captured.outputs
 assert "httpd failed" in output.data["text/html"] and status in output.data["text/html"]
 assert request_plot(board)["status"] == status
-for name in PANELS:
+from hasim.lab.panels.registry import PANEL_CLASSES
+for name in PANEL_CLASSES:
     board.view.panels.open(name).refresh()
 assert board.view.panels.open("plots").links.value == ""
 assert "httpd on node1: 0" in render_report(board.session)
