@@ -17,7 +17,7 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import pause_garbage_collection
 from hasim.lab.model.what_if import Choice, WhatIfModel, suggest_setting
 from hasim.lab.notebook import CELL
-from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_disabled, set_options, update_traits
+from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_disabled, set_options
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.rendering import RENDER_LOCK, render_comparison
 from hasim.replay.alternative import COMMAND, get_alternative_settings
@@ -145,23 +145,23 @@ class WhatIfPanel:
         model, lang = self.model, self._lang
         settings = tuple((translate(f"setting.name.{name}", lang), name) for name in model.list_settings())
         set_options(self.setting, settings)
-        update_traits(self.setting, value=model.setting)
+        self.setting.value = model.setting
         resources = [(name, name) for name in model.list_resources()]
         set_options(self.resource, ((translate("what_if.panel.all", lang), ""), *resources))
-        update_traits(self.resource, value=model.resource or "")
-        update_traits(self.resource.layout, visibility=None if resources else "hidden")
+        self.resource.value = model.resource or ""
+        self.resource.layout.visibility = None if resources else "hidden"
         self._choices = choices = model.list_choices()
         index = [choice.change for choice in choices].index(model.changes.get(model.setting))
         self._show_slider(tuple(choice.label for choice in choices), index)
         # Two columns for each label let the track start and end at the center of one.
-        update_traits(self._scale.layout, grid_template_columns=f"repeat({2 * len(choices)}, minmax(0, 1fr))")
+        self._scale.layout.grid_template_columns = f"repeat({2 * len(choices)}, minmax(0, 1fr))"
         self._ticks.html = "".join(_render_tick(choice, choice is choices[index], lang) for choice in choices)
         for name, change in model.changes.items():
             label = self.command.description if name == COMMAND else model.describe_change(change)
-            update_traits(self._remove_buttons[name], description=label)
+            self._remove_buttons[name].description = label
         self.changes.children = [self._remove_buttons[name] for name in model.changes]
         command = model.changes.get(COMMAND)
-        update_traits(self.command, value=command.value if command else "")
+        self.command.value = command.value if command else ""
         reason = "" if model.changes and model.comparison else translate("what_if.panel.no_result", lang)
         set_disabled(self.adopt, reason, tip=translate("what_if.panel.adopt.tip", lang))
 
@@ -188,11 +188,13 @@ class WhatIfPanel:
         is_working = model.is_pending and done > 0
         if is_working:
             text = translate("what_if.panel.progress", self._lang, done=done, total=total)
-            update_traits(self.progress, max=total, value=done, description=text)
+            self.progress.max = total
+            self.progress.value = done
+            self.progress.description = text
         key = "what_if.panel.retry" if model.is_canceled else "what_if.panel.cancel"
-        update_traits(self.cancel, description=translate(key, self._lang))
-        update_traits(self.progress.layout, display=None if is_working else "none")
-        update_traits(self._work.layout, display=None if is_working or model.is_canceled else "none")
+        self.cancel.description = translate(key, self._lang)
+        self.progress.layout.display = None if is_working else "none"
+        self._work.layout.display = None if is_working or model.is_canceled else "none"
 
     def _show_result(self) -> None:
         comparison, lang = self.model.comparison, self._lang

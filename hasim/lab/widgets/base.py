@@ -60,13 +60,6 @@ def dispose(widget: widgets.Widget) -> None:
     widget.close()
 
 
-def update_traits(widget: widgets.Widget, **traits: object) -> None:
-    """Set only the traits whose values differ, because each change is a message to the browser."""
-    for name, value in traits.items():
-        if getattr(widget, name) != value:
-            setattr(widget, name, value)
-
-
 def set_disabled(widget: widgets.Widget, reason: str, *, tip: str = "") -> None:
     """Disable a control with `reason` as its tooltip. If `reason` is empty, enable it with `tip` as its tooltip."""
     widget.disabled = bool(reason)
