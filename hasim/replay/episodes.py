@@ -17,7 +17,8 @@ from hasim.cluster.status import records
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.engine import EventRecord
-from hasim.replay.effects import Effect, classify_reset, list_effects
+from hasim.replay.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
+from hasim.replay.inputs import RunAction
 from hasim.replay.partitions import is_link_fault
 from hasim.replay.steps import Step
 
@@ -116,6 +117,8 @@ class Episode:
         The events until the next episode.
     is_closed : bool
         Whether the cluster has been at rest since the last trigger.
+    command : Effect or None
+        A command without a known effect that has since woken the cluster, and may set off the next episode.
     """
 
     start: int
@@ -123,6 +126,7 @@ class Episode:
     triggers: tuple[Effect, ...] = ()
     records: tuple[EventRecord, ...] = ()
     is_closed: bool = False
+    command: Effect | None = None
 
     @cached_property
     def outcomes(self) -> tuple[Outcome, ...]:
@@ -262,6 +266,16 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
     return episodes
 
 
+def _find_waking_command(before: World, step: Step) -> Effect | None:
+    """Describe a short command after which the cluster is no longer at rest, such as one that opens a firewall."""
+    command = step.input.action
+    if not isinstance(command, RunAction) or step.world.time - before.time > MAX_COMMAND_MS:
+        return None
+    if is_only_monitoring(Simulation(step.world)):
+        return None
+    return Effect("command", (), (command.node,), time=before.time)
+
+
 class _EpisodeBuilder:
     """Assigns the effects and the records of each step to the last episode, or begins a new one."""
 
@@ -272,8 +286,8 @@ class _EpisodeBuilder:
         self._before, self._after = before, step.world
         if not self.episodes:
             self.episodes.append(Episode(before.time, before))
-        elif not self.episodes[-1].is_closed and is_only_monitoring(Simulation(before)):
-            self._update(is_closed=True)
+        if is_only_monitoring(Simulation(before)):
+            self._update(is_closed=True, command=None if effects else _find_waking_command(before, step))
         waiting = sorted(effects, key=lambda effect: effect.time)
         for record in step.records:
             while waiting and waiting[0].time <= record.time:
@@ -297,6 +311,13 @@ class _EpisodeBuilder:
         if not current.triggers and not current.records:
             self.episodes.pop()
         self.episodes.append(Episode(time, self._before))
+
+    def _begin_unexplained(self, time: int) -> None:
+        """Begin an episode for a reaction without a known cause, after the command that may have set it off."""
+        command = self.episodes[-1].command
+        self._begin(time)
+        if command and time - command.time <= QUIET_MS:
+            self._continue(command)
 
     def _continue(self, *triggers: Effect) -> None:
         self._update(triggers=(*self.episodes[-1].triggers, *triggers), is_closed=False)
@@ -358,7 +379,7 @@ class _EpisodeBuilder:
             case records.TransitionRecord() if record.actions:
                 latest = current.records[-1].time if current.records else current.start
                 if current.is_closed or time - latest > QUIET_MS:
-                    self._begin(time)
+                    self._begin_unexplained(time)
         self._update(records=(*self.episodes[-1].records, record))
 
     def _add_once(self, trigger: Effect) -> None:
@@ -448,6 +469,9 @@ class _EpisodeBuilder:
         current, time = self.episodes[-1], record.time
         if record.left and not self._has_node_loss():
             self._add_trigger(Effect("contact_lost", (), (record.node,), {"others": tuple(record.left)}, time), time)
+        elif record.joined and current.is_closed:
+            self._begin_unexplained(time)
+            return
         rebooted = {node for each in current.triggers if each.kind == "machine.restarted" for node in each.nodes}
         has_returned = record.node in rebooted or self._was_fenced(record.node)
         is_known = any((each.kind, each.nodes) == ("joined", (record.node,)) for each in current.triggers[-1:])

@@ -164,8 +164,11 @@ class ComparisonWriter:
         if "downtime" in kinds:
             sentences += self._explain_downtime()
         if "placement" not in kinds:
+            added_seconds = self.after.downtime - self.before.downtime
             sentences.append(
-                self._explain_shared_problem() or reasons.explain_last_decision(builder, self.primitive, lang)
+                self._explain_shared_problem()
+                or reasons.explain_longest_outage(builder.alternative, self.resource, added_seconds, lang)
+                or reasons.explain_last_decision(builder, self.primitive, lang)
             )
         sentences += [self._warn_about_duplicates(), *fencing, *self._list_facts(kinds)]
         if others:

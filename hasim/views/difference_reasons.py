@@ -9,8 +9,10 @@ from typing import Any, Final
 from hasim.cib import INFINITY
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation, describe_links
-from hasim.explain.live.history import to_epoch
-from hasim.explain.live.reactions import ReactionExplainer, add_reaction
+from hasim.explain.live.forecast import PLANS
+from hasim.explain.live.history import format_time, to_epoch
+from hasim.explain.live.reactions import ReactionExplainer, add_reaction, describe_triggers
+from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.statement import SITUATION
 from hasim.i18n import format_list, join_sentences, translate
@@ -26,15 +28,20 @@ from hasim.views.timeline_series import list_failed
 
 FAILURE_SETTINGS: Final = ("migration_threshold", "failure_timeout", "monitor_interval")
 """The settings that are about the failures of resources."""
+_LONG_OUTAGE_SECONDS: Final = 30
+"""From this length, an outage is more than a failover, and the decisions before it do not explain it."""
 _JOIN_SECONDS: Final = 10
 """A node that has just booted has no quorum for up to this long, until it meets the others."""
 
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
     try:
-        return explain_subject(session.world, session.records(), resource, lang)
+        explanation = explain_subject(session.world, session.records(), resource, lang)
     except KeyError:  # The cluster is down, or does not have the resource.
         return None
+    if explanation.situation in PLANS:
+        return Verifier(session.world, session.records(), lang).verify(explanation)
+    return explanation
 
 
 def explain_problem(session: Replay, resource: str, changes: Sequence[SettingChange], lang: str) -> str:
@@ -80,6 +87,20 @@ def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
 def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: str) -> str:
     reaction = ReactionExplainer(session.timeline().episodes, session.world, lang).explain_outcome(episode, outcome)
     return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
+
+
+def explain_longest_outage(session: Replay, resource: str, seconds: float, lang: str) -> str:
+    """Name the trigger of a finished outage that accounts for most of `seconds` of added downtime, if there is one."""
+    timeline = session.timeline()
+    outages = [outage for outage in timeline.select_outages([resource]) if outage.end is not None]
+    longest = max(outages, key=lambda outage: timeline.resolve_end(outage.end) - outage.start, default=None)
+    if longest is None or len(outages) < 2 or seconds < _LONG_OUTAGE_SECONDS:
+        return ""
+    length = timeline.resolve_end(longest.end) - longest.start
+    trigger = describe_triggers(timeline.split_outage(resource, longest.start, longest.end).triggers, lang)
+    if not trigger or not seconds / 2 < length < 2 * seconds:
+        return ""
+    return translate("what_if.why.longest", lang, time=format_duration(length, lang), trigger=trigger)
 
 
 def explain_last_decision(
@@ -148,9 +169,10 @@ def describe_setting(
                 return translate("what_if.why.below", lang, resource=highest.resource, highest=highest.fail_count)
         case "failure_timeout" if change.value:
             if expired := [row for row in counts if row.cause == "expired"]:
-                name = resource if any(row.resource == resource for row in expired) else expired[-1].resource
-                nodes = format_list(sorted({row.node for row in expired if row.resource == name}), lang)
-                return translate("what_if.why.expired", lang, resource=name, nodes=nodes, seconds=change.value)
+                last = next((row for row in reversed(expired) if row.resource == resource), expired[-1])
+                fields = {"resource": last.resource, "nodes": last.node, "seconds": change.value}
+                when = format_time(session.world, round(last.time * 1000))
+                return translate("what_if.why.expired", lang, **fields, when=when)
             sentences = [translate("what_if.why.not_expired", lang, seconds=change.value)]
             if set(list_failed(second)).intersection(concerned):
                 key = "what_if.wait.board" if is_on_board else "what_if.wait.python"

@@ -83,6 +83,16 @@ def test_command_without_a_known_effect_leaves_the_detection_as_the_trigger() ->
     assert find_triggers(cluster, "web")[1] == ["contact_lost"]
 
 
+def test_join_is_not_attributed_to_an_old_trigger() -> None:
+    cluster = create_cluster()
+    cluster.run("fir", "iptables -A INPUT -j DROP; iptables -A OUTPUT -j DROP")
+    cluster.power("elm", on=False)
+    cluster.power("elm", on=True)
+    cluster.run("fir", "iptables -F")
+    cluster.settle()
+    assert [trigger.kind for trigger in cluster.timeline().episodes[-1].triggers] == ["command"]
+
+
 def test_extended_episodes_equal_those_of_a_reloaded_session() -> None:
     cluster = create_cluster(migration_threshold=2)
     calls = [

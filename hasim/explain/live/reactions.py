@@ -137,6 +137,10 @@ class ReactionExplainer:
         if not placements or placements[-1][1].node not in running:
             return None
         episode, outcome = placements[-1]
+        # That an instance of a clone was restarted needs explaining more than that another one started.
+        restarts = [each for each in changes if each.kind == "restarted" and each.node in running]
+        if episode is last and restarts and self._is_clone(outcome) and outcome.kind == "started":
+            outcome = restarts[-1]
         if self._is_clone(outcome):
             if episode is not last:
                 return None  # The instances were placed at different times.
@@ -210,16 +214,25 @@ class ReactionExplainer:
     # Sentences
 
     def tell(
-        self, event: str, triggers: Sequence[Effect], clauses: Sequence[Clause], about: Sequence[str] = ()
+        self,
+        event: str,
+        triggers: Sequence[Effect],
+        clauses: Sequence[Clause],
+        about: Sequence[str] = (),
+        *,
+        is_cause: bool = True,
     ) -> Reaction:
-        """Compose the two sentences. Of many triggers, those that concern the names in `about` are kept."""
+        """Compose the two sentences. Of many triggers, those that concern the names in `about` are kept.
+
+        Without `is_cause`, even a single trigger is only said to have come before the event.
+        """
         merged = _merge_triggers(triggers)
         ranked = sorted(merged, key=lambda each: (not {*each.resources, *each.nodes}.isdisjoint(about), each.time))
         named = [trigger for trigger in merged if trigger in ranked[-MAX_TRIGGERS:]]
         texts = [describe_trigger(trigger, self.lang) for trigger in named]
         if not texts:
             first = self._say("without_trigger", event=event)
-        elif len(merged) == 1:
+        elif is_cause and len(merged) == 1 and merged[0].kind != "command":
             first = self._say("because", event=event, trigger=texts[0])
         else:  # Which of them was necessary is not known, so only the order is stated.
             both = self._say("both", first=texts[0], second=texts[1]) if texts[1:] else texts[0]
@@ -298,6 +311,8 @@ class ReactionExplainer:
         name, decision = outcome.resource, outcome.decision
         if outcome.kind == "restarted" and (recovery := self._describe_recovery(episode, outcome)):
             return [recovery]
+        if outcome.kind in ("started", "moved") and (obstacle := self._describe_former_obstacle(episode, outcome)):
+            return [obstacle]
         if outcome.kind == "started" and self._is_clone(outcome):
             return [Clause(self._say("clone", resource=name))]
         hosts = [outcome.origin] if outcome.origin else find_running(episode.before).get(name, [])
@@ -318,6 +333,10 @@ class ReactionExplainer:
         if causes and not is_current(causes[0], self.world):
             return []
         choice = [self._describe_cause(cause) for cause in causes[:1]]
+        starts = [each for each in episode.select(records.OperationRecord) if each.operation == "start"]
+        tried = [each.node for each in starts if each.failed and each.resource == name and each.time < outcome.time]
+        if tried and tried[-1] != outcome.node and then.cause_keys.isdisjoint(categories.CANNOT_START):
+            choice = [Clause(self._say("tried", resource=name, node=tried[-1]))]
         if lost := [node for node in hosts if is_outside_partition(decision.cib, node)]:
             return self._list_takeover_deciders(outcome, lost[0], choice)
         is_quorum_news = any(trigger.kind == "quorum.gained" for trigger in episode.triggers)
@@ -330,6 +349,20 @@ class ReactionExplainer:
         if then.situation == "moves" and causes and self._lacked_stickiness(outcome, causes[0]):
             choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
         return choice
+
+    def _describe_former_obstacle(self, episode: Episode, outcome: Outcome) -> Clause | None:
+        """Name the failure or the ban that had kept a resource off its node, if the only trigger has removed one."""
+        triggers, cib = episode.find_triggers(outcome), get_current_cib(episode.before)
+        if cib is None or len(triggers) != 1 or triggers[0].kind not in ("cleanup", "cleared", "ban_removed"):
+            return None
+        if cib.by_id(outcome.resource) is None:
+            return None
+        now, zone = int(episode.before.now), get_timezone(self.world.timezone)
+        for cause in explain_resource(cib, now, outcome.resource, lang=self.lang, zone=zone).causes:
+            if outcome.node in cause.nodes and cause.key in (*categories.FAILURE_BAN, "cli-ban"):
+                obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,)))
+                return Clause(self._say("former_obstacle", obstacle=obstacle.text), obstacle.setting)
+        return None
 
     def _lacked_stickiness(self, outcome: Outcome, cause: Cause) -> bool:
         """Return whether a resource without stickiness moved for a mere preference."""

@@ -12,9 +12,9 @@ from typing import Final
 from hasim.cluster import Simulation
 from hasim.cluster.settle import is_only_monitoring
 from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.records import FenceRequestRecord, OperationStartRecord
+from hasim.cluster.status.records import FenceRequestRecord, OperationResultRecord, OperationStartRecord
 from hasim.explain.explanation import Explanation, Reaction
-from hasim.explain.live.reactions import ReactionExplainer, describe_trigger
+from hasim.explain.live.reactions import Clause, ReactionExplainer, describe_trigger
 from hasim.explain.summary import summarize_explanation
 from hasim.i18n import has_message, join_sentences, translate
 from hasim.replay.effects import Effect
@@ -32,7 +32,15 @@ PROBLEM_CLAIMS: Final = (*PROBLEM_KEYS, "result.inactive")
 PLACEMENT_CLAIMS: Final = (*RUNNING_KEYS, "result.running", "promoted")
 QUORUM_CLAIMS: Final = ("quorum.lost", "quorum.gained", "result.quorum")
 NODE_CLAIMS: Final = ("fenced", "fencing.failed", "result.unclean")
-JOIN_TRIGGERS: Final = ("fault.heal", "fault.plug", "fault.power-on", "interface.up", "software.", "machine.restarted")
+JOIN_TRIGGERS: Final = (
+    "command",
+    "fault.heal",
+    "fault.plug",
+    "fault.power-on",
+    "interface.up",
+    "software.",
+    "machine.restarted",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +112,7 @@ class _CaptionExplainer:
             or self._explain_node()
             or self._explain_quorum()
             or self._explain_outage(is_new=False)
+            or self._explain_failure()
             or self._explain_resource(self.causes, ("fail",))
             or self._explain_stay()
             or self._explain_join()
@@ -154,6 +163,21 @@ class _CaptionExplainer:
         if is_new and not has_begun:
             return None
         return _explain_outage(self.session, self.lang)
+
+    def _explain_failure(self) -> CaptionAnswer | None:
+        """Explain a failed operation of a resource that runs all the same, by what its agent reported."""
+        for claim in reversed(self.causes):
+            if claim.key.startswith("failed.") and (record := self._get_record(claim)).reason:
+                event = claim.format(self.narrative.context, self.lang)
+                triggers = [trigger for trigger in self.triggers if trigger.time <= claim.time]
+                error = Clause(translate("reaction.agent_error", self.lang, reason=record.reason.rstrip(".")))
+                return self._answer(self.reactions.tell(event, triggers, [error], is_cause=False), claim.resources[0])
+        return None
+
+    def _get_record(self, failure: Claim) -> OperationResultRecord:
+        record = self.narrative.steps[failure.step].records[(failure.event_count or 1) - 1]
+        assert isinstance(record, OperationResultRecord)
+        return record
 
     def _explain_node(self) -> CaptionAnswer | None:
         for claim in reversed([*self.causes, *self.results]):

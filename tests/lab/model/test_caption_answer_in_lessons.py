@@ -16,8 +16,8 @@ from tests.support.lesson_cards import DEMOS, LESSON_NAMES, Card, list_cards, li
 
 pytestmark = pytest.mark.slow
 
-OBSERVATIONS = ("monitor_failed", "attribute", "contact_lost", "joined", "expired", "reset")
-"""The triggers that the cluster finds itself, so that there is no input to leave out."""
+OBSERVATIONS = ("monitor_failed", "attribute", "contact_lost", "joined", "expired", "reset", "command")
+"""The triggers that the cluster finds itself, so that there is no input to leave out, or that are never blamed."""
 
 
 def list_mentioned(card: Card) -> set[str]:
