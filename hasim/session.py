@@ -49,6 +49,9 @@ from hasim.tools.runtime.shell_runner import CommandResult
 from hasim.views.graph_export import flatten_attributes
 
 if TYPE_CHECKING:
+    from concurrent.futures import Executor
+    from datetime import timedelta
+
     import networkx as nx
     import pandas as pd
 
@@ -57,7 +60,7 @@ if TYPE_CHECKING:
     from hasim.explain.explanation import Explanation
     from hasim.explain.remedies import Remedy
     from hasim.plotting.accessor import PlotAccessor
-    from hasim.replay.timeline import OutageInterval
+    from hasim.study import FailureStudy
 
 __all__ = [
     "Cluster",
@@ -1176,7 +1179,7 @@ class Session(Replay):
 
         timeline = self.timeline()
         rows = []
-        for outage in self._select_outages(resource):
+        for outage in timeline.select_outages(self._select_services(resource)):
             seconds = round(timeline.resolve_end(outage.end) - outage.start, 3)
             phases = timeline.split_outage(outage.resource, outage.start, outage.end)
             rows.append((*outage, seconds, describe_triggers(phases.triggers, self.lang), *phases.seconds.values()))
@@ -1185,6 +1188,8 @@ class Session(Replay):
 
     def availability(self, resource: str | None = None) -> float:
         """Return the fraction of the history in which a service was up, as `downtime` defines that.
+
+        Split brain, in which the service is active on too many nodes, never counts as up, even if clients are served.
 
         Parameters
         ----------
@@ -1210,22 +1215,18 @@ class Session(Replay):
         >>> round(session.availability("web"), 3)
         0.999
         """
-        timeline = self.timeline()
-        down_seconds, counted_until = 0.0, timeline.start
-        for outage in self._select_outages(resource):  # The outages of several resources may overlap.
-            end = max(timeline.resolve_end(outage.end), counted_until)
-            down_seconds += end - max(outage.start, counted_until)
-            counted_until = end
-        if not down_seconds:
-            return 1.0
-        return max(0.0, 1 - down_seconds / (timeline.end - timeline.start))
+        from hasim.replay.timeline import sum_periods
 
-    def _select_outages(self, resource: str | None) -> list[OutageInterval]:
+        timeline = self.timeline()
+        seconds = sum_periods(timeline.list_unavailable_periods(self._select_services(resource)))
+        return max(0.0, 1 - seconds / round(timeline.end - timeline.start, 3)) if seconds else 1.0
+
+    def _select_services(self, resource: str | None) -> Sequence[str]:
         timeline = self.timeline()
         if resource is None:
-            return timeline.select_outages(timeline.services)
+            return timeline.services
         check_name("resource", resource, timeline.resources, self.lang)
-        return timeline.select_outages([resource])
+        return [resource]
 
     def scores(self, seen_from: str | None = None) -> pd.DataFrame:
         """Return the scores that the scheduler computes for the current CIB, as ``crm_simulate -s`` lists them.
@@ -1428,6 +1429,95 @@ class Session(Replay):
         for _ in builder.build():
             pass
         return Comparison(builder)
+
+    def simulate_failures(
+        self,
+        duration: float | timedelta,
+        *,
+        node_mttf: float | timedelta | None = None,
+        node_mttr: float | timedelta | None = None,
+        resource_mttf: float | timedelta | None = None,
+        runs: int = 1,
+        seed: int = 0,
+        executor: Executor | None = None,
+        response_time: float | timedelta | None = 3600,
+        resource: str | None = None,
+        **settings: Any,
+    ) -> FailureStudy[Self]:
+        """Measure the availability of this cluster under random failures, and compare it with other designs.
+
+        Each run starts from a copy of this cluster with all nodes running and no fail counts. Failures are independent,
+        and all times to failure and to repair are exponentially distributed. The network is left as it is. All
+        durations are seconds or `datetime.timedelta`. This session is not changed.
+
+        Parameters
+        ----------
+        duration : float or timedelta
+            The simulated length of each run.
+        node_mttf, node_mttr : float or timedelta, optional
+            The mean time to failure and the mean time to repair of each node. A failed node stays off until it is
+            repaired, even if it is fenced, and then rejoins the cluster. Its fence device keeps working.
+        resource_mttf : float or timedelta, optional
+            The mean time between two kills of each primitive of a service. A kill misses if the primitive is stopped.
+        runs : int, default 1
+            The number of runs of each design. A confidence interval needs at least two.
+        seed : int, default 0
+            Selects the failures. With the same seed, a node or resource fails at the same times in every design.
+        executor : concurrent.futures.Executor, optional
+            Where to simulate, such as a process pool or Dask's ``client.get_executor()``. By default, in this process.
+            The results are the same.
+        response_time : float, timedelta or None, default 3600
+            How long a service stays down before the administrator cleans up all fail counts and powers on the intact
+            nodes that are off. After each further failure or repair, the administrator looks again. Nobody forces
+            quorum or confirms fencing. With None, there is no administrator.
+        resource : str, optional
+            The resource to measure. By default, all services must be up, as in `availability`.
+        **settings
+            The settings of `what_if`, which apply to all resources. A list of values compares them, and several lists
+            compare every combination.
+
+        Returns
+        -------
+        hasim.study.FailureStudy
+            The table ``runs``, with ``summary()``, ``plot()``, and ``session(index)`` to open a run.
+
+        Raises
+        ------
+        ValueError
+            Before the first run, if an argument is invalid, nothing would fail, or the cluster has no service.
+
+        Warns
+        -----
+        UserWarning
+            If a run could not be simulated, or an interrupt ended the study. The finished runs are kept.
+
+        Examples
+        --------
+        >>> from datetime import timedelta
+        >>> cluster = Cluster(["node1", "node2"])
+        >>> cluster.add_resource("web")
+        >>> study = cluster.simulate_failures(
+        ...     timedelta(days=30), node_mttf=timedelta(days=30), node_mttr=timedelta(days=2), node_count=[1, 2, 3]
+        ... )
+        >>> study.summary().textbook.round(3).tolist()
+        [0.938, 0.996, 0.989]
+        """
+        from hasim.study import FailureStudy
+
+        study = FailureStudy(
+            self,
+            duration,
+            node_mttf=node_mttf,
+            node_mttr=node_mttr,
+            resource_mttf=resource_mttf,
+            runs=runs,
+            seed=seed,
+            response_time=response_time,
+            resource=resource,
+            settings=settings,
+        )
+        study._simulate_with_progress(executor)
+        return study
 
     # Explanations
 

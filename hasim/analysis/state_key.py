@@ -73,7 +73,7 @@ def normalize_machine(machine: Machine) -> Hashable:
     )
     units = tuple(sorted((name, state.active) for name, state in machine.units.items() if state.active != "inactive"))
     return (
-        (machine.power, machine.broken, machine.storage_fenced, *sorted(machine.chains)),
+        (machine.power, machine.broken, machine.is_bmc_down, machine.storage_fenced, *sorted(machine.chains)),
         _normalize_processes(machine.processes),
         addresses,
         units,

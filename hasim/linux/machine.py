@@ -195,6 +195,8 @@ class Machine:
     """The latest report since boot from each resource whose agent is a script."""
     broken: bool = False
     """Whether the machine has failed and cannot be powered on until it is repaired."""
+    is_bmc_down: bool = False
+    """Whether its management controller has failed with it."""
     storage_fenced: bool = False
     """Whether a fence device has revoked the machine's access to shared storage."""
 

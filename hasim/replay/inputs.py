@@ -51,6 +51,8 @@ DEFAULTS_KEY = "defaults"
 SOLUTION_KEY = "solution"
 """The input key that marks an input as part of a sample solution, which the gradebook reports."""
 
+MAX_WAIT_SECONDS = 10_000_000
+
 NODE_FAULTS = ("power-off", "power-on", "broken", "unplug", "plug")
 PATH_FAULTS = ("cut", "heal")
 LINK_FAULTS = ("unplug", "plug")
@@ -230,6 +232,8 @@ def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str]
         if data["link"] not in (0, 1):
             raise SessionError(f'"link" is {data["link"]!r}, expected 0 or 1')
         where["link"] = data["link"]
+    if kind == "broken" and data.get("keep_bmc") is True:
+        where["keep_bmc"] = True
     return {"fault", *where}, FaultAction(kind, where)
 
 
@@ -266,7 +270,7 @@ def _repair_surrogates(text: str) -> str:
 def _parse_seconds(value: Any) -> float:
     if isinstance(value, Real) and not isinstance(value, bool):  # NumPy's numbers cannot be saved as JSON.
         value = int(value) if isinstance(value, Integral) else float(value)
-    if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= 10_000_000:
+    if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= MAX_WAIT_SECONDS:
         raise SessionError(f'"wait" is {value!r}, expected a number of seconds from 0 to 10000000')
     return value
 

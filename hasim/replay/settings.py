@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from functools import cache
 from itertools import count
 from math import inf
@@ -79,6 +80,8 @@ class Setting:
         raise SessionError(translate("setting.invalid", lang, name=self.name, value=value, valid=valid))
 
     def _read_number(self, value: Any) -> float | None:
+        if self.unit == "seconds" and isinstance(value, timedelta):
+            value = value.total_seconds()
         number = configuration.read_whole_number(value)
         if self.unit == "seconds" and isinstance(value, str) and re.fullmatch(r"\d+ ?(s|m|min|h)", value):
             return parse_duration(value) // 1000

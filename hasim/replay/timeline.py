@@ -5,9 +5,10 @@ Except in `ServiceSpan`, times are simulated seconds since the start of the sess
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import groupby
+from itertools import accumulate, groupby
 from typing import Final, NamedTuple, TypeVar
 
 from hasim.cluster import World
@@ -16,7 +17,7 @@ from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.cluster.status.service_availability import Service, ServicePartKind
 from hasim.replay.actions import Action, describe_action, find_action_steps
 from hasim.replay.episodes import Episode, list_episodes
-from hasim.replay.outage_phases import OutagePhases, split_outage
+from hasim.replay.outage_phases import PHASES, OutagePhases, split_outage
 from hasim.replay.state_sampling import SampledConfiguration, StateSample, StateSampler
 from hasim.replay.steps import Step
 
@@ -92,6 +93,18 @@ class FenceEvent(NamedTuple):
 
     time: float
     node: str
+
+
+class Downtime(NamedTuple):
+    """The seconds in which a service was down or in split brain, their number of periods, and their parts."""
+
+    seconds: float
+    outages: int
+    detection: float
+    fencing: float
+    recovery: float
+    waiting: float
+    split_brain: float
 
 
 @dataclass(frozen=True, slots=True)
@@ -180,6 +193,71 @@ class Timeline:
     def split_outage(self, service: str, start: float, end: float | None) -> OutagePhases:
         """Return the phases and the triggers of an outage of a resource, or of `WEBSITE`."""
         return split_outage(self.episodes, self.list_members(service), start, self.resolve_end(end))
+
+    def list_duplications(self, resource: str) -> list[tuple[float, float | None]]:
+        """Return the periods in which a resource was active on too many nodes."""
+        if resource in self.cloned:  # Its limits may have changed, so only the samples of that time can tell.
+            rows = (row for row in self.outage_reasons if (row.resource, row.reason) == (resource, "multiple active"))
+            return [(row.start, row.end) for row in rows]
+        first = self.list_members(resource)[:1]  # A group's first member starts first and stops last.
+        changes: Counter[float] = Counter({self.start: 0})
+        for interval in self.placement:
+            if interval.resource in first:
+                changes[interval.start] += 1
+                if interval.end is not None:
+                    changes[interval.end] -= 1
+        times = sorted(changes)
+        counts = accumulate(changes[time] for time in times)
+        states = ((time, {resource: True} if count > 1 else {}) for time, count in zip(times, counts, strict=True))
+        return [(start, end) for _, _, start, end in find_intervals(states)]
+
+    def list_unavailable_periods(self, resources: Collection[str]) -> list[tuple[float, float]]:
+        """Return the separate periods in which any of the resources was down or active on too many nodes."""
+        outages = [(outage.start, outage.end) for outage in self.select_outages(resources)]
+        return self._merge([*outages, *(period for name in resources for period in self.list_duplications(name))])
+
+    def measure_downtime(self, resources: Collection[str]) -> Downtime:
+        """Add up `list_unavailable_periods`. A second counts once: as split brain, or else for the earliest outage."""
+        duplications = self._merge([period for name in resources for period in self.list_duplications(name)])
+        totals = dict.fromkeys(PHASES, 0.0)
+        counted_until = self.start
+        for outage in self.select_outages(resources):
+            start, end = max(outage.start, counted_until), self.resolve_end(outage.end)
+            for since, until in _subtract_periods(start, end, duplications):
+                whole = self.split_outage(outage.resource, outage.start, until).seconds
+                earlier = self.split_outage(outage.resource, outage.start, since) if since > outage.start else None
+                for phase, seconds in (earlier or OutagePhases()).seconds.items():
+                    totals[phase] += whole[phase] - seconds
+            counted_until = max(counted_until, end)
+        periods = self.list_unavailable_periods(resources)
+        return Downtime(
+            seconds=sum_periods(periods),
+            outages=len(periods),
+            split_brain=sum_periods(duplications),
+            **{phase: round(seconds, 3) for phase, seconds in totals.items()},
+        )
+
+    def _merge(self, periods: Iterable[tuple[float, float | None]]) -> list[tuple[float, float]]:
+        merged: list[tuple[float, float]] = []
+        for start, end in sorted((start, self.resolve_end(end)) for start, end in periods):
+            if merged and start <= merged[-1][1]:
+                merged[-1] = merged[-1][0], max(merged[-1][1], end)
+            else:
+                merged.append((start, end))
+        return merged
+
+
+def sum_periods(periods: Iterable[tuple[float, float]]) -> float:
+    """Return the total seconds of (start, end) pairs, to the millisecond."""
+    return round(sum((end - start for start, end in periods), 0.0), 3)
+
+
+def _subtract_periods(start: float, end: float, gaps: Iterable[tuple[float, float]]) -> Iterator[tuple[float, float]]:
+    """Yield the parts of a period that lie outside the sorted `gaps`."""
+    for gap_start, gap_end in [*gaps, (end, end)]:
+        if start < min(gap_start, end):
+            yield start, min(gap_start, end)
+        start = max(start, gap_end)
 
 
 class _StepTrace(NamedTuple):

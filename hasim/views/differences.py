@@ -73,7 +73,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
     outages = timeline.select_outages([name])
     downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
-    duplications = _list_duplications(timeline, name, series)
+    duplications = timeline.list_duplications(name)
     duplicated = sum(timeline.resolve_end(end) - start for start, end in duplications)
     if name not in timeline.configuration.members:
         state = "absent"
@@ -107,18 +107,6 @@ def _is_blocked(session: Replay, name: str) -> bool:
     cib = session.cib()
     resource = unpack_cached(cib, int(session.timestamp()), session.world.timezone).resource(name) if cib else None
     return resource is not None and resource.failed and resource.blocked
-
-
-def _list_duplications(
-    timeline: Timeline, name: str, series: Sequence[StepSeries[PlacementSegment]]
-) -> list[tuple[float, float | None]]:
-    """Return the periods in which a resource, given the placement of its members, was active on too many nodes."""
-    if name in timeline.cloned:  # Its limits may have changed, so only the samples of that time can tell.
-        rows = (row for row in timeline.outage_reasons if (row.resource, row.reason) == (name, "multiple active"))
-        return [(row.start, row.end) for row in rows]
-    periods = series[0].list_periods() if series else []  # A group's first member starts first and stops last.
-    doubled = (period for period in periods if len(period.value.nodes) > 1)
-    return [(max(start, timeline.start), None if end == inf else end) for start, end, _ in doubled]
 
 
 def list_differences(before: ResourceSummary, after: ResourceSummary) -> list[Difference]:

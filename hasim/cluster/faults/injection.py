@@ -51,11 +51,11 @@ def _record_crash(sim: Simulation, event: ScheduledEvent[MachineCrashed]) -> Non
 
 
 def _break_down(sim: Simulation, where: Mapping[str, Any]) -> None:
-    """Fail a machine together with its BMC, so that it cannot be started until ``power-on`` repairs it."""
+    """Fail a machine until ``power-on`` repairs it. Its BMC fails too, unless ``keep_bmc`` is set."""
     node = _read_node(sim, where)
     sim.record(FaultRecord(sim.time, node, f"{node} had a hardware failure", fault="broken"))
     power_off(sim, node)
-    sim.machines[node] = replace(sim.machines[node], broken=True)
+    sim.machines[node] = replace(sim.machines[node], broken=True, is_bmc_down=not where.get("keep_bmc"))
     sim.wake_dormant()
 
 
@@ -63,7 +63,7 @@ def _power_on(sim: Simulation, where: Mapping[str, Any]) -> None:
     node = _read_node(sim, where)
     sim.record(FaultRecord(sim.time, node, f"{node} was powered on", fault="power-on"))
     if sim.machines[node].broken:
-        sim.machines[node] = replace(sim.machines[node], broken=False)
+        sim.machines[node] = replace(sim.machines[node], broken=False, is_bmc_down=False)
     power_on(sim, node)
 
 

@@ -258,7 +258,7 @@ class BmcAgent(FenceAgent):
     def find_problem(self, use: FenceCall) -> str:
         """Return the reason the BMC cannot be used (it is unreachable or its server has failed), or ""."""
         server = use.sim.machines.get(self.find_victim(use))
-        return self.no_answer if server is not None and server.broken else super().find_problem(use)
+        return self.no_answer if server is not None and server.is_bmc_down else super().find_problem(use)
 
     def find_victim(self, use: FenceCall) -> str:
         """Return the server that the BMC belongs to, or the target if the device is a chassis manager."""

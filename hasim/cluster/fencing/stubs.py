@@ -77,7 +77,7 @@ class BmcStub(NetworkStub):
     def find_problem(self, use: FenceCall) -> str:
         """Return an error message if the device is unreachable or its server has a hardware failure."""
         server = use.sim.machines.get(use.target or use.get_parameter("pcmk_host_list", *HOST_PARAMETERS))
-        return UNREACHABLE if server is not None and server.broken else super().find_problem(use)
+        return UNREACHABLE if server is not None and server.is_bmc_down else super().find_problem(use)
 
 
 class FabricStub(NetworkStub):

@@ -73,7 +73,7 @@ def _find_silent_device(explanation: Explanation, world: World, cib: Cib, member
         if device.id not in named or device.agent is None or address not in world.network.hosts:
             continue
         server, fields = find_server_by_bmc(world.network, address), {"device": device.id, "address": given}
-        if server and world.machines[server].broken:
+        if server and world.machines[server].is_bmc_down:
             return Statement(HIDDEN_CAUSE, "hidden_cause.dead-bmc", {"node": server, **fields})
         if address in world.network.down:
             return Statement(HIDDEN_CAUSE, "hidden_cause.device-off", fields)
