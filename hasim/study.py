@@ -254,6 +254,26 @@ class FailureStudy(Generic[ReplayT]):
         dtypes |= dict.fromkeys(("textbook", "downtime", "outages", *_DOWNTIME_PARTS), float)
         return self._add_settings(build_frame(rows, dtypes), range(len(self._designs)))
 
+    def find_worst_run(self) -> int:
+        """Return the label of the row of `runs` with the most downtime. This does not need pandas.
+
+        Raises
+        ------
+        ValueError
+            If no run has finished.
+
+        Examples
+        --------
+        >>> study = Session("tutorial").simulate_failures(3600, resource_mttf=3600, runs=2)
+        >>> bool(study.find_worst_run() == study.runs.downtime.idxmax())
+        True
+        """
+        results = (result for _, result in sorted(self._results.items()))
+        seconds = {index: result.seconds for index, result in enumerate(results) if isinstance(result, Downtime)}
+        if not seconds:
+            raise SessionError(translate("study.availability.unknown", self.lang))
+        return max(seconds, key=seconds.__getitem__)
+
     def session(self, index: int) -> ReplayT:
         """Simulate a run again, and return it as an ordinary session, whose history is that run.
 
@@ -286,13 +306,15 @@ class FailureStudy(Generic[ReplayT]):
         session.tools = self._original.tools
         return session
 
-    def plot(self, *, figsize: tuple[float, float] | None = None) -> Figure:
+    def plot(self, *, figsize: tuple[float, float] | None = None, figure: Figure | None = None) -> Figure:
         """Plot the downtime per year of each design: its mean, confidence interval, runs, and textbook value.
 
         Parameters
         ----------
         figsize : tuple of float, optional
             The width and height in inches. By default, the height fits the designs.
+        figure : matplotlib.figure.Figure, optional
+            An empty figure to draw on, which keeps its size. By default, a new one.
 
         Returns
         -------
@@ -305,7 +327,9 @@ class FailureStudy(Generic[ReplayT]):
         """
         from hasim.plotting.study import plot_study
 
-        return plot_study(self._list_rows(), self._model, self._list_problems(), self.lang, figsize=figsize)
+        return plot_study(
+            self._list_rows(), self._model, self._list_problems(), self.lang, figsize=figsize, figure=figure
+        )
 
     @property
     def notes(self) -> tuple[str, ...]:

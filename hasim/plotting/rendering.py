@@ -8,8 +8,9 @@ from __future__ import annotations
 import io
 import re
 from base64 import b64encode
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 from html import escape
 from importlib import import_module
 from threading import RLock
@@ -193,15 +194,24 @@ def render_comparison(comparison: ComparisonLike, size_px: tuple[float, float], 
 
     It has a size of `size_px` CSS pixels, or is taller if the titles and two lanes each would not fit.
     """
-    with open_figure(palette=palette) as figure:
+    with RENDER_LOCK:
+        from hasim.plotting.comparison import plot_comparison
+
+    inches = size_px[0] / CSS_DPI, size_px[1] / CSS_DPI
+    plot = partial(plot_comparison, comparison, inches, with_notes=False)
+    return render_inline(plot, size_px, palette)
+
+
+def render_inline(plot: Callable[..., object], size_px: tuple[float, float], palette: Palette) -> str:
+    """Call `plot` with an empty `figure` of `size_px` CSS pixels, and return an SVG element with alternative text."""
+    with open_figure((size_px[0] / CSS_DPI, size_px[1] / CSS_DPI), palette) as figure:
         from matplotlib import rcParams
 
         from hasim.plotting._axes import get_alt_text
         from hasim.plotting._svg import render_svg
-        from hasim.plotting.comparison import plot_comparison
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans"})
-        plot_comparison(comparison, (size_px[0] / CSS_DPI, size_px[1] / CSS_DPI), figure=figure, with_notes=False)
+        plot(figure=figure)
         figure.set_frameon(False)
         svg = _prepare_inline(render_svg(figure))
     return svg.replace("<svg", f'<svg role="img" aria-label="{escape(get_alt_text(figure))}"', 1)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from math import isnan
-from typing import Final, cast
+from typing import Final
 
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
@@ -36,11 +36,13 @@ def plot_study(
     lang: str,
     *,
     figsize: tuple[float, float] | None = None,
+    figure: Figure | None = None,
 ) -> Figure:
     """Plot one bar per design. `problems` are sentences that say why the results are incomplete."""
     height = _MARGIN_INCHES + _ROW_INCHES * max(len(rows), 2) + 0.2 * len(problems)
-    ax = _axes.create_axes(_axes.resolve_figsize(figsize) or (_WIDTH_INCHES, height))
-    figure = cast(Figure, ax.figure)
+    figure = figure or _axes.create_figure(_axes.resolve_figsize(figsize) or (_WIDTH_INCHES, height))
+    figure.set_layout_engine("constrained")
+    ax = figure.add_subplot()
     longest = max(((1 - value) * YEAR_SECONDS for row in rows for value in row.availabilities), default=0)
     unit = "minutes" if 0 < longest < 2 * UNIT_SECONDS["hours"] else "hours"
     for position, row in enumerate(rows):

@@ -775,7 +775,7 @@ class Replay:
         Parameters
         ----------
         other : Session
-            The session to copy. It may have other nodes.
+            The session to copy, with its undone inputs. It may have other nodes.
 
         Examples
         --------
@@ -785,7 +785,7 @@ class Replay:
         >>> session.running()["httpd"], session.undo(), session.running()["httpd"]
         (['node2'], True, ['node1'])
         """
-        self._before_adoption = self._take_over(other.fork()), other.history
+        self._before_adoption = self._take_over(other.__copy__()), other.history
         self._notify_listeners()
 
     def _take_over(self, other: Replay) -> Replay:

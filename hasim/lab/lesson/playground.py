@@ -14,6 +14,7 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.lab.widgets.study_form import StudyForm
 from hasim.linux.os_profile import PROFILES
 from hasim.session import Session
 
@@ -114,7 +115,7 @@ class ServerForm:
 
 
 class Playground:
-    """The controls for the starting point, the nodes, the resources, and the constraints of the cluster on `board`."""
+    """The controls for the starting point, nodes, resources, constraints, and availability of the cluster on `board`."""
 
     def __init__(self, start: str, environment: Mapping[str, Any], lang: str) -> None:
         self._lang, self._environment = lang, {"os": DEFAULT_OS, **environment}
@@ -127,6 +128,7 @@ class Playground:
         self.node_count.add_class("hasim-unlabeled").add_class("hasim-playground-nodes")
         self.servers = ServerForm(self.board, environment)
         self.builder = ClusterBuilder(self.board.controller)
+        self.study = StudyForm(self.board.controller)
         self._start_row = create_row(self.start.description, self.start)
         self._nodes_row = create_row(self.node_count.description, self.node_count)
         self.widget = widgets.VBox().add_class("hasim-builder")
@@ -146,9 +148,10 @@ class Playground:
         self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
         self._is_refreshing = False
         machines = self.servers.widget if session.scenario == "bare" else self._nodes_row
-        self.widget.children = (self._start_row, machines, self.builder.widget)
+        self.widget.children = (self._start_row, machines, self.builder.widget, self.study.widget)
         self.servers.refresh()
         self.builder.refresh()
+        self.study.refresh()
 
     def _change_start(self) -> None:
         if not self._is_refreshing:
@@ -189,7 +192,7 @@ def _list_node_commands(before: Sequence[str], after: Sequence[str], tools: str)
 
 
 def open_playground(start: str | None = None, *, lang: str | None = None, **environment: Any) -> Playground:
-    """Show a cluster on a Board, with controls for its nodes, resources, and constraints.
+    """Show a cluster on a Board, with controls for its nodes, resources, constraints, and availability.
 
     Parameters
     ----------

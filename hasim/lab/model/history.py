@@ -2,9 +2,17 @@
 
 from hasim.cluster import World
 from hasim.i18n import translate
+from hasim.i18n.display import UNIT_SECONDS, format_duration
 from hasim.replay.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.replay.terminal.shell_input import format_prompt
 from hasim.session import Step
+
+
+def describe_wait(seconds: float, lang: str) -> str:
+    """Describe a wait. A short one stays in seconds, like the timeouts that it is compared with."""
+    if seconds > UNIT_SECONDS["hours"]:
+        return translate("panel.history.long_wait", lang, duration=format_duration(seconds, lang))
+    return translate("panel.history.wait", lang, seconds=f"{seconds:g}")
 
 
 def describe_input(step: Step, before: World, lang: str) -> str:
@@ -16,10 +24,11 @@ def describe_input(step: Step, before: World, lang: str) -> str:
         case WriteAction(at, path, _):
             text = format_prompt(before, at) + translate("panel.history.write", lang, path=path)
         case WaitAction(seconds):
-            text = translate("panel.history.wait", lang, seconds=f"{seconds:g}")
+            text = describe_wait(seconds, lang)
         case SettleAction():
             text = translate("panel.history.settle", lang)
         case FaultAction(kind, where):
-            names = [", ".join(value) if isinstance(value, list) else str(value) for value in where.values()]
+            values = (value for value in where.values() if not isinstance(value, bool))
+            names = [", ".join(value) if isinstance(value, list) else str(value) for value in values]
             text = f"{kind} {', '.join(names)}"
     return text

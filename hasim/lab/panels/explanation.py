@@ -101,7 +101,7 @@ def render_answer(
         reasons = "".join(f"<p>{escape(finding.cause)}</p>" for finding in session.diagnose(lang=lang))
         if lead and lead.text:
             return _wrap(f'<p class="hasim-cause">{escape(lead.text)}</p>{render_more(reasons, lang)}', lang)
-        return _wrap(escape(translate("panel.why.no_cluster", lang)) + reasons, lang)
+        return _wrap(reasons or escape(translate("panel.why.no_cluster", lang)), lang)
     if name is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
     cib = viewpoint.cib

@@ -7,6 +7,7 @@ import ipywidgets as widgets
 
 from hasim.cluster import World
 from hasim.i18n import translate
+from hasim.i18n.display import UNIT_SECONDS, format_duration
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import describe_input
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_disabled, set_options
@@ -14,7 +15,9 @@ from hasim.session import Session, Step
 from hasim.views.palette import THEME
 
 CONTEXT_INPUTS = 8
-"""The number of inputs listed before and after the current position."""
+"""The number of inputs listed up to the current position."""
+UNDONE_INPUTS = 3
+"""The number listed after it. They come first, so more would push the current one out of a small panel."""
 
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;overflow-wrap:anywhere"
 ROW = "padding:1px 6px;border-left:5px solid {edge};color:{ink};{mono}"
@@ -24,7 +27,7 @@ def render_history(session: Session, lang: str) -> str:
     """Render the inputs around the current position, newest first, because the panel may fit only a few."""
     steps = (*session.history, *session.redo_stack)
     now = len(session.history)
-    first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + CONTEXT_INPUTS)
+    first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + UNDONE_INPUTS)
     begin = [_render_row(0, translate("panel.history.start", lang), now, lang)] if first == 0 else ["<div>…</div>"]
     worlds = [session.initial_world, *(step.world for step in steps)]
     rows = [_render_row(i + 1, _describe_with_time(steps[i], worlds[i], lang), now, lang) for i in range(first, last)]
@@ -48,7 +51,9 @@ def _render_row(position: int, text: str, now: int, lang: str) -> str:
 
 def _describe_with_time(step: Step, before: World, lang: str) -> str:
     """Describe an input, including the simulated time at which it began."""
-    return f"{before.time / 1000:.1f} s  {describe_input(step, before, lang)}"
+    seconds = before.time / 1000
+    time = format_duration(seconds, lang) if seconds > UNIT_SECONDS["hours"] else f"{seconds:.1f} s"
+    return f"{time}  {describe_input(step, before, lang)}"
 
 
 class HistoryPanel:
