@@ -125,6 +125,8 @@ class FailureStudy(Generic[ReplayT]):
         >>> list(study.simulate())[-1]
         (2, 2)
         """
+        if executor is not None and not isinstance(executor, Executor):
+            raise SessionError(translate("study.invalid_executor", self.lang, value=executor))
         for settings in self._combinations[len(self._designs) :]:
             self._designs.append(self._prepare_design(settings))
             yield len(self._results), self.total_runs

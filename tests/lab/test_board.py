@@ -237,7 +237,7 @@ def test_rejected_action_raises_in_python_and_is_logged_on_click(board: Board) -
         board.kill("wbe", "a")
     board.view.toolbar._target = "node1"
     board.view.toolbar._on_move()
-    assert "crm resource move web node1" in board.view._log.value
+    assert "web is already running on node1" in board.view._log.value
     assert board.session.history == ()
 
 
