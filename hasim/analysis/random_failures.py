@@ -9,7 +9,7 @@ from functools import lru_cache
 from heapq import merge
 from math import comb, inf
 from random import Random
-from typing import Any, Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 from hasim.cluster import World
 from hasim.cluster.faults.kill_commands import find_kill_targets
@@ -216,8 +216,7 @@ def _can_run_on_each_node(session: Replay, services: Sequence[str]) -> bool:
     return True
 
 
-@lru_cache(maxsize=_CACHED_DESIGNS)
-def _load_start(kind: type[Replay], text: str) -> Any:
+def _load_start(kind: type[ReplayT], text: str) -> ReplayT:
     header, rows = parse_session_file(text)
     session = kind.from_header(header)
     for _, data in rows:
@@ -225,16 +224,21 @@ def _load_start(kind: type[Replay], text: str) -> Any:
     return session
 
 
+@lru_cache(maxsize=_CACHED_DESIGNS)
+def _load_cached_start(text: str) -> Replay:
+    return _load_start(Replay, text)
+
+
 def replay_run(kind: type[ReplayT], design: Design, model: FailureModel, run: int) -> ReplayT:
     """Return a run as a session of the class `kind`, with logs."""
-    session: ReplayT = _load_start(kind, design.text).fork()
+    session = _load_start(kind, design.text)
     _FailureInjector(session, design, model, logs=True).inject(run)
     return session
 
 
 def measure_run(design: Design, model: FailureModel, run: int) -> Downtime:
     """Simulate a run, and return its downtime. This is the task that a worker receives."""
-    session = _load_start(Replay, design.text).fork()
+    session = _load_cached_start(design.text).fork()
     _FailureInjector(session, design, model, logs=False).inject(run)
     return session.timeline().measure_downtime(design.services)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from math import isnan
-from typing import Final, cast
+from typing import Any, Final, cast
 
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
@@ -79,7 +79,7 @@ def _draw_row(ax: Axes, position: int, row: StudyRow, year: float, lang: str) ->
     ax.plot(runs, [position + 0.14] * len(runs), ".", color=palette.muted, alpha=0.7, clip_on=False, label=label)
     if not isnan(row.textbook):
         label = translate("plot.study.textbook", lang)
-        style = {"markersize": 26, "markeredgewidth": 2, "clip_on": False}
+        style: dict[str, Any] = {"markersize": 26, "markeredgewidth": 2, "clip_on": False}
         ax.plot(year * (1 - row.textbook), position, "|", color=palette.text, label=label, **style)
 
 
