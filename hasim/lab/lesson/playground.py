@@ -115,7 +115,7 @@ class ServerForm:
 
 
 class Playground:
-    """The controls for the starting point, nodes, resources, constraints, and availability of the cluster on `board`."""
+    """The controls that build the cluster on `board` and measure its availability."""
 
     def __init__(self, start: str, environment: Mapping[str, Any], lang: str) -> None:
         self._lang, self._environment = lang, {"os": DEFAULT_OS, **environment}
