@@ -10,11 +10,11 @@ import ipywidgets as widgets
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board import Board
+from hasim.lab.lesson.study_form import StudyForm
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
-from hasim.lab.widgets.study_form import StudyForm
 from hasim.linux.os_profile import PROFILES
 from hasim.session import Session
 

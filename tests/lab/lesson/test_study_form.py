@@ -8,9 +8,9 @@ import pytest
 from hasim import Session
 from hasim.lab import open_playground
 from hasim.lab.lesson.playground import Playground
+from hasim.lab.lesson.study_form import MTTF_SECONDS, MTTR_SECONDS, StudyForm, _seek_longest_outage
 from hasim.lab.panels.history import render_history
 from hasim.lab.panels.what_if import ComparisonRequest
-from hasim.lab.widgets.study_form import MTTF_SECONDS, MTTR_SECONDS, StudyForm, _seek_longest_outage
 from hasim.views.palette import DARK
 
 
