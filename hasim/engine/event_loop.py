@@ -65,6 +65,7 @@ class EventLoop:
         self._agenda = list(agenda)
         self._canceled: set[int] = set()
         self._dormant = dict(dormant)
+        self._wait_end = 0
 
     @property
     def event_count(self) -> int:
@@ -147,6 +148,12 @@ class EventLoop:
             self._canceled.discard(heapq.heappop(self._agenda).number)
         return self._agenda[0].time if self._agenda else None
 
+    def measure_quiet_time(self) -> int:
+        """Return the time in ms until the next event or the end of the current wait, or 0 outside a wait."""
+        due = self.peek_time()
+        end = self._wait_end if due is None else min(due, self._wait_end)
+        return max(0, end - self.time)
+
     def list_events(self) -> list[ScheduledEvent[object]]:
         """Return the dormant and the scheduled events, in no particular order."""
         return [*self._dormant.values(), *self._agenda]
@@ -169,8 +176,12 @@ class EventLoop:
         """
         if time > _MAX_TIME_MS:
             raise BudgetExceeded
-        while (due := self.peek_time()) is not None and due <= time:
-            self.step()
+        self._wait_end = time
+        try:
+            while (due := self.peek_time()) is not None and due <= time:
+                self.step()
+        finally:
+            self._wait_end = 0
         self.time = max(self.time, time)
 
     def wait(self, milliseconds: int) -> None:

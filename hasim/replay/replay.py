@@ -557,13 +557,25 @@ class Replay:
     @contextmanager
     def _open_transaction(self) -> Iterator[Self]:
         draft = self.fork()
-        draft._group_start = self._group_start
+        draft._group_start, draft._sampler = self._group_start, self._sampler
         with draft.undo_group():
             yield draft
         self._steps = draft._steps
         self._undone.clear()
         self._undone_adoption = None
         self._notify_listeners()
+
+    @contextmanager
+    def _sample_inputs(self) -> Iterator[None]:
+        """Sample the inputs of a ``with`` block while they run, so that the timeline need not replay them."""
+        from hasim.replay.state_sampling import StateSampler
+
+        outer = self._sampler
+        self._sampler = outer or StateSampler()
+        try:
+            yield
+        finally:
+            self._sampler = outer
 
     def _run_input(self, session_input: SessionInput) -> Step:
         run = self._sampler.run_step if self._sampler else run_step

@@ -177,6 +177,8 @@ class StateSampler:
         """
         if step._derived.get("before") is not before:
             sim = _SampledWorld(before, self, step.input)
+            # A command may read the logs, and writing them affects when an input exceeds its budget.
+            sim.logs = isinstance(step.input.action, RunAction) or not step.settled
             apply_within_budget(sim, step.input)
             step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
         samples, has_intervened = step._derived["samples"]

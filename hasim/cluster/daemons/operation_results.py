@@ -10,7 +10,7 @@ from hasim.cluster.daemons.controller import find_dc, get_cluster_option, is_dc,
 from hasim.cluster.daemons.daemon_state import OperationRequest, get_controller
 from hasim.cluster.daemons.executor import OperationResult
 from hasim.cluster.daemons.operation_history import describe_rc, is_failure
-from hasim.cluster.daemons.transition_engine import abort, confirm, schedule_recheck
+from hasim.cluster.daemons.transition_engine import abort, confirm, schedule_recheck, skip_idle_rechecks
 from hasim.cluster.remote.router_node import find_router_node
 from hasim.cluster.status.records import KillRecord
 from hasim.cluster.world import Simulation
@@ -130,7 +130,8 @@ def on_status_change(sim: Simulation, event: ScheduledEvent[events.StatusChanged
 def on_recheck(sim: Simulation, event: ScheduledEvent[events.RecheckDue]) -> None:
     """Rerun the scheduler when the recheck timer expires, because failures and date rules depend on time."""
     controller = sim.stacks[event.node].controller
-    if controller and controller.recheck == event.number and is_dc(sim, event.node):
+    is_current = controller and controller.recheck == event.number and is_dc(sim, event.node)
+    if is_current and not skip_idle_rechecks(sim, event.node):
         abort(sim, event.node, "Cluster recheck", delay=0)
 
 

@@ -10,6 +10,7 @@ from hasim.cib import Cib
 from hasim.cib.value_parsing import parse_integer
 from hasim.cluster.world import Simulation
 from hasim.linux.filesystem import CompressedContent, FileContent, FileEntry
+from hasim.linux.machine import Machine
 from hasim.util.fast_replace import replace
 
 DIRECTORY: Final = "/var/lib/pacemaker/pengine"
@@ -21,8 +22,7 @@ def save_input(sim: Simulation, dc: str, series: str, cib: Cib) -> str:
     As in Pacemaker, the file ``SERIES.last`` holds the next number. The CIB is serialized only if the file is read.
     """
     machine, counter = sim.machines[dc], f"{DIRECTORY}/{series}.last"
-    last = machine.find_file(counter)
-    number = (parse_integer(str(last.content)) if last else None) or 0
+    number = _read_counter(machine, counter)
     path = f"{DIRECTORY}/{series}-{number}.bz2"
     if sim.logs:
         content = CompressedContent(render=partial(_serialize, cib, int(sim.now)))
@@ -31,6 +31,20 @@ def save_input(sim: Simulation, dc: str, series: str, cib: Cib) -> str:
             files = machine.files.put(path, entry).put(counter, replace(entry, content=FileContent((str(number + 1),))))
             sim.machines[dc] = replace(machine, files=files)
     return path
+
+
+def skip_inputs(sim: Simulation, dc: str, series: str, count: int) -> None:
+    """Advance the numbering of a series as if `count` files had been saved."""
+    machine, counter = sim.machines[dc], f"{DIRECTORY}/{series}.last"
+    if sim.logs:
+        with suppress(OSError):
+            files = machine.files.write(counter, str(_read_counter(machine, counter) + count), now=sim.now)
+            sim.machines[dc] = replace(machine, files=files)
+
+
+def _read_counter(machine: Machine, path: str) -> int:
+    last = machine.find_file(path)
+    return (parse_integer(str(last.content)) if last else None) or 0
 
 
 def _serialize(cib: Cib, now: int) -> str:

@@ -25,7 +25,7 @@ from hasim.cluster.daemons.daemon_state import (
     get_controller,
     set_controller,
 )
-from hasim.cluster.daemons.scheduler_inputs import save_input
+from hasim.cluster.daemons.scheduler_inputs import save_input, skip_inputs
 from hasim.cluster.daemons.scheduler_log import choose_input_series, log_decision, log_terminated
 from hasim.cluster.status.records import BanRecord, TransitionEndRecord, TransitionRecord, format_actions
 from hasim.cluster.world import Simulation
@@ -44,6 +44,8 @@ DEFAULT_RECHECK_INTERVAL_MS = 900_000
 """The default of cluster-recheck-interval in ms."""
 RECHECK_MARGIN_MS = 150
 """The measured delay in ms between the scheduler's recheck time and the actual recheck."""
+MIN_SKIPPED_MS = 2 * 3_600_000
+"""The shortest run of idle rechecks that is skipped, in ms. After a shorter wait, the logs show every recheck."""
 
 
 def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
@@ -65,11 +67,58 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
 
 def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
     """Reschedule the recheck for cluster-recheck-interval from now, or for `within` ms from now if that is sooner."""
-    wait = (
-        parse_duration(get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")) or DEFAULT_RECHECK_INTERVAL_MS
-    )
+    wait = _get_recheck_interval(sim, dc)
     sim.cancel(get_controller(sim, dc).recheck)
     set_controller(sim, dc, recheck=sim.schedule(min(wait, within or wait), events.RecheckDue(), dc))
+
+
+def _get_recheck_interval(sim: Simulation, dc: str) -> int:
+    interval = get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")
+    return parse_duration(interval) or DEFAULT_RECHECK_INTERVAL_MS
+
+
+def skip_idle_rechecks(sim: Simulation, dc: str) -> bool:
+    """Skip the recheck that is due and those after it, if they would do nothing for hours. Return whether it did.
+
+    The last two rechecks before the next event, the next expiry or the end of the wait still run, at their usual times
+    and with their usual numbers. Only the log lines and the input files of the skipped ones are missing.
+    """
+    quiet_ms = sim.measure_quiet_time()
+    if quiet_ms < MIN_SKIPPED_MS or not _is_at_rest(sim, dc):
+        return False
+    cib, zone = _read_scheduler_input(sim, dc), get_timezone(sim.timezone)
+    if any(element.tag == "date_spec" for element in cib.configuration.walk()):
+        return False  # The scheduler does not calculate when such a rule changes.
+    first = schedule_cached(cib, int(sim.now), zone)
+    if first.recheck_by is None or not _is_idle(first):
+        return False
+    interval_ms = _get_recheck_interval(sim, dc)
+    count = min(quiet_ms, int((first.recheck_by - sim.now) * 1000)) // interval_ms - 1
+    skipped_ms = count * interval_ms
+    if skipped_ms < MIN_SKIPPED_MS:
+        return False
+    # A failed operation without a fail count expires unannounced, so the other end must be idle, too.
+    last = schedule_cached(cib, int(sim.now + skipped_ms / 1000), zone)
+    if last.recheck_by != first.recheck_by or not _is_idle(last):
+        return False
+    _record_bans(sim, dc, first.cluster)
+    skip_inputs(sim, dc, choose_input_series(first), count)
+    transitions = get_controller(sim, dc).transitions + count
+    set_controller(sim, dc, transitions=transitions, recheck=sim.schedule(skipped_ms, events.RecheckDue(), dc))
+    return True
+
+
+def _is_at_rest(sim: Simulation, dc: str) -> bool:
+    """Return whether a recheck would run the scheduler at once."""
+    if any(stack.frozen for stack in sim.stacks.values()) or _is_joining(sim, dc):
+        return False
+    controller = get_controller(sim, dc)
+    return controller.run is None and not controller.scheduler_timer and sim.stacks[dc].cib is not None
+
+
+def _is_idle(decision: Decision) -> bool:
+    """Return whether a decision has nothing to execute or to record."""
+    return not decision.graph.synapses and not any(row.runnable for row in decision.summary.resources)
 
 
 MAX_ENTRIES: Final = 64
@@ -165,11 +214,16 @@ def _is_joining(sim: Simulation, dc: str) -> bool:
     return any(pending.node == dc for pending in sim.list_pending(*types)) or has_deferred(sim, dc, *types)
 
 
-def _decide(sim: Simulation, dc: str) -> None:
-    set_state(sim, dc, "S_POLICY_ENGINE")
+def _read_scheduler_input(sim: Simulation, dc: str) -> Cib:
     cib = get_cib(sim, dc)
     if must_self_fence(sim, dc):
-        cib = cib.with_root_attributes({"no-quorum-panic": "1"})
+        return cib.with_root_attributes({"no-quorum-panic": "1"})
+    return cib
+
+
+def _decide(sim: Simulation, dc: str) -> None:
+    set_state(sim, dc, "S_POLICY_ENGINE")
+    cib = _read_scheduler_input(sim, dc)
     decision = schedule_cached(cib, int(sim.now), get_timezone(sim.timezone))
     controller = get_controller(sim, dc)
     number = controller.transitions

@@ -25,6 +25,8 @@ from hasim.linux.storage.mount_table import list_mounts, remove_mount
 from hasim.util.fast_replace import replace
 
 _VOLATILE = ("/run/", "/tmp/", "/var/lib/")
+_PACEMAKER_DIRECTORY = "/var/lib/pacemaker/"
+"""It gains a file with every transition, and holds no state of an agent."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +103,8 @@ def _list_candidates(machine: Machine, parameters: Mapping[str, str]) -> Iterato
         yield MountFaultTarget(mount.directory), remove_mount(machine, mount)
     named = set(parameters.values())
     for path, entry in machine.files.entries.items():
-        if entry.kind is FileType.FILE and (path.startswith(_VOLATILE) or path in named):
+        is_volatile = path.startswith(_VOLATILE) and not path.startswith(_PACEMAKER_DIRECTORY)
+        if (is_volatile or path in named) and entry.kind is FileType.FILE:
             yield StateFileFaultTarget(path), machine.without_file(path)
 
 

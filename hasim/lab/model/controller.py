@@ -383,5 +383,7 @@ class BoardController(ObservableBoardState):
             self.outcome.printed += "# " + translate("board.exit", self.lang, status=result.exit)
 
     def _settle(self, *, is_quick: bool = False) -> None:
-        if not self.session.apply(SettleAction(is_quick)).settled:
+        with self.session._sample_inputs():  # The caption and the plots need the samples.
+            step = self.session.apply(SettleAction(is_quick))
+        if not step.settled:
             self.outcome.warning = translate("board.unsettled", self.lang, count=600)
