@@ -2,7 +2,7 @@
 
 python benchmarks/long_session.py [KILLS]
 
-Set PYTHONPATH to another checkout to measure that one. The digest of the results must be the same for both.
+Set PYTHONPATH to another checkout to measure that one. The digest shows whether both have the same outages and events.
 """
 
 from __future__ import annotations
@@ -37,7 +37,8 @@ def main() -> None:
     print(f"last quarter / first quarter: {quarters[-1] / quarters[0]:.2f}")
     print(f"downtime(): {downtime:.2f} s")
     print(f"total: {sum(quarters) + downtime:.2f} s")
-    print(f"digest of the results: {digest_tables(cluster.downtime(), cluster.events())}")
+    outages = cluster.downtime()[["resource", "reason", "start", "end", "seconds"]]
+    print(f"digest of the results: {digest_tables(outages, cluster.events())}")
 
 
 def kill_repeatedly(cluster: Cluster, kills: int, rng: random.Random) -> None:
