@@ -5,6 +5,7 @@ Lengths are multiples of the font size, and y points down. The names of the rows
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import groupby, pairwise
 from math import inf, log1p
@@ -60,6 +61,9 @@ _ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 7.5, 14, 
 _MAX_NAME_EM: Final = 6.5
 _MIN_SECONDS: Final = 20
 _LEAD_IN_FRACTION: Final = 0.06
+_LONG_HISTORY_SECONDS: Final = 7 * UNIT_SECONDS["days"]
+_MAX_LABELED_ACTIONS: Final = 12
+_BRIEF_OUTAGE_SECONDS: Final = UNIT_SECONDS["minutes"]
 
 
 class KeyEntry(NamedTuple):
@@ -124,6 +128,7 @@ class TimeChart:
         self.width, self.height = (length / get_font_size() for length in get_size(ax))
         self.node_names = shorten_node_names(timeline.nodes)
         self.served_fill = blend(ax, self.palette.ok, 0.2)
+        self.brief_outage_fill = blend(ax, self.palette.error, 0.4)
 
     def draw(self, moments: Sequence[Sequence[Mark]]) -> list[Artist]:
         """Draw the marks of each moment."""
@@ -138,6 +143,15 @@ class TimeChart:
         (left, right), end = self.ax.get_xlim(), self.timeline.end
         share = max(0.05, min(1, (end - left) / (right - left) + MAX_PRESENT_EM / self.width))
         return TimeScale((left, left + share * (right - left)), (0, share * self.width), share * self.width, end, True)
+
+    def is_crowded(self, scale: TimeScale) -> bool:
+        """Return whether a long history has so many actions that it must be summarized. Zooming in shows them."""
+        if not scale.is_linear or self.labels_every_action or scale.times[-1] - scale.start < _LONG_HISTORY_SECONDS:
+            return False
+        return (
+            sum(scale.start <= action.time <= scale.times[-1] for action in self.timeline.actions)
+            > _MAX_LABELED_ACTIONS
+        )
 
     def add_bar(
         self,
@@ -219,10 +233,14 @@ class TimeChart:
         name, error = translate("plot.client", self.lang), self.palette.error
         scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
         fills = {"served": self.served_fill, "down": error, "address": self.palette.surface, "": self.palette.surface}
+        brief = self._find_brief_outages(scale, client)
         for period in reversed(client.status.list_periods()):
             is_down, is_current = period.value == "down", period.end == inf
             gid = f"{'current-' * is_current}client:{period.value}"
-            rect = self.add_bar(scene, scale, period[:2], heights, fills[period.value], gid, 2 + is_down / 10)
+            fill, zorder = fills[period.value], 2 + is_down / 10
+            if is_down and period.start in brief:
+                fill, zorder = self.brief_outage_fill, 2.05
+            rect = self.add_bar(scene, scale, period[:2], heights, fill, gid, zorder)
             if rect is None:
                 continue
             if is_current:
@@ -232,6 +250,13 @@ class TimeChart:
             elif period.value in ("served", "address"):
                 self.label_bar(scene, rect, [translate(f"plot.client.{period.value}", self.lang)], self.palette.muted)
         self._label_outages(scene, scale, client, above)
+
+    def _find_brief_outages(self, scale: TimeScale, client: ClientSeries) -> set[float]:
+        """Return the starts of the outages that are drawn pale, because seconds and hours are equally thin bars."""
+        if not self.is_crowded(scale):
+            return set()
+        periods = client.status.list_periods()
+        return {start for start, end, status in periods if status == "down" and end - start < _BRIEF_OUTAGE_SECONDS}
 
     def _label_outages(self, scene: Scene, scale: TimeScale, client: ClientSeries, rows: Sequence[float]) -> None:
         """Write the reason for the current outage and the duration of each finished one above the strip."""
@@ -246,9 +271,16 @@ class TimeChart:
             reason = format_reason(client.reason.current, self.lang)
             scene.place(Label(scale.width, y, reason, error, "right", gid="reason") for y in rows if reason)
         texts = [format_outage(outage, self.timeline.start, self.lang) for outage in outages]
-        for index, (start, end, _) in reversed(list(enumerate(outages))):
+        numbered = list(enumerate(outages))
+        if self.is_crowded(scale):  # The longest outages come first, instead of the latest.
+            brief = self._find_brief_outages(scale, client)
+            numbered = [(index, outage) for index, outage in numbered if outage.start not in brief]
+            numbered.sort(key=lambda item: item[1].end - item[1].start)
+        for index, (start, end, _) in reversed(numbered):
             left, right, width = scale.locate(start), scale.locate(end), measure_label(texts[index])
             places = [(left + right - width) / 2, left, right - width]
+            if self.is_crowded(scale):  # Only a centered label tells its bar from the neighbors.
+                del places[1:]
             if index and not scale.is_linear:  # Leave the room that the scale has reserved for the previous label.
                 reserved = scale.locate(outages[index - 1].start) + measure_label(texts[index - 1]) + 0.5
                 places.sort(key=lambda x: x < reserved)
@@ -256,7 +288,7 @@ class TimeChart:
                 (Label(x, y, texts[index], error, "left", gid="duration") for y in rows for x in places), margin=0.25
             )
 
-    def format_downtime(self, client: ClientSeries) -> list[KeyEntry]:
+    def format_downtime(self, scale: TimeScale, client: ClientSeries) -> list[KeyEntry]:
         """Return the total downtime of the session as an entry of the key, if there was any."""
         start, end = self.timeline.start, self.timeline.end
         outages = [period for period in client.status.list_periods() if period.value == "down"]
@@ -264,7 +296,10 @@ class TimeChart:
         key = "plot.downtime.open" if client.status.current == "down" else "plot.downtime"
         service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
         text = translate(key, self.lang, service=service, duration=format_duration(seconds, self.lang))
-        return [KeyEntry(text, self.palette.error, gid="downtime")] if outages else []
+        entries = [KeyEntry(text, self.palette.error, gid="downtime")] if outages else []
+        if self._find_brief_outages(scale, client):
+            entries.append(KeyEntry(translate("plot.brief_outage", self.lang), self.brief_outage_fill))
+        return entries
 
     # The actions
 
@@ -345,6 +380,9 @@ class TimeChart:
         (top, bottom), limits = heights, [self.width] * rows
         visible = [action for action in actions if scale.start <= action.time <= scale.times[-1]]
         ys = [bottom + 0.3 + (row + 0.5) * LINE_HEIGHT for row in range(rows)]
+        if self.is_crowded(scale):
+            self._summarize_actions(scene, scale, visible, bottom, ys)
+            return
         ends = {round(scale.locate(action.time), 2): bottom + 0.3 for action in visible}
         labels = self._merge_actions(visible if visible or scale.is_linear else actions[-1:], changes, scale)
         for label in reversed(labels):
@@ -376,6 +414,18 @@ class TimeChart:
             Rule((x, top), (x, end), self.palette.border, is_dashed=x in skipped, zorder=1.8, gid="action")
             for x, end in ends.items()
         ]
+
+    def _summarize_actions(
+        self, scene: Scene, scale: TimeScale, actions: Sequence[Action], top: float, rows: Sequence[float]
+    ) -> None:
+        """Add a tick for each action, and count them by verb. Lines would hide the data, and few labels would fit."""
+        for x in sorted({round(scale.locate(action.time), 2) for action in actions}):
+            scene.marks.append(Rule((x, top), (x, top + PADDING_EM), self.palette.border, gid="action"))
+        counts = Counter(self.label_verb(action) for action in actions)
+        text = translate("list.separator", self.lang).join(f"{verb} ×{count}" for verb, count in counts.most_common())
+        text = truncate_text(text, self.width, SMALL_FONT_SCALE)
+        for y in rows[:1]:
+            scene.add(Label(0, y, text, align="left", gid="action-label"))
 
     def add_present(self, scene: Scene, scale: TimeScale, heights: tuple[float, float]) -> None:
         """End a linear axis at the current time, and label the margin that shows the current state."""

@@ -339,6 +339,8 @@ class LaneChart(TimeChart):
         """Divide the height among the key, the strip, the lanes and the actions, dropping details if it is small."""
         lanes = max(len(self.nodes), 1)
         full = (True, 2, min(3, len(self.series.actions))) if scale.is_linear else (True, 1, 2 + self.has_clock)
+        if self.is_crowded(scale):
+            full = (True, 2, 1)
         for layout in (full, (True, 1, 2), (False, 1, 2)):
             self.is_roomy, self.duration_rows, self.action_rows = layout
             self.key_rows = max(len(self.wrap_key(self.list_key(scale, *moment))) for moment in moments)
@@ -389,7 +391,7 @@ class LaneChart(TimeChart):
         if self.legend and any(action.is_skipped for action in series.actions):
             entries.append(KeyEntry(f"{SKIPPED_SIGN} {translate('plot.skipped', lang)}", gid="skipped"))
         if scale.is_linear and self.legend:
-            entries += self.format_downtime(series.client)
+            entries += self.format_downtime(scale, series.client)
         if not scale.is_linear and len(scale.times) > 2:
             entries.append(KeyEntry(translate("plot.not_to_scale", lang)))
         if others := [name for name in failed if name != series.resource]:

@@ -93,14 +93,16 @@ class _HistoryChart(TimeChart):
         )
         used = {node for row in rows for _, segment in row.series.changes for node in segment.promoted or segment.nodes}
         entries = [KeyEntry(names[node], fill) for node, fill in fills.items() if node in used and len(used) <= 6]
-        key = self.wrap_key([*entries, *self.format_downtime(client)] if legend and not is_small else [])
+        key = self.wrap_key([*entries, *self.format_downtime(scale, client)] if legend and not is_small else [])
         self.add_key(scene, key, 0)
         top = first = len(key) * LINE_HEIGHT + 0.1
         if has_strip:
             self.add_client(scene, scale, client, top, label_rows, is_named=False)
             first = top + label_rows * LINE_HEIGHT
             top = first + STRIP_HEIGHT_EM + 0.3
-        action_rows = min(len(self.timeline.actions), 1 if is_small else 2 + (self.height > 14))
+        action_rows = min(
+            len(self.timeline.actions), 1 if is_small or self.is_crowded(scale) else 2 + (self.height > 14)
+        )
         bottom = self.height - action_rows * LINE_HEIGHT - 0.4
         shown = _select_rows(rows, self.timeline, max(2, int((bottom - top) / _MIN_ROW_EM)))
         hidden = len(rows) - sum(len(row.names) for row in shown)

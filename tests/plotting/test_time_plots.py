@@ -1,6 +1,7 @@
 """Tests for the fail count plot, the history plot, and combined figures."""
 
 import io
+from collections import Counter
 from typing import Any
 
 import numpy
@@ -8,7 +9,7 @@ import pytest
 from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
 
-from hasim import Session
+from hasim import Cluster, Session
 from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message, translate
 from hasim.plotting.accessor import PLOT_KINDS
@@ -428,3 +429,28 @@ def test_standby_ends_when_its_failure_expires(dialect: str) -> None:
     for time in (end - 1, end + 1):
         probe.wait(round(time - probe.time, 3))
         assert ("standby" in probe.run("node1", "crm_mon -1").stdout) == (time < end)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["failcounts", "history"])
+def test_long_history_is_summarized_until_zoomed(kind: str) -> None:
+    day = 24 * 3600
+    cluster = Cluster(["node1"])
+    cluster.add_resource("web")
+    cluster.standby("node1")
+    cluster.wait(3600)
+    cluster.online("node1")
+    for _ in range(15):
+        cluster.wait(day)
+        cluster.kill("web")
+    ax = getattr(cluster.plot, kind)()
+    ax.figure.canvas.draw()
+    assert find_defects(ax.figure) == []
+    assert read_labels(ax, "action-label") == ["kill ×15, standby ×1, online ×1"]
+    assert [label.split()[-1] for label in read_labels(ax, "duration")] == ["min"]
+    fills = Counter(patch.get_facecolor() for patch in ax.patches if patch.get_gid() == "client:down")
+    assert sorted(fills.values()) == [1, 15]
+
+    ax.set_xlim(0.5 * day, 3.5 * day)
+    ax.figure.canvas.draw()
+    assert [label.split()[-1] for label in read_labels(ax, "duration")] == ["s"] * 3
