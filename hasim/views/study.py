@@ -50,6 +50,8 @@ def format_availability(estimate: AvailabilityEstimate, lang: str) -> str:
         return translate("study.availability.single", lang, value=f"{floor(estimate.mean * 1000) / 10:g}")
     scale = 10 ** max(0, ceil(-log10(100 * max(estimate.high - estimate.low, 1e-9))))
     low, high = floor(100 * estimate.low * scale) / scale, ceil(100 * estimate.high * scale) / scale
+    if not low and high >= 100:
+        return translate("study.availability.uncertain", lang)
     key = "study.availability.at_least" if high >= 100 else "study.availability.interval"
     return translate(key, lang, low=f"{low:.10g}", high=f"{high:.10g}")
 

@@ -174,5 +174,9 @@ def _find_last_fencing(context: Context, node: str) -> dict[str, str]:
 
 
 def format_time(world: World, time_ms: int) -> str:
-    """Format a simulation time as a local time of day."""
-    return f"{datetime.fromtimestamp(world.start + time_ms / 1000, get_timezone(world.timezone)):%H:%M:%S}"
+    """Format a simulation time as a local time of day, with its date unless that is the present one."""
+    zone = get_timezone(world.timezone)
+    moment = datetime.fromtimestamp(world.start + time_ms / 1000, zone)
+    if moment.date() != datetime.fromtimestamp(world.now, zone).date():
+        return f"{moment:%Y-%m-%d %H:%M:%S}"
+    return f"{moment:%H:%M:%S}"

@@ -39,6 +39,7 @@ _NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shut
 _DEPARTURES: Final = (*NODE_LOSSES, "node.standby.on")
 _TIES: Final = categories.EQUAL_SCORES | {"allowed"}
 _PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
+_PROBE_FINDINGS: Final = ("not-installed", "no-agent")
 _PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
 _SCORE: Final = re.compile(r"-?(\d+|INFINITY)")
 _ORIGINAL_WORDING: Final = re.compile(r" ?[\[［][a-z][^]］]*[]］]")
@@ -148,7 +149,9 @@ class ReactionExplainer:
             return self._explain_duplicate(episode, outcome, running)
         if present.actual_state or present.hidden_cause or present.symptom:
             return None  # The cluster's reasons matter less than what it does not know.
-        if episode is self.episodes[-1] or self._is_clone(outcome):
+        # The scheduler places a new resource before its probes show where it cannot run.
+        was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
+        if (episode is self.episodes[-1] and not was_premature) or self._is_clone(outcome):
             return self.explain_outcome(episode, outcome)
         # The reason of that time may be gone, so the present one follows.
         clauses = self.list_reasons_to_stay(present)

@@ -100,7 +100,23 @@ def test_earlier_placement_is_followed_by_the_present_reason() -> None:
     board.session.standby("node1")
     board.session.online("node1")
     board.controller.refresh()
-    assert "node1 was put in standby mode. It stays there because stickiness" in click_why(board)
+    assert "node1 was put in standby mode. It stays there: stickiness" in click_why(board)
+
+
+def test_event_of_an_earlier_day_has_a_date() -> None:
+    session = Session("tutorial", start="2024-03-01T09:00:00")
+    session.standby("node1")
+    assert "at 09:00:" in str(session.why("httpd"))
+    session.wait(86_400)
+    assert "at 2024-03-01 09:00:" in str(session.why("httpd"))
+
+
+def test_missing_agent_matters_more_than_the_tie_before_the_probes() -> None:
+    session = Session.from_config("property stonith-enabled=false", nodes=["ash", "elm"])
+    session.run("ash", "cd /usr/lib/ocf/resource.d/pacemaker; cp Dummy own")
+    session.run("ash", "crm configure primitive job ocf:pacemaker:own")
+    session.settle()
+    assert "not installed" in str(session.why("job")).splitlines()[0]
 
 
 def test_failure_without_a_ban_is_not_the_reason_for_the_chosen_node() -> None:
