@@ -279,6 +279,9 @@ class FailureStudy(Generic[ReplayT]):
     def session(self, index: int) -> ReplayT:
         """Simulate a run again, and return it as an ordinary session, whose history is that run.
 
+        Its ``what_if`` repeats the failures of this run, so a node that it adds never fails. To compare numbers of
+        nodes, pass ``node_count`` to the study.
+
         Parameters
         ----------
         index : int
@@ -381,8 +384,8 @@ class FailureStudy(Generic[ReplayT]):
         if errors := self._list_errors():
             fields = {"failed": len(errors), "total": len(self._results), "error": errors[0]}
             problems.append(translate("study.failed", self.lang, **fields))
-        if any(design.has_network_fault for design in self._designs):
-            problems.append(translate("study.network_fault", self.lang))
+        handicaps = dict.fromkeys(key for design in self._designs for key in design.handicaps)
+        problems += [translate(key, self.lang) for key in handicaps]
         return problems
 
     def _add_settings(self, frame: pd.DataFrame, designs: Iterable[int]) -> pd.DataFrame:
@@ -395,6 +398,9 @@ class FailureStudy(Generic[ReplayT]):
 
 
 def _convert_seconds(name: str, value: object, lang: str) -> float:
+    numpy = sys.modules.get("numpy")
+    if numpy and isinstance(value, numpy.timedelta64):  # It would pass for a number, whatever its unit.
+        value = value.astype("timedelta64[ms]").item()
     seconds = value.total_seconds() if isinstance(value, timedelta) else value
     if isinstance(seconds, Real) and not isinstance(seconds, bool) and isfinite(seconds) and float(seconds) >= 0.001:
         return round(float(seconds), 3)

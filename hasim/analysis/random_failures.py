@@ -119,8 +119,8 @@ class Design:
         The resources that must all be up.
     needed : int or None
         The k of the k-out-of-n formula, or None if the formula does not describe this cluster.
-    has_network_fault : bool
-        Whether a link is cut or unplugged throughout.
+    handicaps : tuple of str
+        The catalog keys of sentences about what stays wrong throughout, such as a cut link.
     """
 
     text: str
@@ -128,7 +128,7 @@ class Design:
     primitives: tuple[str, ...]
     services: tuple[str, ...]
     needed: int | None
-    has_network_fault: bool
+    handicaps: tuple[str, ...]
 
 
 def prepare_design(original: Replay, resource: str | None, model: FailureModel) -> Design:
@@ -144,16 +144,25 @@ def prepare_design(original: Replay, resource: str | None, model: FailureModel) 
     header = {key: value for key, value in session.header.items() if key != SETUP_KEY}
     inputs = [step.input for step in (*session.setup_steps, *session.history)]
     initial = [SessionInput(each.action, {**each.metadata, INITIAL_KEY: True}) for each in inputs]
-    has_network_fault = any(link.cuts or link.unplugged for link in session.world.network.links)
-    has_formula = model.resource_mttf is None and not has_network_fault
+    handicaps = tuple(_list_handicaps(session.world))
+    has_formula = model.resource_mttf is None and not handicaps
     return Design(
         text=format_session_file(header, initial),
         nodes=session.nodes,
         primitives=tuple(member for name in enabled for member in configuration.members[name]),
         services=services,
         needed=_count_needed_nodes(session, services) if has_formula else None,
-        has_network_fault=has_network_fault,
+        handicaps=handicaps,
     )
+
+
+def _list_handicaps(world: World) -> Iterator[str]:
+    if any(link.cuts or link.unplugged for link in world.network.links):
+        yield "study.network_fault"
+    if set(NodeStateReader().read(world).values()) != {"online"}:
+        yield "study.not_online"
+    if not all(resource.managed for resource in read_resources(world).values()):
+        yield "study.unmanaged"
 
 
 def _repair_cluster(session: Replay) -> None:
@@ -163,7 +172,8 @@ def _repair_cluster(session: Replay) -> None:
     if len(session.history) > start:
         session.settle()
     for node, stack in session.world.stacks.items():
-        if "pacemaker.service" not in list_boot_units(session.world.machines[node].files) and stack.disk is not None:
+        is_enabled = "pacemaker.service" in list_boot_units(session.world.machines[node].files)
+        if stack.disk is not None and not (is_enabled and stack.controller):
             session.run(node, "systemctl enable --now pacemaker")
     _clean_up(session)
     if len(session.history) > start:
@@ -187,7 +197,7 @@ def _count_needed_nodes(session: Replay, services: Sequence[str]) -> int | None:
     world = session.world
     cib = get_current_cib(world)
     daemons = [stack.corosync for stack in world.stacks.values() if stack.corosync]
-    if cib is None or len(daemons) != len(session.nodes) or set(NodeStateReader().read(world).values()) != {"online"}:
+    if cib is None or len(daemons) != len(session.nodes):
         return None
     conf = daemons[0].conf
     has_special_votes = conf.device or conf.last_man_standing or conf.auto_tie_breaker

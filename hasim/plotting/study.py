@@ -18,7 +18,7 @@ from hasim.views.study import (
     StudyRow,
     describe_row,
     format_availability,
-    format_means,
+    format_parameters,
     format_yearly_downtime,
 )
 
@@ -60,7 +60,7 @@ def plot_study(
     _add_legend(ax)
 
     width = 72 * figure.get_figwidth() - 2 * size
-    lines = [translate("plot.study.title", lang, means=format_means(model, lang)), *problems]
+    lines = [translate("plot.study.title", lang, means=format_parameters(model, lang)), *problems]
     title = "\n".join(part for line in lines for part in _axes.wrap_text(line, width, size))
     _axes.select_fonts([figure.suptitle(title, fontsize=size)])
     _axes.finish_axes(ax, "", " ".join([*lines, *(describe_row(row, lang) for row in rows)]))
@@ -88,7 +88,7 @@ def _draw_row(ax: Axes, position: int, row: StudyRow, year: float, lang: str) ->
 def _add_figures(ax: Axes, rows: Sequence[StudyRow], lang: str) -> None:
     """Write the mean downtime and the availability to the right of each row."""
     for position, row in enumerate(rows):
-        lines = [format_availability(row.estimate, lang)]
+        lines = [translate("plot.study.availability", lang, value=format_availability(row.estimate, lang))]
         if row.availabilities:
             downtime = format_yearly_downtime(row.estimate.mean, lang)
             lines.insert(0, translate("plot.study.per_year", lang, downtime=downtime))

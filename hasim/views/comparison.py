@@ -66,6 +66,9 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
         notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
     for action, reason in builder.skipped:
         notes.append(translate("what_if.skipped", lang, action=_name_action(builder, action, lang), reason=reason))
+    has_more_nodes = len(builder.alternative.nodes) > len(builder.original.nodes)
+    if has_more_nodes and any(each.action.verb == "broken" for each in builder.actions):
+        notes.append(translate("what_if.added_nodes_never_fail", lang))
     return notes
 
 

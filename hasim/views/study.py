@@ -47,9 +47,13 @@ def format_availability(estimate: AvailabilityEstimate, lang: str) -> str:
     if isnan(estimate.mean):
         return translate("study.availability.unknown", lang)
     if isnan(estimate.low):
-        return translate("study.availability.single", lang, value=f"{floor(estimate.mean * 1000) / 10:g}")
+        percent = floor(estimate.mean * 1000) / 10
+        key = "study.availability.single.high" if percent >= 99.9 else "study.availability.single"
+        return translate(key, lang, value=f"{percent:g}")
     scale = 10 ** max(0, ceil(-log10(100 * max(estimate.high - estimate.low, 1e-9))))
     low, high = floor(100 * estimate.low * scale) / scale, ceil(100 * estimate.high * scale) / scale
+    if low == high:
+        return f"{low:g}%"
     if not low and high >= 100:
         return translate("study.availability.uncertain", lang)
     key = "study.availability.at_least" if high >= 100 else "study.availability.interval"
@@ -76,20 +80,21 @@ def describe_row(row: StudyRow, lang: str) -> str:
     return translate("study.row.textbook", lang, textbook=format_yearly_downtime(row.textbook, lang), **fields)
 
 
-def format_means(model: FailureModel, lang: str) -> str:
-    """Return the mean times to failure and to repair."""
+def format_parameters(model: FailureModel, lang: str) -> str:
+    """Return the mean times to failure and to repair, and the length of a run."""
     means = {"node_mttf": model.node_mttf, "node_mttr": model.node_mttr, "resource_mttf": model.resource_mttf}
     parts = [
         translate(f"study.mean.{name}", lang, duration=format_duration(seconds, lang))
         for name, seconds in means.items()
         if seconds
     ]
+    parts.append(translate("study.run_length", lang, duration=format_duration(model.duration, lang)))
     return translate("list.separator", lang).join(parts)
 
 
 def describe_model(model: FailureModel, lang: str) -> list[str]:
     """Return the assumptions of a study."""
-    sentences = [translate("study.assumptions", lang, means=format_means(model, lang))]
+    sentences = [translate("study.assumptions", lang, means=format_parameters(model, lang))]
     if model.response_time:
         sentences.append(translate("study.administrator", lang, duration=format_duration(model.response_time, lang)))
     return sentences

@@ -95,6 +95,7 @@ def test_designs_meet_same_failures_and_fenced_node_stays_off(cluster: Cluster) 
     small, large = study.session(0), study.session(1)
     assert list_faults(small) == [fault for fault in list_faults(large) if fault[2] != "node3"]
     assert large.timeline().fencings
+    assert "never fail" in small.what_if(node_count=3).notes[-1]
     assert not any(each.broken and each.on for step in large.history for each in step.world.machines.values())
     assert study.runs.fencing.all()
     assert study.runs.fencing_time.sum() > 0
@@ -156,6 +157,7 @@ def test_split_brain_is_not_available(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("command", ["crm node standby node2", "crm resource ban web node2"])
+@pytest.mark.filterwarnings("ignore:Some nodes are not online")
 def test_textbook_value_needs_every_node(cluster: Cluster, command: str) -> None:
     summary = cluster.simulate_failures(HOUR, **NODE_FAILURES, command=["true", command]).summary()
     assert summary.textbook.isna().tolist() == [False, True]
@@ -178,6 +180,30 @@ def test_invalid_argument_raises_before_any_run(
     monkeypatch.setattr(study_module, "measure_run", lambda *_: pytest.fail("a run was started"))
     with pytest.raises(ValueError, match=r"\w"):
         cluster.simulate_failures(**{"duration": DAY, **NODE_FAILURES, **change})
+
+
+def test_stopped_node_is_started_and_maintenance_is_reported(cluster: Cluster) -> None:
+    cluster.run("node2", "systemctl stop pacemaker")
+    assert cluster.simulate_failures(10, **NODE_FAILURES).session(0).get_node_state("node2") == "online"
+    with pytest.warns(UserWarning, match="maintenance mode"):
+        cluster.simulate_failures(10, **NODE_FAILURES, command="crm configure property maintenance-mode=true")
+
+
+@pytest.mark.parametrize("duration", [np.timedelta64(2, "h"), np.timedelta64(7200 * 10**9, "ns"), pd.Timedelta("2h")])
+def test_numpy_and_pandas_durations_keep_their_unit(cluster: Cluster, duration: Any) -> None:
+    assert repr(cluster.simulate_failures(duration, **NODE_FAILURES)).endswith("of 2 h>")
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+def test_endless_retries_are_reported() -> None:
+    text = """primitive app ocf:pacemaker:Dummy op monitor interval=10s
+primitive r1 ocf:pacemaker:remote params server=r1 reconnect_interval=60s op monitor interval=30s
+property stonith-enabled=false"""
+    session = Session.from_config(text, nodes=["a", "b"])
+    with pytest.warns(UserWarning, match="reconnect_interval"):
+        study = session.simulate_failures(12 * DAY, node_mttf=10 * DAY, node_mttr=2 * DAY)
+    assert study.runs.availability.isna().all()
 
 
 def test_cluster_without_service_is_rejected() -> None:

@@ -44,7 +44,7 @@ def test_result_is_plotted_and_marked_while_the_cluster_differs() -> None:
     form = playground.study
     finish_study(form)
     svg = request_plot(form, dark=True)
-    assert 'aria-label="Downtime under random failures (node MTTF 90 d, MTTR 7 d) 2 nodes: ' in svg
+    assert 'aria-label="Downtime under random failures (node MTTF 90 d, MTTR 7 d, runs of 365 d) 2 nodes: ' in svg
     assert "3 nodes: " in svg
     assert DARK.text.lower() in svg
     assert "independent" in form.notes.value
