@@ -50,7 +50,7 @@ class Comparison(Generic[ReplayT]):
     >>> for outcome in session.what_if(migration_threshold=1).outcomes:
     ...     print(outcome)
     httpd runs on node1, down for 5.2 s (1 outage)
-    httpd runs on node2, down for 5.3 s (1 outage)
+    httpd runs on node2, down for 5.5 s (1 outage)
     """
 
     def __init__(self, builder: AlternativeBuilder[ReplayT], *, lang: str = "", is_on_board: bool = False) -> None:

@@ -1211,7 +1211,7 @@ class Session(Replay):
         --------
         >>> session = Session("tutorial")
         >>> session.kill("httpd")
-        >>> session.wait(3600)
+        >>> _ = session.wait(3600)
         >>> round(session.availability("web"), 3)
         0.999
         """

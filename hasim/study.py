@@ -50,6 +50,7 @@ class FailureStudy(Generic[ReplayT]):
     Examples
     --------
     >>> from datetime import timedelta
+    >>> from hasim import Cluster
     >>> cluster = Cluster(["a", "b", "c"])
     >>> cluster.add_resource("web")
     >>> days = timedelta(days=1)

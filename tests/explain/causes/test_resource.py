@@ -148,7 +148,8 @@ def test_actual_placement_is_reported_during_split_brain() -> None:
     session.settle()
     session.fault("cut", between=["n1", "n2"])
     session.settle()
-    assert "It is actually running on n1 and n2, because fencing is disabled" in session.why("d").cause
+    assert "Fencing is disabled" in session.why("d").cause
+    assert "d is running on n1 and n2" in session.why("d").cause
     assert "because of a network partition" in session.why("n2").cause
     assert session.remedies("n2") == []
 
