@@ -5,13 +5,12 @@ from __future__ import annotations
 import sys
 import warnings
 from collections.abc import Iterable, Iterator, Mapping
-from concurrent.futures import Executor, Future, as_completed
+from concurrent.futures import Executor, Future
 from datetime import timedelta
 from functools import partial
 from itertools import product
 from math import isfinite, nan
 from numbers import Integral, Real
-from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Generic
 
 from hasim.analysis.availability_estimate import AvailabilityEstimate, estimate_availability
@@ -24,6 +23,7 @@ from hasim.replay.dataframes import build_frame
 from hasim.replay.outage_phases import PHASES
 from hasim.replay.serialization import ReplayT
 from hasim.replay.timeline import Downtime
+from hasim.views.progress import ProgressLine
 from hasim.views.study import YEAR_SECONDS, StudyRow, describe_model, describe_row, format_settings
 
 if TYPE_CHECKING:
@@ -35,7 +35,6 @@ RESPONSE_SECONDS: Final = 3600
 _MAX_DURATION_SECONDS: Final = 100 * YEAR_SECONDS
 _MAX_FAILURES_PER_RUN: Final = 5000
 """The limit that keeps a run within minutes. More failures usually mean that days were given as seconds."""
-_PROGRESS_INTERVAL_SECONDS: Final = 1.0
 _DOWNTIME_PARTS: Final = (*PHASES, "split_brain")
 
 
@@ -145,7 +144,7 @@ class FailureStudy(Generic[ReplayT]):
             else:
                 for key, task in tasks.items():
                     futures[executor.submit(task.func, *task.args)] = key
-                outcomes = ((futures[future], future.result) for future in as_completed(futures))
+                outcomes = ((key, future.result) for future, key in futures.items())
             for key, get_result in outcomes:
                 try:
                     self._results[key] = get_result()
@@ -167,10 +166,10 @@ class FailureStudy(Generic[ReplayT]):
 
     def _simulate_with_progress(self, executor: Executor | None) -> None:
         """Simulate until done or interrupted, and warn if the results are incomplete."""
-        progress = _ProgressLine(self.lang)
+        progress = ProgressLine()
         try:
             for done, total in self.simulate(executor):
-                progress.update(done, total)
+                progress.update(translate("study.progress", self.lang, done=done, total=total))
         except KeyboardInterrupt:
             if not self._results:
                 raise
@@ -438,36 +437,3 @@ def _list_combinations(session: ReplayT, settings: Mapping[str, Any], lang: str)
             raise SessionError(translate("study.no_values", lang, name=name))
     distinct = dict.fromkeys(tuple(AlternativeBuilder(session, changes).changes) for changes in product(*choices))
     return [{change.name: change.value for change in changes} for changes in distinct]
-
-
-class _ProgressLine:
-    """A line in a notebook or a terminal that appears once the work has taken a second."""
-
-    def __init__(self, lang: str) -> None:
-        self._lang = lang
-        self._updated_at = monotonic()
-        self._handle: Any = None
-        self._text = ""
-
-    def update(self, done: int, total: int) -> None:
-        if monotonic() - self._updated_at >= _PROGRESS_INTERVAL_SECONDS:
-            self._updated_at = monotonic()
-            self._show(translate("study.progress", self._lang, done=done, total=total))
-
-    def clear(self) -> None:
-        if self._text:
-            self._show("")
-
-    def _show(self, text: str) -> None:
-        ipython = sys.modules.get("IPython")
-        if ipython and hasattr(ipython.get_ipython(), "kernel"):
-            from IPython.display import display
-
-            bundle = {"text/plain": text}
-            if self._handle:
-                self._handle.update(bundle, raw=True)
-            else:
-                self._handle = display(bundle, raw=True, display_id=True)  # type: ignore[no-untyped-call]
-        elif sys.stderr.isatty():
-            print(f"\r\x1b[K{text}", end="", file=sys.stderr, flush=True)
-        self._text = text

@@ -453,7 +453,9 @@ class ReactionExplainer:
         if options.fencing_enabled or ring is None or outcome.node in ring.members:
             return None
         nodes = format_names(running, self.lang)
-        clauses = [Clause(self._say("split_brain", node=old, resource=outcome.resource, nodes=nodes), "stonith-enabled")]
+        clauses = [
+            Clause(self._say("split_brain", node=old, resource=outcome.resource, nodes=nodes), "stonith-enabled")
+        ]
         if ring.quorate and options.no_quorum_policy == "ignore":
             return self._tell_outcome(episode, outcome, clauses)  # Quorum would not have stopped it either way.
         return self._tell_outcome(episode, outcome, [*clauses, *self.describe_quorum(old)])

@@ -1,0 +1,43 @@
+"""A progress line for long work that is started from Python."""
+
+from __future__ import annotations
+
+import sys
+from time import monotonic
+from typing import Any, Final
+
+_INTERVAL_SECONDS: Final = 1.0
+
+
+class ProgressLine:
+    """A line in a notebook or a terminal that appears once the work has taken a second."""
+
+    def __init__(self) -> None:
+        self._updated_at = monotonic()
+        self._handle: Any = None
+        self._text = ""
+
+    def update(self, text: str) -> None:
+        """Show the text, unless the line has just been updated."""
+        if monotonic() - self._updated_at >= _INTERVAL_SECONDS:
+            self._updated_at = monotonic()
+            self._show(text)
+
+    def clear(self) -> None:
+        """Remove the line, if it has appeared."""
+        if self._text:
+            self._show("")
+
+    def _show(self, text: str) -> None:
+        ipython = sys.modules.get("IPython")
+        if ipython and hasattr(ipython.get_ipython(), "kernel"):
+            from IPython.display import display
+
+            bundle = {"text/plain": text}
+            if self._handle:
+                self._handle.update(bundle, raw=True)
+            else:
+                self._handle = display(bundle, raw=True, display_id=True)  # type: ignore[no-untyped-call]
+        elif sys.stderr.isatty():
+            print(f"\r\x1b[K{text}", end="", file=sys.stderr, flush=True)
+        self._text = text
