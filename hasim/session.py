@@ -1456,7 +1456,8 @@ class Session(Replay):
             The simulated length of each run.
         node_mttf, node_mttr : float or timedelta, optional
             The mean time to failure and the mean time to repair of each node. A failed node stays off until it is
-            repaired, even if it is fenced, and then rejoins the cluster. Its fence device keeps working.
+            repaired, even if it is fenced, and then rejoins the cluster, because the copy starts Pacemaker at boot.
+            Its fence device keeps working.
         resource_mttf : float or timedelta, optional
             The mean time between two kills of each primitive of a service. A kill misses if the primitive is stopped.
         runs : int, default 1

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 import warnings
 from collections.abc import Iterable, Iterator, Mapping
-from concurrent.futures import Executor, Future
+from concurrent.futures import Executor, Future, as_completed
 from datetime import timedelta
 from functools import partial
 from itertools import product
@@ -144,7 +144,7 @@ class FailureStudy(Generic[ReplayT]):
             else:
                 for key, task in tasks.items():
                     futures[executor.submit(task.func, *task.args)] = key
-                outcomes = ((key, future.result) for future, key in futures.items())
+                outcomes = ((futures[future], future.result) for future in as_completed(futures))
             for key, get_result in outcomes:
                 try:
                     self._results[key] = get_result()

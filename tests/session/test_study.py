@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from datetime import timedelta
 from multiprocessing import get_context
+from threading import Event
 from typing import Any
 
 import numpy as np
@@ -224,6 +225,22 @@ def test_interrupt_keeps_runs_and_failed_run_is_reported(cluster: Cluster, monke
     assert study.runs.downtime.isna().tolist() == [False, True, False]
     assert study.summary()[["runs", "failed_runs"]].to_numpy().tolist() == [[2, 1]]
     assert "broken run" in str(study.plot().axes[0].get_label())
+
+
+def test_run_that_overtakes_another_is_kept(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+    release = Event()
+
+    def measure(design: Any, model: FailureModel, run: int) -> Any:
+        if run == 0:
+            release.wait(10)
+        return measure_run(design, model, run)
+
+    monkeypatch.setattr(study_module, "measure_run", measure)
+    study = FailureStudy(cluster, DAY, **NODE_FAILURES, runs=2)
+    with ThreadPoolExecutor(2) as pool:
+        next(done for done, _ in study.simulate(pool) if done)
+        release.set()
+    assert study.runs.run.tolist() == [1]
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
