@@ -1,2 +1,9 @@
-// The default IDs are hashes that include the path of the clone, so the committed files would not be reproducible.
-module.exports = { optimization: { moduleIds: "natural", chunkIds: "natural" } };
+module.exports = {
+  optimization: {
+    // The default IDs are hashes that include the path of the clone, so the committed files would not be reproducible.
+    moduleIds: "natural",
+    chunkIds: "natural",
+    // third-party-licenses.json would omit the packages that are merged into another module.
+    concatenateModules: false,
+  },
+};

@@ -22,7 +22,7 @@ from hasim.course.learner.record import RecordData
 from hasim.course.lessons.cell_kinds import CellMetadata
 from hasim.lab.dock import BoardPlaceholder, DockState
 from hasim.lab.panels.plots import PlotReply
-from hasim.lab.panels.terminal_messages import TerminalMessage
+from hasim.lab.panels.terminal_messages import TerminalEditorCode, TerminalMessage
 from hasim.lab.panels.what_if import ComparisonReply
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.lab.widgets.input_listener import MenuMessage
@@ -38,6 +38,7 @@ ROOTS = (
     MenuMessage,
     PlotReply,
     RecordData,
+    TerminalEditorCode,
     TerminalMessage,
 )
 """The messages that are not part of a trait."""

@@ -26,6 +26,7 @@ from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
 from hasim.lab.widgets.terminal_slot import TerminalSlot
 from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
+from hasim.replay.admin_node import read_resources
 from hasim.replay.autosave_journal import has_same_start
 from hasim.views.cluster import Selection
 
@@ -69,6 +70,7 @@ class BoardView:
         controller.observe(lambda _: self.panels.reset(), "nodes")
         controller.observe(self._on_mode_change, ["large", "investigating", "panel"])
         controller.observe(self._on_investigating, "investigating")
+        controller.observe(self._on_project, "is_project")
         self._listener.observe(lambda _: self.refresh_if_stale(), "visible")
 
     @cached_property
@@ -104,6 +106,20 @@ class BoardView:
             self._on_refresh(None)
         self.controller.panel = ""
         self._arrange_rows()
+
+    def _on_project(self, _: object) -> None:
+        """Offer the place of the plots to the terminals of the project's cards."""
+        self._pictures.children = (self.cluster_widget, self.plots.widget, self._terminal_slot, self.panels.widget)
+        self._on_mode_change(None)
+        self.controller.observe(self._on_mode_change, "revision")
+
+    @property
+    def has_nothing_to_plot(self) -> bool:
+        """Whether this is the Board of a project that has no service yet."""
+        if not self.controller.is_project:
+            return False
+        resources = read_resources(self.controller.session.world).values()
+        return all(leaf.is_fence_device for resource in resources for leaf in resource.leaves())
 
     def show_autosave_notices(self) -> None:
         """Add the autosave bar to the status line once it has something to report."""
@@ -266,5 +282,6 @@ class BoardView:
         self._listener.large = controller.large
         modes = {"large": controller.large, "investigating": controller.investigating}
         modes |= {"terminal-open": controller.terminal_open, "what-if-open": controller.what_if_open}
+        modes |= {"project": controller.is_project, "nothing-to-plot": self.has_nothing_to_plot}
         for name, is_on in modes.items():
             (self.widget.add_class if is_on else self.widget.remove_class)(f"hasim-{name}")

@@ -81,8 +81,9 @@ class PaneDriver:
         """Replace the text in CodeMirror with a changed version, and save it."""
         self.wait_for_mode("editor")
         self.root.locator(".cm-content").focus()
-        self.page.keyboard.press("ControlOrMeta+a")
-        self.paste(change(self.root.evaluate(READ_EDITOR)))
+        changed = change(self.root.evaluate(READ_EDITOR))
+        self.page.keyboard.type("ggdGi")
+        self.paste(changed)
         self.type_editor_command(":wq")
         self.wait_for_mode("prompt", "editor")
 
@@ -117,6 +118,26 @@ class PaneDriver:
             raise AssertionError(f"{text!r} is not on the screen:\n{self.read()}") from error
 
 
+def check_vim_commands(page: Any, pane: PaneDriver) -> None:
+    """Change a file with Vim's commands, and leave the editor in each way."""
+    pane.run(r"printf 'one\ntwo\nthree\nfour\n' > /root/vim")
+    for keys, expected in (
+        ("rOjccnew\x1bjdG:wq\n", "One,new,"),
+        (":%s/\\(e\\)/\\1\\1/g\nZZ", "Onee,neew,"),
+        ("x:w\nx:q\n:w other\n:q!\n", "nee,neew,"),
+        ("Vd:x\n", "neew,"),
+        ("x:w\n:q\n", "eew,"),
+        ("xZQ", "eew,"),
+    ):
+        pane.run("clear")
+        pane.run("vi /root/vim")
+        pane.wait_for_mode("editor")
+        for key in keys:
+            page.keyboard.press({"\x1b": "Escape", "\n": "Enter"}.get(key, key))
+        pane.run(r'''echo "<$(tr '\n' , < /root/vim)>"''')
+        pane.wait_for_text(f"<{expected}>")
+
+
 def check_command_and_edit(page: Any, *, uses_jupyterlab_components: bool) -> None:
     """Edit a file and print it in the open Terminal tab."""
     pane = PaneDriver(page)
@@ -129,8 +150,5 @@ def check_command_and_edit(page: Any, *, uses_jupyterlab_components: bool) -> No
     pane.wait_for_mode("prompt")
     pane.run('echo "<$(cat /root/note)>"')
     pane.wait_for_text("<hello>")
-    pane.run("vi /root/note")
-    pane.root.locator(".cm-editor" if uses_jupyterlab_components else ".hasim-editor textarea").wait_for()
+    check_vim_commands(page, pane)
     assert pane.root.locator(".xterm").count() == uses_jupyterlab_components
-    pane.type_editor_command(":q")
-    pane.wait_for_mode("prompt")

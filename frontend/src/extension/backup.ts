@@ -43,16 +43,19 @@ class Backup {
     return this.panel.context.model;
   }
 
+  /** Write the copy now if one is due. */
+  async flush(): Promise<void> {
+    if (this.timer === undefined) return;
+    window.clearTimeout(this.timer);
+    this.timer = undefined;
+    if (!isCopyingEnabled || this.panel.isDisposed || !hasWork(this.model)) return;
+    // Without storage, the download still works.
+    await writeCopy(getUser(), this.panel.context.path, this.kernelId, this.model.toString()).catch(console.warn);
+  }
+
   /** Copy the notebook soon after each change, and at once when the page is hidden. */
   copyOnChange(): void {
-    const flush = () => {
-      if (this.timer === undefined) return;
-      window.clearTimeout(this.timer);
-      this.timer = undefined;
-      if (!isCopyingEnabled || this.panel.isDisposed || !hasWork(this.model)) return;
-      // Without storage, the download still works.
-      writeCopy(getUser(), this.panel.context.path, this.kernelId, this.model.toString()).catch(console.warn);
-    };
+    const flush = () => void this.flush();
     const schedule = () => {
       this.kernelId ||= this.panel.sessionContext.session?.kernel?.id ?? "";
       this.timer ??= window.setTimeout(flush, COPY_DELAY_MS);
@@ -170,6 +173,11 @@ class Backup {
     const { errorTitle: title, close: label } = this.messages;
     await showDialog({ title, body, buttons: [Dialog.okButton({ label })] });
   }
+}
+
+/** Bring the browser's copy of a notebook up to date. */
+export async function flushBackup(panel: NotebookPanel): Promise<void> {
+  await backups.get(panel)?.flush();
 }
 
 /** Add the commands that the extension's schema places in the File menu. */

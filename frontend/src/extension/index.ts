@@ -14,6 +14,7 @@ import { DockPanel } from "./dock_panel";
 import { attachInlineCode } from "./inline_code";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
+import { attachNextLesson } from "./next_lesson";
 import { attachNotebookState } from "./notebook_state";
 import { createCloseSignal, getLanguage, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
@@ -69,6 +70,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   attachNotebookState(app, panel, connection, () => flow.scrollToStop());
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
+  attachNextLesson(app, panel, connection);
   const autorun = attachAutorun(
     app,
     panel,

@@ -22,6 +22,18 @@ const USER_EVENTS = ["wheel", "touchstart", "pointerdown", "keydown"];
 const getOffset = (notebook: Notebook, cell: Cell) =>
   cell.node.getBoundingClientRect().top - notebook.outerNode.getBoundingClientRect().top;
 
+/** Whether the notebook can be saved now, and the user has not turned autosave off. */
+export function canAutosave(
+  { commands }: JupyterFrontEnd,
+  { context }: NotebookPanel,
+  connection: Connection,
+): boolean {
+  if (context.isDisposed || !context.contentsModel?.writable) return false;
+  if (["connecting", "offline"].includes(connection.status)) return false;
+  const toggle = "docmanager:toggle-autosave";
+  return !commands.hasCommand(toggle) || commands.isToggled(toggle);
+}
+
 /** Save soon after a cell or the record of the learner's work changes, unless the user has turned autosave off. */
 function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
   const { context } = panel;
@@ -29,10 +41,7 @@ function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Co
   queueSaves(context, () => clearTimeout(timer));
 
   const saveIfEnabled = () => {
-    const toggle = "docmanager:toggle-autosave";
-    if (context.isDisposed || !context.contentsModel?.writable || ["connecting", "offline"].includes(connection.status))
-      return;
-    if (!app.commands.hasCommand(toggle) || app.commands.isToggled(toggle)) context.save().catch(() => {}); // Jupyter reports it
+    if (canAutosave(app, panel, connection)) context.save().catch(() => {}); // Jupyter reports it
   };
   const schedule = () => {
     clearTimeout(timer);

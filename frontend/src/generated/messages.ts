@@ -393,6 +393,10 @@ export interface TerminalCompleteRequest {
   type: "complete";
 }
 
+export interface TerminalEditorCode {
+  editor_code: string;
+}
+
 export interface TerminalInterruptRequest {
   type: "interrupt";
   line: string;
@@ -405,6 +409,7 @@ export interface TerminalLabels {
   close: string;
   save: string;
   cancel: string;
+  editor_loading: string;
   editor_keys: string;
   editor_confirm: string;
   editor_filename: string;
@@ -414,12 +419,9 @@ export interface TerminalLabels {
   editor_undo: string;
   editor_ime: string;
   editor_unknown_key: string;
-  editor_blocked: string;
   editor_normal: string;
   editor_insert: string;
-  editor_command: string;
   editor_unsaved: string;
-  editor_unknown: string;
 }
 
 export interface TerminalLine {

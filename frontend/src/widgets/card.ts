@@ -64,6 +64,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
       terminal.lifetime.abort();
       terminal.box.remove();
       terminal = null;
+      document.dispatchEvent(new Event(SLOT_EVENT)); // the next card may be waiting for the slot
     }
     placeTerminal();
   }

@@ -1,4 +1,4 @@
-// A docked Board without a diagram offers its space to the terminal of its card. The terminal is moved rather than
+// The docked Board of an incident or a project offers its space to the terminal of a card. The terminal is moved, not
 // copied, so it keeps its scrollback, its selected node and an open editor.
 
 import type { TerminalSlotState } from "../generated/messages";

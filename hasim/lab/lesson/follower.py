@@ -133,6 +133,7 @@ class LessonFollower:
         controller.tools, controller.pause_seconds = self._tools, self.lesson.pause_seconds
         controller.has_quick_clicks = False
         controller.graded = self.is_project
+        controller.is_project = self.is_project
         controller.observe(lambda change: rebind_variables(change["old"], change["new"]), "session")
         if autosave := controller.autosave:
             autosave.resume_quietly()

@@ -37,9 +37,10 @@ class TaskCard(TerminalPane, Card):
                 terminal.interrupt()
         if node and not controller.session.world.machines[node].on:  # It would have no prompt.
             node = ""
-        super().__init__(
-            controller, node, lang, controller.task_terminals, kind=kind, card_lang=lang, board=board_view.name
-        )
+        board = board_view.name
+        if controller.is_project and not board_view.has_nothing_to_plot:
+            board = ""  # The terminal stays in the card, because the tests of the service need the plots.
+        super().__init__(controller, node, lang, controller.task_terminals, kind=kind, card_lang=lang, board=board)
         self.form = AnswerForm(self, board_view, lang)
         self.observe(lambda _: self.refresh(), "content")
         controller.observe(lambda _: self.refresh(), ["revision", "ticks"])

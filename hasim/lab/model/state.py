@@ -56,6 +56,8 @@ class ObservableBoardState(HasTraits):
     """Whether a question about this cluster is waiting for the learner's prediction."""
     graded = Bool()
     """Whether the cluster belongs to an exercise, a test, or the final project."""
+    is_project = Bool()
+    """Whether the learner builds the cluster from bare servers, so that the terminal matters more than the plots."""
     large = Bool()
     """Whether the Board fills the window in large type."""
     panel = Unicode()

@@ -11,6 +11,7 @@ import traitlets
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.panels.terminal_messages import (
+    TerminalEditorCode,
     TerminalLabels,
     TerminalLine,
     TerminalMessage,
@@ -18,7 +19,7 @@ from hasim.lab.panels.terminal_messages import (
     TerminalRequest,
     TerminalState,
 )
-from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
+from hasim.lab.widgets.frontend_widget import STATIC, FrontendWidget, create_json_trait
 from hasim.replay.inputs import ECHO_KEY, RunAction
 from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
 
@@ -59,8 +60,14 @@ class TerminalPane(FrontendWidget):
         self._editor_keys: dict[str, str] = {}
         """The key of the open editor on each node. An editor's unsaved text exists only in the browser."""
         self._replies: deque[TerminalReply] = deque(maxlen=MAX_REMEMBERED_REPLIES)
-        self.on_msg(lambda _, content, __: self.handle_request(content) if "request" in content else None)
+        self.on_msg(lambda _, content, __: self._receive(content))
         self.refresh()
+
+    def _receive(self, message: Any) -> None:
+        if "request" in message:
+            self.handle_request(message)
+        elif "load_editor" in message:
+            self.send(TerminalEditorCode(editor_code=(STATIC / "editor.js").read_text(encoding="utf-8")))
 
     @property
     def terminal(self) -> Terminal:

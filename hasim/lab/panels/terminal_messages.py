@@ -12,6 +12,7 @@ class TerminalLabels(TypedDict):
     close: str
     save: str
     cancel: str
+    editor_loading: str
     editor_keys: str
     editor_confirm: str
     editor_filename: str
@@ -21,12 +22,9 @@ class TerminalLabels(TypedDict):
     editor_undo: str
     editor_ime: str
     editor_unknown_key: str
-    editor_blocked: str
     editor_normal: str
     editor_insert: str
-    editor_command: str
     editor_unsaved: str
-    editor_unknown: str
 
 
 class TerminalState(TypedDict):
@@ -103,6 +101,12 @@ class TerminalMessage(TypedDict):
 
     id: str
     request: TerminalRequest
+
+
+class TerminalEditorCode(TypedDict):
+    """The JavaScript module of the editor, which a page without CodeMirror requests with ``load_editor``."""
+
+    editor_code: str
 
 
 class TerminalReply(TypedDict):

@@ -1,4 +1,4 @@
-"""The place for a task's terminal on a Board that has no diagram."""
+"""The place for a task's terminal on the Board of an incident or a project."""
 
 import traitlets
 

@@ -4,6 +4,7 @@ import pytest
 
 from scripts import browser
 from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
+from tests.lab.terminal_pane import check_command_and_edit
 
 pytestmark = pytest.mark.browser
 
@@ -27,6 +28,14 @@ def test_board_moves_to_the_cell_that_used_it_last(lab_page: LabPage) -> None:
     assert page.locator(".hasim-prediction .hasim-controls, .hasim-install-note:visible").count() == 0
     page.click(".hasim-action-kill")
     lab_page.wait_for_resource("httpd", "node1", "1/3")
+
+
+@pytest.mark.exhaustive
+def test_editor_is_loaded_from_the_kernel(lab_page: LabPage) -> None:
+    lab_page.remove_extension()
+    lab_page.open_lab()
+    lab_page.open_tab("terminal")
+    check_command_and_edit(lab_page.page, uses_jupyterlab_components=False)
 
 
 @pytest.mark.exhaustive

@@ -1,6 +1,7 @@
 """Browser tests of how a lesson unfolds."""
 
 import json
+import shutil
 
 import pytest
 
@@ -9,7 +10,9 @@ from hasim.course.lessons.compiled import get_lesson
 from hasim.course.lessons.progress import list_cards
 from hasim.lab.autosave_folder import HIDDEN_FOLDER
 from scripts import browser
-from tests.lab.lab_page import LabPage
+from tests.lab.lab_page import RESTORE_BUTTON, LabPage
+from tests.lab.terminal_pane import PaneDriver
+from tests.support.lesson_runner import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
 
@@ -23,6 +26,15 @@ ADD_RESOURCE = "crm configure primitive extra Dummy op monitor interval=10s"
 STOP_IS_IN_VIEW = """() => {
   const box = document.querySelector(".hasim-stop[data-hasim-cell=step]")?.getBoundingClientRect();
   return box && box.height > 0 && box.top < innerHeight - 40 && box.bottom > 120;
+}"""
+SELECT_LAST_CELL = """() => {
+  const notebook = window.jupyterapp.shell.currentWidget.content;
+  notebook.activeCellIndex = notebook.widgets.length - 1;
+}"""
+LIST_SESSIONS = """async () => {
+  const {sessions} = window.jupyterapp.serviceManager;
+  await sessions.refreshRunning();
+  return [...sessions.running()].map(({name}) => name);
 }"""
 SOURCES = "[...window.jupyterapp.shell.currentWidget.model.cells].map((cell) => cell.sharedModel.getSource())"
 
@@ -199,3 +211,38 @@ def test_simulated_url_in_an_output_cannot_be_clicked(lab_page: LabPage) -> None
     lab_page.wait_for_board()
     link = lab_page.run_cell("treacherous").locator("a[href='http://192.168.0.203/']")
     assert link.evaluate("(element) => getComputedStyle(element).pointerEvents") == "none"
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("has_open_editor", [False, True])
+def test_next_link_closes_a_lesson_whose_work_is_saved(lab_page: LabPage, has_open_editor: bool) -> None:
+    page, following = lab_page.page, "02-status-and-logs.ipynb"
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    shutil.copy(NOTEBOOKS / "en" / following, lab_page.path.parent)
+    lab_page.run_cell("start")
+    lab_page.wait_for_board()
+    lab_page.open_tab("terminal")
+    pane = PaneDriver(page)
+    pane.run("echo my-own-work > /root/notes")
+    if has_open_editor:
+        pane.run("vi /root/notes")
+        pane.wait_for_mode("editor")
+    page.evaluate(SELECT_LAST_CELL)
+    page.click(".hasim-next a[href*='02-status-and-logs']")
+    tabs = page.locator(".lm-DockPanel-tabBar .lm-TabBar-tab")
+    tabs.get_by_text(following).wait_for()
+    page.wait_for_function(browser.READY)
+    if has_open_editor:
+        assert tabs.get_by_text(lab_page.path.name).count() == 1
+        return
+    tabs.get_by_text(lab_page.path.name).wait_for(state="detached")
+    assert page.evaluate(LIST_SESSIONS) == [following]
+    assert "my-own-work" in lab_page.read_saved()
+
+    server = lab_page.server("jupyter")
+    open_file = "(path) => void window.jupyterapp.commands.execute('docmanager:open', {path})"
+    page.evaluate(open_file, lab_page.path.relative_to(server.folder).as_posix())
+    page.click(RESTORE_BUTTON)
+    lab_page.open_tab("terminal")
+    pane.run("tr a-z A-Z < /root/notes")
+    pane.wait_for_text("MY-OWN-WORK")

@@ -4,10 +4,10 @@ import { getDraft, setDraft } from "./drafts";
 import type { TerminalInput } from "./input";
 import { consume, getKeyName } from "./keys";
 import { stripControls } from "./text";
-import type { CreateTextField, EditedText, TextField } from "./text_field";
-import { findMatch, runViCommand, VI_ALIASES, VI_PATTERN, VI_PREFIXES } from "./vi";
+import type { CreateTextField, TextField, VimHost } from "./text_field";
 
-type Mode = "normal" | "insert" | "command" | "blocked" | "confirm" | "filename";
+/** "normal" is any mode of vi in which keys are commands. "confirm" and "filename" are the questions of nano. */
+type Mode = "normal" | "insert" | "confirm" | "filename";
 
 const MODIFIER_KEYS = ["Shift", "Control", "Alt", "Meta", "AltGraph", "CapsLock"];
 const ESCAPE_KEYS = ["Escape", "Ctrl+c", "Ctrl+["];
@@ -22,32 +22,22 @@ function isShortcut({ metaKey, ctrlKey, altKey, key }: KeyboardEvent): boolean {
   return metaKey || (altKey ? /^[a-z\d]+$/i.test(key) && key !== "Dead" : ctrlKey);
 }
 
-/** A text field with buttons. It has the keys of vi if it is modal, and otherwise those of nano. */
+/** A text field with buttons. It has the keys of Vim if it is modal, and otherwise those of nano. */
 export class Editor {
   /** The state of the terminal when the editor was opened. */
   readonly initial: Partial<TerminalState>;
   private readonly root = createBox("hasim-editor");
   private readonly body = createBox("hasim-editor-text");
   private readonly error = Object.assign(createElement("pre", "hasim-editor-error"), { tabIndex: 0, hidden: true });
-  private readonly command = Object.assign(createElement("input", "hasim-editor-command"), {
-    spellcheck: false,
-    autocomplete: "off",
-  });
   private readonly hint = createElement("span", "hasim-editor-hint");
-  private readonly undoStack: EditedText[] = [];
-  private field: TextField;
+  private readonly field: TextField;
   private text: string;
   private mode: Mode = "normal";
-  private pendingKeys = "";
-  private register: string[] = [];
   private lastKey = "";
   private cutText = "";
   /** Whether nano exits after its question for the file name. */
   private isExiting = false;
   private isWriting = false;
-  /** The text to restore after an input method has typed outside insert mode, which cannot be prevented. */
-  private beforeComposition: EditedText | null = null;
-  private lastSearch = { pattern: "", isForward: true };
 
   constructor(
     parent: HTMLElement,
@@ -61,17 +51,28 @@ export class Editor {
     this.error.setAttribute("role", "alert");
     this.hint.setAttribute("role", "status");
     this.hint.tabIndex = -1;
-    this.command.setAttribute("aria-label", labels.editor_command ?? "");
     const save = createButton("hasim-editor-save", labels.save ?? "", () => this.save());
     const cancel = createButton("hasim-editor-cancel", labels.cancel ?? "", () => this.cancel());
-    this.root.append(this.body, this.error, createBox("hasim-editor-footer", this.command, this.hint, save, cancel));
+    this.root.append(this.body, this.error, createBox("hasim-editor-footer", this.hint, save, cancel));
     parent.append(this.root);
-    this.field = this.addField(createField);
-    this.body.addEventListener("focusin", () => {
-      if (this.mode === "command") this.setMode("normal");
-      else if (this.isAsking) this.setMode("insert");
+    this.field = createField({
+      parent: this.body,
+      text: this.text,
+      label: this.initial.title ?? "",
+      onChange: (text) => this.onChange(text),
+      vimHost: this.initial.is_modal ? this.createVimHost() : undefined,
     });
-    this.guardText();
+    this.body.addEventListener("focusin", () => {
+      if (this.isAsking) this.setMode("insert");
+    });
+    const guardCut = (event: Event) => {
+      const isInText = !(event.target instanceof HTMLInputElement);
+      if (isInText && !this.field.hasSelection()) consume(event); // CodeMirror would cut the line
+    };
+    this.body.addEventListener("cut", guardCut, { capture: true });
+    this.body.addEventListener("compositionstart", () => {
+      if (this.mode === "normal") this.showHint(labels.editor_ime);
+    });
     this.root.addEventListener("keydown", (event) => this.onKey(event), { capture: true });
     this.setMode(this.initial.is_modal ? "normal" : "insert");
   }
@@ -89,50 +90,23 @@ export class Editor {
     return endLastLine(this.text) !== endLastLine(this.pendingText ?? this.input.state.saved_text ?? "");
   }
 
-  /** Handle the changes that do not arrive as keys. */
-  private guardText(): void {
-    const listen = (type: string, listener: (event: Event) => void) => this.body.addEventListener(type, listener, true);
-    listen("cut", (event) => {
-      if (!this.field.hasSelection()) consume(event); // CodeMirror would cut the line
-    });
-    listen("paste", () => {
-      if (this.mode !== "insert") this.undoStack.push(this.field.read());
-    });
-    listen("beforeinput", (event) => {
-      if (this.mode === "insert" || (event as InputEvent).inputType !== "insertText") return;
-      consume(event);
-      this.setMode(this.mode, this.labels.editor_ime);
-    });
-    listen("compositionstart", () => {
-      if (this.mode === "insert") return;
-      this.beforeComposition ??= this.field.read();
-      this.setMode(this.mode, this.labels.editor_ime);
-    });
-    listen("compositionend", () => setTimeout(() => this.discardComposition()));
+  private createVimHost(): VimHost {
+    return {
+      write: () => this.write(),
+      writeAndQuit: () => this.save(),
+      quit: (isForced) => {
+        if (this.isModified && !isForced) this.showHint(this.labels.editor_unsaved);
+        else this.cancel();
+      },
+      reject: (command) => this.reject(command),
+      onModeChange: (isInserting) => this.setMode(isInserting ? "insert" : "normal"),
+    };
   }
 
-  private discardComposition(): void {
-    if (this.beforeComposition) this.field.write(this.beforeComposition);
-    this.beforeComposition = null;
-  }
-
-  private addField(createField: CreateTextField): TextField {
-    return createField(this.body, this.text, this.initial.title ?? "", (text) => {
-      if (this.beforeComposition) return;
-      this.text = text;
-      setDraft(this.key, text);
-      this.input.flush();
-    });
-  }
-
-  /** Switch to another kind of field, keeping the text, the cursor and the focus. */
-  replaceField(createField: CreateTextField): void {
-    const edited = this.field.read();
-    const hadFocus = this.body.contains(document.activeElement);
-    this.field.dispose();
-    this.field = this.addField(createField);
-    this.field.write(edited);
-    if (hadFocus) this.focus();
+  private onChange(text: string): void {
+    this.text = text;
+    setDraft(this.key, text);
+    this.input.flush();
   }
 
   /** Show the kernel's error message, and the changes made in another view. */
@@ -153,21 +127,20 @@ export class Editor {
     return this.labels[`editor_${this.initial.is_modal || this.isAsking ? this.mode : "keys"}`] ?? "";
   }
 
-  private setMode(mode: Mode, hint?: string): void {
-    this.mode = this.root.dataset.mode = mode;
-    this.pendingKeys = "";
-    const text = hint ?? this.getHint();
+  private showHint(text = this.getHint()): void {
     if (this.hint.textContent !== text) this.hint.textContent = text;
+  }
+
+  private setMode(mode: Mode): void {
+    this.mode = this.root.dataset.mode = mode;
+    this.showHint();
     // An input method is inactive while the focus is not in a field, so Y and N arrive as keys.
     if (this.isAsking) this.hint.focus({ preventScroll: true });
-    else if (mode !== "command" && [this.command, this.hint].some((each) => each.matches(":focus"))) this.focus();
-    Object.assign(this.command, { hidden: mode !== "command", value: "" });
-    if (mode === "command") this.command.focus({ preventScroll: true });
+    else if (this.hint.matches(":focus")) this.focus();
   }
 
   private onKey(event: KeyboardEvent): void {
     if (event.isComposing || event.keyCode === 229 || MODIFIER_KEYS.includes(event.key)) return;
-    this.discardComposition();
     const key = getKeyName(event);
     if (this.handleKey(key, event)) consume(event);
     this.lastKey = key;
@@ -177,42 +150,29 @@ export class Editor {
   private handleKey(key: string, event: KeyboardEvent): boolean {
     if (event.target instanceof HTMLButtonElement && ["Enter", " ", "Tab"].includes(key)) return false;
     if (this.isAsking) return this.answer(key);
-    if (["Ctrl+c", "Meta+x"].includes(key) && this.field.hasSelection()) return false;
-    if (key === "Ctrl+s" || key === "Meta+s") this.write();
-    else if (this.initial.is_modal && ESCAPE_KEYS.includes(key)) this.escape();
-    else if (this.mode === "command") {
-      if (key !== "Enter") return false;
-      this.runCommand(this.command.value);
-    } else if (!this.initial.is_modal && this.pressNanoKey(key)) return true;
-    else if (isShortcut(event)) return this.filterShortcut(key);
-    else if (this.mode === "insert") {
-      this.setMode("insert");
-      if (key !== "Tab") return false;
-      this.insert("\t");
-    } else {
-      const viKey = VI_ALIASES[event.key] ?? event.key;
-      if (viKey.length !== 1) return false;
-      if (this.mode === "normal" || viKey === ":") this.pressNormalKey(viKey);
+    this.showHint();
+    if (key === "Ctrl+s" || key === "Meta+s") {
+      this.write();
+      return true;
     }
-    return true;
+    if (this.initial.is_modal) return false;
+    if (["Ctrl+c", "Meta+x"].includes(key) && this.field.hasSelection()) return false;
+    return this.pressNanoKey(key) || (isShortcut(event) && this.filterShortcut(key));
   }
 
-  /** Reject a shortcut unless it is known to be safe. Return whether it was rejected. */
+  /** Reject a shortcut in nano unless it is known to be safe. Return whether it was rejected. */
   private filterShortcut(key: string): boolean {
-    if (BROWSER_KEYS.test(key) || key === "Ctrl+a") return false;
-    if (this.mode === "insert" && /\+(Backspace|Delete)$/.test(key)) return false;
+    if (BROWSER_KEYS.test(key) || /\+(Backspace|Delete)$/.test(key)) return false;
     if (UNDO_KEYS.test(key)) {
-      this.setMode(this.mode, this.labels.editor_undo);
+      this.showHint(this.labels.editor_undo);
       return false;
     }
     this.reject(key.replace(/\+.$/, (letter) => letter.toUpperCase()));
     return true;
   }
 
-  /** Report unsupported keys. vi then waits for Escape, because the rest of "cwnode2" would run as other commands. */
   private reject(keys: string): void {
-    if (this.initial.is_modal) this.setMode("blocked");
-    this.hint.textContent = `${keys}: ${this.labels.editor_unknown_key} ${this.getHint()}`;
+    this.showHint(`${keys}: ${this.labels.editor_unknown_key} ${this.getHint()}`);
   }
 
   private insert(added: string): void {
@@ -234,7 +194,7 @@ export class Editor {
       this.setMode("filename");
     } else if (key === "Ctrl+c") {
       const row = text.slice(0, cursor).split("\n").length;
-      this.setMode("insert", `${this.labels.editor_position} ${row}, ${cursor - start + 1} (${this.getHint()})`);
+      this.showHint(`${this.labels.editor_position} ${row}, ${cursor - start + 1} (${this.getHint()})`);
     } else if (key === "Ctrl+k" && !this.field.hasSelection()) {
       this.cutText = (this.lastKey === key ? this.cutText : "") + endLastLine(text.slice(start, end + 1));
       this.field.write({ text: text.slice(0, start) + text.slice(end + 1), cursor: start });
@@ -258,63 +218,6 @@ export class Editor {
       else this.write();
     }
     return answer !== "Tab";
-  }
-
-  /** Return to normal mode. As in vi, leaving insert mode puts the cursor on the last inserted character. */
-  private escape(): void {
-    const { text, cursor } = this.field.read();
-    if (this.mode === "insert" && cursor && text[cursor - 1] !== "\n") this.field.write({ text, cursor: cursor - 1 });
-    this.setMode("normal");
-  }
-
-  private pressNormalKey(key: string): void {
-    const keys = this.pendingKeys + key;
-    const before = this.field.read();
-    this.setMode(":/?".includes(key) ? "command" : "normal");
-    if (this.mode === "command") this.command.value = key;
-    else if (keys === "n" || keys === "N") this.search(keys === "N");
-    else if (VI_PREFIXES.test(keys)) this.pendingKeys = keys;
-    else if (keys === "ZZ") this.save();
-    else if (keys === "ZQ") this.cancel();
-    else if (keys === "u") this.field.write(this.undoStack.pop() ?? before);
-    else this.applyViCommand(keys, before);
-  }
-
-  private applyViCommand(keys: string, before: EditedText): void {
-    const result = runViCommand(keys, { ...before, register: this.register });
-    if (!result) {
-      this.reject(keys);
-      return;
-    }
-    const after = { ...before, register: this.register, ...result };
-    if (after.isInserting || after.text !== before.text) this.undoStack.push(before);
-    this.register = after.register;
-    this.field.write(after);
-    if (after.isInserting) this.setMode("insert");
-  }
-
-  private search(isReversed: boolean): void {
-    const { pattern, isForward } = this.lastSearch;
-    const edited = this.field.read();
-    const cursor = VI_PATTERN.test(pattern) ? findMatch(pattern, isForward !== isReversed, edited) : null;
-    if (cursor === null) this.setMode("normal", this.labels.editor_unknown);
-    else if (cursor < 0) this.setMode("normal", `E486: Pattern not found: ${pattern}`);
-    else this.field.write({ ...edited, cursor });
-  }
-
-  private runCommand(line: string): void {
-    const command = line.normalize("NFKC").trim(); // an input method types full-width letters
-    this.setMode("normal");
-    if (/^[/?]/.test(line)) {
-      this.lastSearch = { pattern: line.slice(1) || this.lastSearch.pattern, isForward: line[0] === "/" };
-      this.search(false);
-    } else if (/^:(w|write|wa|wall)!?$/.test(command)) this.write();
-    else if (/^:(wq|x)(a|all)?!?$/.test(command)) this.save();
-    else if (/^:(q|quit|qa|qall)!?$/.test(command)) {
-      if (this.isModified && !command.endsWith("!")) this.setMode("normal", this.labels.editor_unsaved);
-      else this.cancel();
-    } else if (/^:[1-9]\d*$/.test(command)) this.applyViCommand(`${command.slice(1)}G`, this.field.read());
-    else if (command.length > 1) this.setMode("normal", this.labels.editor_unknown);
   }
 
   private send(type: "save" | "write", text: string): void {

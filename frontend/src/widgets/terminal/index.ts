@@ -1,5 +1,5 @@
 // One terminal pane. The line is edited in the browser, so typing needs no kernel; complete lines are sent as requests.
-// The screen is JupyterLab's xterm.js and the editor is its CodeMirror. Other front ends get an input and a textarea.
+// The screen is JupyterLab's xterm.js, or a plain input in other front ends. The editor is CodeMirror.
 
 import type { TerminalPaneState } from "../../generated/messages";
 import type { ViewContext } from "../view";

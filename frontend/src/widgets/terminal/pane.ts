@@ -8,7 +8,7 @@ import { consume, getKeyName } from "./keys";
 import { isEditingKey } from "./line_editing";
 import { PlainScreen } from "./plain_screen";
 import type { Screen } from "./screen";
-import { createTextArea, loadCodeMirror } from "./text_field";
+import { type CreateTextField, loadTextField } from "./text_field";
 import { type LoadedXterm, loadXterm, XtermScreen } from "./xterm_screen";
 
 const MAX_ROWS = 20;
@@ -30,7 +30,9 @@ export class Pane implements InputView {
   private readonly lifetime = new AbortController();
   private screen: Screen;
   private editor: Editor | null = null;
-  private createField = createTextArea;
+  private createField?: CreateTextField;
+  /** What is shown in place of the first editor while its code is loading. */
+  private editorPlaceholder?: HTMLElement;
   private loading?: Promise<void>;
   private isLoaded = false;
   private unopenedXterm: LoadedXterm | null = null;
@@ -81,14 +83,10 @@ export class Pane implements InputView {
   }
 
   private async loadComponents(): Promise<void> {
-    const [xterm, createField] = await Promise.all([loadXterm(this.input), loadCodeMirror()]);
+    const xterm = await loadXterm(this.input);
     if (this.lifetime.signal.aborted) return xterm?.widget.dispose();
     this.isLoaded = true;
     this.unopenedXterm = xterm;
-    if (createField) {
-      this.createField = createField;
-      this.editor?.replaceField(createField);
-    }
     this.fit();
   }
 
@@ -119,7 +117,8 @@ export class Pane implements InputView {
     if (!this.loading) return; // the pane has never been shown
     screen.draw(input.getDisplay());
     this.requestHeight();
-    el.dataset.hasimMode = mode && this.isLoaded && !input.requests.isAwaitingReply ? mode : "busy";
+    const isReady = this.isLoaded && !input.requests.isAwaitingReply && !this.editorPlaceholder;
+    el.dataset.hasimMode = mode && isReady ? mode : "busy";
     const request = this.model.get("focus_request");
     if (request && !grantedFocusRequests.has(request) && el.offsetParent) {
       grantedFocusRequests.add(request);
@@ -135,7 +134,7 @@ export class Pane implements InputView {
     if (!columns || !rowHeightPx) return; // hidden
     const lines = `${output}${prompt}${line} `.split("\n").slice(this.model.get("earlier_lines")).slice(-MAX_ROWS);
     const needed = lines.reduce((sum, text) => sum + Math.max(1, Math.ceil(text.length / columns)), 0);
-    const isFull = this.el.classList.toggle("hasim-terminal-full", isFullScreen || this.editor !== null);
+    const isFull = this.el.classList.toggle("hasim-terminal-full", isFullScreen || this.host.inert);
     const rows = isFullScreen ? LIVE_SCREEN_ROWS : isFull ? MAX_ROWS : Math.max(1, Math.min(needed, MAX_ROWS));
     // A change within the callback of the ResizeObserver would be reported as a loop.
     requestAnimationFrame(() =>
@@ -150,20 +149,46 @@ export class Pane implements InputView {
 
   private updateEditor(): void {
     const { key, node } = this.input.state;
-    if (this.editor?.key !== key) {
+    const shownKey = this.editor?.key ?? this.editorPlaceholder?.dataset.key;
+    const canReplacePlaceholder = this.editorPlaceholder && this.createField;
+    if (shownKey !== key || canReplacePlaceholder) {
       const hadFocus = this.body.contains(document.activeElement);
       if (this.editor && this.editor.initial.node === node) removeDraft(this.editor.key);
       this.editor?.dispose();
-      this.editor = key ? new Editor(this.body, key, this.input, this.labels, this.createField) : null;
-      this.host.inert = this.editor !== null;
+      this.editorPlaceholder?.remove();
+      this.editor = null;
+      this.editorPlaceholder = undefined;
+      if (key && this.createField) this.editor = new Editor(this.body, key, this.input, this.labels, this.createField);
+      else if (key) void this.loadEditor(key);
+      this.host.inert = Boolean(key);
       if (hadFocus) this.focus();
     }
     this.editor?.draw();
   }
 
+  /** Show a placeholder, which keeps the focus in the pane, until the editor's code has arrived. */
+  private async loadEditor(key: string): Promise<void> {
+    const status = createElement("span", "hasim-editor-hint", this.labels.editor_loading);
+    const cancel = createButton("hasim-editor-cancel", this.labels.cancel ?? "", () =>
+      this.input.enqueue({ type: "cancel" }, { first: true }),
+    );
+    const footer = createBox("hasim-editor-footer", status, cancel);
+    this.editorPlaceholder = createBox("hasim-editor", createBox("hasim-editor-text"), footer);
+    this.editorPlaceholder.tabIndex = -1;
+    this.editorPlaceholder.dataset.key = key;
+    this.body.append(this.editorPlaceholder);
+    try {
+      this.createField = await loadTextField(this.model);
+    } catch (error) {
+      status.textContent = String(error);
+      return;
+    }
+    if (!this.lifetime.signal.aborted) this.draw();
+  }
+
   private focus(): void {
     if (this.editor) this.editor.focus();
-    else this.screen.field.focus({ preventScroll: true });
+    else (this.editorPlaceholder ?? this.screen.field).focus({ preventScroll: true });
   }
 
   private onKey(event: KeyboardEvent): void {

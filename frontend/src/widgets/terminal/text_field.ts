@@ -1,6 +1,7 @@
-// The text of the editor: JupyterLab's CodeMirror, or a textarea.
+// The interface of the editor's text field, and the loading of its implementation on first use.
 
-import { createElement } from "../../dom";
+import type { AnyModel } from "@anywidget/types";
+import type { TerminalEditorCode } from "../../generated/messages";
 
 export interface EditedText {
   text: string;
@@ -16,72 +17,49 @@ export interface TextField {
   dispose(): void;
 }
 
-export type CreateTextField = (
-  parent: HTMLElement,
-  text: string,
-  label: string,
-  onChange: (text: string) => void,
-) => TextField;
+/** What the Vim keymap needs from the editor around it. */
+export interface VimHost {
+  write(): void;
+  writeAndQuit(): void;
+  quit(isForced: boolean): void;
+  reject(command: string): void;
+  onModeChange(isInserting: boolean): void;
+}
 
-export const createTextArea: CreateTextField = (parent, value, label, onChange) => {
-  const area = Object.assign(createElement("textarea", ""), { value, spellcheck: false });
-  area.setAttribute("aria-label", label);
-  area.addEventListener("input", () => onChange(area.value));
-  area.setSelectionRange(0, 0);
-  parent.append(area);
-  return {
-    read: () => ({ text: area.value, cursor: area.selectionStart }),
-    write({ text, cursor }) {
-      if (text !== area.value) {
-        area.value = text;
-        onChange(area.value);
-      }
-      area.setSelectionRange(cursor, cursor);
-      const lineHeight = area.scrollHeight / text.split("\n").length;
-      const top = lineHeight * (text.slice(0, cursor).split("\n").length - 1);
-      area.scrollTop = Math.min(top, Math.max(area.scrollTop, top + lineHeight - area.clientHeight));
-    },
-    hasSelection: () => area.selectionStart !== area.selectionEnd,
-    focus: () => area.focus({ preventScroll: true }),
-    dispose: () => area.remove(),
-  };
-};
+export interface TextFieldOptions {
+  parent: HTMLElement;
+  text: string;
+  label: string;
+  onChange(text: string): void;
+  /** The field has Vim's keys only if this is given. */
+  vimHost?: VimHost;
+}
 
-/** Return a function that creates CodeMirror editors, or null if the page does not provide CodeMirror. */
-export async function loadCodeMirror(): Promise<CreateTextField | null> {
-  const modules = await Promise.all([import("@codemirror/view"), import("@codemirror/commands")]).catch(() => null);
-  if (!modules) return null;
-  const [{ EditorView, keymap, lineNumbers }, { history, historyKeymap, standardKeymap, insertNewline, redo }] =
-    modules;
-  return (parent, doc, label, onChange) => {
-    const extensions = [
-      lineNumbers(),
-      history(),
-      EditorView.lineWrapping,
-      keymap.of([
-        { key: "Enter", run: insertNewline },
-        { key: "Mod-Shift-z", run: redo },
-        ...standardKeymap,
-        ...historyKeymap,
-      ]),
-      EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
-      EditorView.updateListener.of((update) => {
-        if (update.docChanged) onChange(update.state.doc.toString());
-      }),
-    ];
-    const view = new EditorView({ doc, parent, extensions });
-    Object.assign(view.dom, { codeMirror: view }); // the DOM has only the visible lines, and tests read all of them
-    return {
-      read: () => ({ text: view.state.doc.toString(), cursor: view.state.selection.main.head }),
-      write: ({ text, cursor }) =>
-        view.dispatch({
-          changes: text === view.state.doc.toString() ? [] : { from: 0, to: view.state.doc.length, insert: text },
-          selection: { anchor: cursor },
-          scrollIntoView: true,
-        }),
-      hasSelection: () => !view.state.selection.main.empty,
-      focus: () => view.focus(),
-      dispose: () => view.destroy(),
+export type CreateTextField = (options: TextFieldOptions) => TextField;
+type FieldModule = { createTextField: CreateTextField };
+
+let loaded: FieldModule | undefined;
+
+/** Import `static/editor.js`, which has its own CodeMirror. Only the kernel can deliver it to every kind of page. */
+async function importFromKernel(model: Pick<AnyModel, "on" | "off" | "send">): Promise<FieldModule> {
+  const code = await new Promise<string>((resolve) => {
+    const receive = ({ editor_code }: TerminalEditorCode) => {
+      model.off("msg:custom", receive);
+      resolve(editor_code);
     };
-  };
+    model.on("msg:custom", receive);
+    model.send({ load_editor: true });
+  });
+  const url = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
+  try {
+    return await import(/* webpackIgnore: true */ url);
+  } finally {
+    URL.revokeObjectURL(url);
+  }
+}
+
+/** Load the text field. The first import succeeds only in the extension, on a page that provides CodeMirror. */
+export async function loadTextField(model: Pick<AnyModel, "on" | "off" | "send">): Promise<CreateTextField> {
+  loaded ??= await import("./code_mirror").catch(() => importFromKernel(model));
+  return loaded.createTextField;
 }
