@@ -9,8 +9,6 @@ from scripts import browser
 from tests.lab.terminal_pane import PaneDriver
 
 LAYOUT_TIMEOUT_MS = 5000
-BUILDING_STEPS = ('your_turn("project/', 'exercise("project/')
-"""The cards whose terminal is on the Board for as long as the project has no service."""
 FIND_PROBLEMS = """(card) => {
   const problems = [];
   const isSeen = (part, {left, right, top, bottom}) => [[left + 4, top + 2], [right - 4, bottom - 2]]
@@ -68,7 +66,7 @@ def make_wrong_attempt(card: Any, pane: PaneDriver, source: str) -> None:
 def check_card(card: Any, source: str) -> list[str]:
     """Make a wrong attempt on the card of the active cell, whose code is `source`, and return the layout problems."""
     card.wait_for()
-    if source.startswith(("incident(", *BUILDING_STEPS)):
+    if source.startswith("incident(") or card.locator(".hasim-terminal-link").count():
         card.locator(".hasim-terminal-link").wait_for()
         make_wrong_attempt(card, PaneDriver(card.page, within=".hasim-terminal-slot"), source)
         return find_problems(card)

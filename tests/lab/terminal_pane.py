@@ -81,9 +81,9 @@ class PaneDriver:
         """Replace the text in CodeMirror with a changed version, and save it."""
         self.wait_for_mode("editor")
         self.root.locator(".cm-content").focus()
-        changed = change(self.root.evaluate(READ_EDITOR))
+        changed = change(self.root.evaluate(READ_EDITOR) + "\n")
         self.page.keyboard.type("ggdGi")
-        self.paste(changed)
+        self.paste(changed.removesuffix("\n"))
         self.type_editor_command(":wq")
         self.wait_for_mode("prompt", "editor")
 
@@ -125,6 +125,7 @@ def check_vim_commands(page: Any, pane: PaneDriver) -> None:
         ("rOjccnew\x1bjdG:wq\n", "One,new,"),
         (":%s/\\(e\\)/\\1\\1/g\nZZ", "Onee,neew,"),
         ("x:w\nx:q\n:w other\n:q!\n", "nee,neew,"),
+        ("Gyyp:w\nGdd:wq\n", "nee,neew,"),
         ("Vd:x\n", "neew,"),
         ("x:w\n:q\n", "eew,"),
         ("xZQ", "eew,"),

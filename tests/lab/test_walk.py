@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.project import PROJECT
 from scripts import browser
 from tests.lab.board_layout import check_board, check_live_status
 from tests.lab.card_layout import check_card
@@ -60,8 +61,9 @@ def walk(
             wrong.append(f"{cell}: {problems}")
             lab_page.save_screenshot(f"layout-{name}-{cell}")
     assert before, "the lesson displayed no cluster"
-    page.wait_for_selector(f"{browser.PLOT}:visible")
-    page.wait_for_function(DIAGRAM_IN_VIEW)
+    if name != PROJECT.name:  # The walk builds nothing, so the project has nothing to plot.
+        page.wait_for_selector(f"{browser.PLOT}:visible")
+        page.wait_for_function(DIAGRAM_IN_VIEW)
     lab_page.save_screenshot(f"walk-{name[:2]}")
     return wrong
 

@@ -37,8 +37,9 @@ export class DockPanel {
     observer.observe(panel.node);
     panel.disposed.connect(() => {
       observer.disconnect();
-      this.split.dispose();
       this.setFullscreen(false);
+      // Otherwise the panel disposes of it. Doing that now would keep the notebook from learning that it is detached.
+      if (!this.split.parent) this.split.dispose();
     });
   }
 
@@ -79,7 +80,6 @@ export class DockPanel {
     this.sidebar.toggleClass("hasim-fullscreen", enabled);
     this.sidebar.parent = null;
     if (enabled) Widget.attach(this.sidebar, document.body);
-    else if (this.split.isDisposed) this.sidebar.dispose();
     else {
       this.split.insertWidget(this.layout.dockIndex, this.sidebar);
       setSizes(this.split, this.layout.sizes);

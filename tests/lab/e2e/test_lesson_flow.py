@@ -227,6 +227,7 @@ def test_next_link_closes_a_lesson_whose_work_is_saved(lab_page: LabPage, has_op
     if has_open_editor:
         pane.run("vi /root/notes")
         pane.wait_for_mode("editor")
+        pane.select("node2")
     page.evaluate(SELECT_LAST_CELL)
     page.click(".hasim-next a[href*='02-status-and-logs']")
     tabs = page.locator(".lm-DockPanel-tabBar .lm-TabBar-tab")

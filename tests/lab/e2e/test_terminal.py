@@ -202,7 +202,7 @@ def test_editors_save_exit_and_reject_other_keys(lab_page: LabPage) -> None:
     press(page, "Escape")
     page.keyboard.type(":w other\n")
     pane.root.get_by_text(":w other: not simulated").wait_for()
-    assert pane.root.evaluate(READ_EDITOR) == "two\none\n\tあ\n"
+    assert pane.root.evaluate(READ_EDITOR) == "two\none\n\tあ"
     press(page, "Escape")
     page.evaluate(HOLD_REQUESTS)
     page.keyboard.type("Gdd:w\ndd:w\nxZQ")

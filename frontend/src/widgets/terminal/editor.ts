@@ -57,7 +57,7 @@ export class Editor {
     parent.append(this.root);
     this.field = createField({
       parent: this.body,
-      text: this.text,
+      text: this.toFieldText(this.text),
       label: this.initial.title ?? "",
       onChange: (text) => this.onChange(text),
       vimHost: this.initial.is_modal ? this.createVimHost() : undefined,
@@ -103,9 +103,15 @@ export class Editor {
     };
   }
 
-  private onChange(text: string): void {
-    this.text = text;
-    setDraft(this.key, text);
+  /** In vi, the last newline of a file ends the last line. CodeMirror would start another line after it. */
+  private toFieldText(text: string): string {
+    return this.initial.is_modal ? text.replace(/\n$/, "") : text;
+  }
+
+  private onChange(fieldText: string): void {
+    this.text = fieldText;
+    if (this.initial.is_modal && fieldText) this.text += "\n";
+    setDraft(this.key, this.text);
     this.input.flush();
   }
 
@@ -118,8 +124,10 @@ export class Editor {
       const outcome = this.labels[this.input.state.is_deferred ? "editor_deferred" : "editor_written"];
       if (!this.isModified) this.hint.textContent = `${outcome} ${this.getHint()}`;
     }
-    const text = getDraft(this.key) ?? this.text;
-    if (text !== this.text) this.field.write({ text, cursor: Math.min(this.field.read().cursor, text.length) });
+    const draft = getDraft(this.key) ?? this.text;
+    if (draft === this.text) return;
+    const text = this.toFieldText(draft);
+    this.field.write({ text, cursor: Math.min(this.field.read().cursor, text.length) });
   }
 
   private getHint(): string {

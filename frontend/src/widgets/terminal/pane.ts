@@ -28,6 +28,8 @@ export class Pane implements InputView {
   private readonly exit = Object.assign(createElement("span", ""), { tabIndex: -1 });
   private readonly resizeObserver = new ResizeObserver(() => this.fit());
   private readonly lifetime = new AbortController();
+  /** The nodes that have an open editor, even behind another node's tab. */
+  private readonly editingNodes = new Set<string | undefined>();
   private screen: Screen;
   private editor: Editor | null = null;
   private createField?: CreateTextField;
@@ -149,6 +151,9 @@ export class Pane implements InputView {
 
   private updateEditor(): void {
     const { key, node } = this.input.state;
+    if (key) this.editingNodes.add(node);
+    else this.editingNodes.delete(node);
+    this.el.classList.toggle("hasim-terminal-editing", this.editingNodes.size > 0);
     const shownKey = this.editor?.key ?? this.editorPlaceholder?.dataset.key;
     const canReplacePlaceholder = this.editorPlaceholder && this.createField;
     if (shownKey !== key || canReplacePlaceholder) {
