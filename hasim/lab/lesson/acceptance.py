@@ -7,9 +7,10 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Final
 
-from hasim.course.activities.acceptance import AcceptanceCase
+from hasim.course.activities.acceptance import SHORT_MONITOR_SECONDS, AcceptanceCase, find_improvement, sum_downtime
+from hasim.export.markdown import render_code_spans
 from hasim.export.templating import SafeHtml, render_table
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import format_seconds
 from hasim.lab.board_view import BoardView
 from hasim.lab.notebook import CELL
@@ -99,6 +100,21 @@ class AcceptancePlayer:
         if self._timer is not None:
             self._timer.cancel()
         self._timer = None
+
+
+def summarize_results(cases: Sequence[AcceptanceCase], lang: str) -> str:
+    """Return a sentence with the number of faults in a passed test and their total downtime."""
+    return translate("acceptance.total", lang, count=len(cases), seconds=format_seconds(sum_downtime(cases)))
+
+
+def render_conclusion(cases: Sequence[AcceptanceCase], lang: str) -> str:
+    """Render the totals of a passed test and the change that would have helped most. This takes a few seconds."""
+    if improvement := find_improvement(cases, lang):
+        seconds = format_seconds(improvement.downtime_seconds)
+        advice = translate("acceptance.improvement", lang, change=improvement.description, seconds=seconds)
+    else:
+        advice = translate("acceptance.no_improvement", lang, seconds=SHORT_MONITOR_SECONDS)
+    return f"<p>{render_code_spans(join_sentences([summarize_results(cases, lang), advice], lang))}</p>"
 
 
 def render_results(cases: Sequence[AcceptanceCase], lang: str, *, is_last_running: bool = False) -> str:

@@ -26,7 +26,7 @@ from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
 from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
-from hasim.lab.lesson.acceptance import AcceptancePlayer, render_results
+from hasim.lab.lesson.acceptance import AcceptancePlayer, render_conclusion, render_results, summarize_results
 from hasim.lab.lesson.task_card import TaskCard, list_attempts, render_inputs
 from hasim.lab.notebook import wait_for_delivery
 from hasim.lab.record import RECORD
@@ -607,6 +607,7 @@ class ProjectPanel(ExercisePanel):
 
     def __init__(self, task: Task, lang: str, board: Board) -> None:
         self._task, self._report_link = task, ""
+        self._conclusion_html = ""
         self._cases: list[AcceptanceCase] = []
         self._player: AcceptancePlayer | None = None
         super().__init__(task, lang, board=board)
@@ -619,14 +620,21 @@ class ProjectPanel(ExercisePanel):
             if not (attempt := RECORD.get_attempt(identify_attempt(self._task))):
                 return
             self._checked = Session.loads(attempt)
-        self._cases = list_cases(self._task, self._checked, self.lang)
+        self._update_cases(is_passed=True)
         self._render()
+
+    def _update_cases(self, *, is_passed: bool) -> None:
+        self._cases = list_cases(self._task, self._checked, self.lang)
+        self._report_link = ""
+        if is_passed and self._cases:
+            self._conclusion_html = render_conclusion(self._cases, self.lang)
+            self.board.view.animator.announce(self._checked.world, summarize_results(self._cases, self.lang))
 
     def _record_result(self, result: ExerciseResult) -> None:
         super()._record_result(result)
         saved = self.session.header[RESULT_KEY]
         self.session.set_metadata(RESULT_KEY, {**saved, "inputs": _hash_attempts(self.session)})
-        self._cases, self._report_link = list_cases(self._task, self._checked, self.lang), ""
+        self._update_cases(is_passed=bool(result))
 
     def run_test(self) -> None:
         """Check the cluster, and play the test unless it has failed for another reason than a fault."""
@@ -666,7 +674,8 @@ class ProjectPanel(ExercisePanel):
         from hasim.export.report import render_report  # It loads matplotlib.
 
         self._show_busy("done", "acceptance.reporting", self._render_results())
-        page = render_report(self._checked, self.lang, acceptance_html=self._render_results())
+        goals = render_checklist([(goal.text.render(self.lang), True) for goal in self._task.goals], (), self.lang)
+        page = render_report(self._checked, self.lang, acceptance_html=self._render_results() + goals)
         label = translate("save.report.download", self.lang)
         self._report_link = render_download_link(page, "acceptance-test.html", "text/html", label, "save-report-file")
         self._render()
@@ -680,7 +689,8 @@ class ProjectPanel(ExercisePanel):
 
     def _render_results(self) -> str:
         verdict = render_verdict(translate("acceptance.passed", self.lang), True)
-        return f"<p>{verdict}</p>{self._render_goals()}{render_results(self._cases, self.lang)}"
+        warnings = render_warnings(self.result.warnings, self.lang) if self.result else ""
+        return f"<p>{verdict}</p>{self._conclusion_html}{warnings}{render_results(self._cases, self.lang)}"
 
     def _list_actions(self) -> list[CardAction]:
         if not self.result:

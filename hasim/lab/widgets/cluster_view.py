@@ -71,6 +71,7 @@ class ClusterAnimator:
         self._frames: tuple[AnimationFrame, ...] = ()
         self._caption: tuple[ClusterView, str, str] | None = None
         """The last result, with its headline in the first and the second language."""
+        self._announcement: tuple[World | None, str] = None, ""
         self._start = self._seek_start = 0
         """The index of the first step of `_frames`, and of the step whose events the page has."""
         self.captioned_steps = range(0)
@@ -289,6 +290,10 @@ class ClusterAnimator:
         """The name of the current animation in the page."""
         return f"{self._widget.board if self._widget else 'session'}-{self._number}"
 
+    def announce(self, world: World, text: str) -> None:
+        """Use a text as the caption of a state of the cluster whenever it is shown without an event."""
+        self._announcement = world, text
+
     def show_message(self, session: Session, name: str, text: str) -> None:
         """Replace the diagram with a message."""
         clock = f"{to_local_time(session.timestamp(), session.world.timezone):%H:%M:%S}"
@@ -320,7 +325,10 @@ class ClusterAnimator:
     ) -> None:
         if self._widget is None:
             return
-        outage_hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang)
+        hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang)
+        announced_world, announcement = self._announcement
+        if session.world is announced_world:
+            hint = announcement
         self._frames = (*self._steppable, *animation.frames) if keep_events else animation.frames
         if not (keep_events or more):
             self._steppable = animation.frames if any(frame.events for frame in animation.frames) else ()
@@ -343,7 +351,7 @@ class ClusterAnimator:
             "question": "",
             "moved": moved or {},
             "translation": also,
-            "labels": translate_labels(self.lang, outage_hint),
+            "labels": translate_labels(self.lang, hint),
         }
 
 

@@ -7,8 +7,11 @@ from unittest.mock import patch
 import pytest
 
 from hasim.course import Task, grade_session
-from hasim.course.activities.acceptance import list_cases
+from hasim.course.activities.acceptance import find_improvement, list_cases, sum_downtime
+from hasim.course.activities.factory import build_activity
 from hasim.course.goals.queries import measure_downtime
+from hasim.course.lessons.project import build_sample_project
+from hasim.course.lessons.registry import get_table
 from hasim.lab.lesson.exercise import ProjectPanel, identify_attempt
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.record import RECORD
@@ -82,7 +85,7 @@ def test_passed_acceptance_test_has_the_same_table_after_a_restart(tmp_path: Pat
         panel.card.click("skip_test")
         assert panel.session.world is world
         html = panel.card.html
-        assert all(text in html for text in ("the firewall is on", "node2 loses power", "no longer start on node2"))
+        assert all(text in html for text in ("survived all 8 faults", "node2 loses power", "no longer start on node2"))
         assert "apt-get" not in html
         assert isinstance(panel.exercise, Task)
         for case in list_cases(panel.exercise, panel.session, "en"):
@@ -93,6 +96,39 @@ def test_passed_acceptance_test_has_the_same_table_after_a_restart(tmp_path: Pat
     with open_kernel(cells, autosave=tmp_path) as lesson:
         lesson.run("start")
         assert open_acceptance_test(lesson).card.html == html
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("flaw", "advice", "cure"),
+    [
+        (
+            "pcs resource update httpd op monitor interval=60s",
+            "monitor interval of 5 s",
+            "pcs resource update httpd op monitor interval=5s; pcs resource update vip op monitor interval=5s",
+        ),
+        (
+            "pcs stonith update switch 'pcmk_delay_base=node1:45s;node2:0s'",
+            "pcmk_delay_base=node1:5s;node2:0s",
+            "pcs stonith update switch 'pcmk_delay_base=node1:5s;node2:0s'",
+        ),
+    ],
+)
+def test_following_the_advice_gives_the_promised_downtime(flaw: str, advice: str, cure: str) -> None:
+    task = build_activity("project/acceptance", get_table("project/acceptance"), tools="pcs")
+    assert isinstance(task, Task)
+    session = build_sample_project("pcs")
+    assert not session.run("node1", flaw).exit
+    session.settle()
+    cases = list_cases(task, session, "en")
+    improvement = find_improvement(cases, "en")
+    assert improvement
+    assert advice in improvement.description
+    assert not session.run("node1", cure).exit
+    session.settle()
+    cured = list_cases(task, session, "en")
+    assert [case.trial.is_survived for case in cured] == [True] * len(cases)
+    assert sum_downtime(cured) == pytest.approx(improvement.downtime_seconds, abs=1)
 
 
 def test_acceptance_test_stops_at_the_fault_that_is_not_survived() -> None:
