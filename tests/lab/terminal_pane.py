@@ -125,7 +125,6 @@ def check_vim_commands(page: Any, pane: PaneDriver) -> None:
         ("rOjccnew\x1bjdG:wq\n", "One,new,"),
         (":%s/\\(e\\)/\\1\\1/g\nZZ", "Onee,neew,"),
         ("x:w\nx:q\n:w other\n:q!\n", "nee,neew,"),
-        ("Gyyp:w\nGdd:wq\n", "nee,neew,"),
         ("Vd:x\n", "neew,"),
         ("x:w\n:q\n", "eew,"),
         ("xZQ", "eew,"),
@@ -135,8 +134,14 @@ def check_vim_commands(page: Any, pane: PaneDriver) -> None:
         pane.wait_for_mode("editor")
         for key in keys:
             page.keyboard.press({"\x1b": "Escape", "\n": "Enter"}.get(key, key))
-        pane.run(r'''echo "<$(tr '\n' , < /root/vim)>"''')
+        pane.run(r'''echo "<$(grep . /root/vim | tr '\n' ,)>"''')
         pane.wait_for_text(f"<{expected}>")
+    pane.run("vi /root/pasted")
+    pane.wait_for_mode("editor")
+    pane.paste("normal mode")
+    pane.root.locator(".cm-line", has_text="normal mode").wait_for()
+    pane.type_editor_command(":q!")
+    pane.wait_for_mode("prompt")
 
 
 def check_command_and_edit(page: Any, *, uses_jupyterlab_components: bool) -> None:

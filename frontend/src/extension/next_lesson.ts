@@ -12,7 +12,9 @@ const OPEN_LINK_COMMAND = "rendermime:handle-local-link";
 
 /** Whether the lesson is on the screen, or has work that saving the notebook would not keep. */
 function isInUse(panel: NotebookPanel): boolean {
-  return panel.isVisible || panel.content.widgets.some(isRunning) || !!panel.node.querySelector(".hasim-terminal-editing");
+  return (
+    panel.isVisible || panel.content.widgets.some(isRunning) || !!panel.node.querySelector(".hasim-terminal-editing")
+  );
 }
 
 async function closeLesson(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): Promise<void> {

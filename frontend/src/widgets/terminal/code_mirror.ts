@@ -5,6 +5,7 @@ import { history, historyKeymap, insertNewline, redo, standardKeymap } from "@co
 import { EditorState } from "@codemirror/state";
 import { drawSelection, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { getCM, Vim, vim } from "@replit/codemirror-vim";
+import { getKeyName } from "./keys";
 import type { CreateTextField, VimHost } from "./text_field";
 
 /** Vim's commands are global, so they look up the editor in which they were typed. */
@@ -31,8 +32,6 @@ defineFileCommand("quit", "q", (host, isForced) => host.quit(isForced));
 defineFileCommand("qall", "qa", (host, isForced) => host.quit(isForced));
 Vim.map("ZZ", ":x<CR>", "normal");
 Vim.map("ZQ", ":q!<CR>", "normal");
-// @ts-expect-error: the default mapping has no context, which the declaration requires
-Vim.unmap("<C-v>"); // Ctrl+V pastes. As in Vim for Windows, Ctrl+Q selects a block.
 Vim.setOption("pcre", false); // use Vim's regular expressions instead of JavaScript's
 
 function insertTab(view: EditorView): boolean {
@@ -48,12 +47,18 @@ function normalizeCommand({ key, target, isComposing }: KeyboardEvent): void {
   if (/^[ａ-ｚ！]+$/.test(target.value)) target.value = target.value.normalize("NFKC");
 }
 
+/** Leave Ctrl+V to the browser, which pastes. As in Vim for Windows, Ctrl+Q selects a block. */
+function allowPaste(event: KeyboardEvent): void {
+  if (getKeyName(event) === "Ctrl+v") event.stopPropagation();
+}
+
 function connectVim(view: EditorView, host: VimHost): void {
   const adapter = getCM(view);
   if (!adapter) throw new Error("The Vim keymap did not start.");
   hosts.set(adapter, host);
   adapter.on("vim-mode-change", () => host.onModeChange(Boolean(adapter.state.vim?.insertMode)));
   view.dom.addEventListener("keydown", normalizeCommand, { capture: true });
+  view.dom.addEventListener("keydown", allowPaste, { capture: true });
 }
 
 export const createTextField: CreateTextField = ({ parent, text: doc, label, onChange, vimHost }) => {

@@ -111,7 +111,7 @@
 .hasim-pictures > .hasim-terminal-slot:empty, .hasim-large .hasim-terminal-slot { display: none; }
 .hasim-project:not(.hasim-large, .hasim-what-if-open, .hasim-terminal-open) {
   &:has(.hasim-terminal-slot > *) :is(.hasim-plots-pane, .hasim-action-terminal) { display: none; }
-  &:not(.hasim-dock-top *) > .hasim-pictures:has(> .hasim-terminal-slot > *) { grid-template-rows: minmax(0, 45fr) minmax(0, 55fr); }
+  &.hasim-nothing-to-plot:not(.hasim-dock-top *) > .hasim-pictures:has(> .hasim-terminal-slot > *) { grid-template-rows: minmax(0, 45fr) minmax(0, 55fr); }
   &.hasim-nothing-to-plot:not(:has(.hasim-terminal-slot > *, .hasim-page)) .hasim-diagram-pane { grid-area: 1 / 1 / -1 / -1; }
   & .hasim-terminal-slot:has(> .hasim-terminal-full) { grid-area: 1 / 1 / -1 / -1; }
   &:has(.hasim-terminal-slot > .hasim-terminal-full) .hasim-diagram-pane { visibility: hidden; }
