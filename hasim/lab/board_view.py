@@ -145,7 +145,8 @@ class BoardView:
             if item.key != key:
                 continue
             if item.submenu:
-                self._listener.show_menu(pick, item.label.removesuffix("…"), item.submenu, self.controller.lang)
+                title = item.warning or item.label.removesuffix("…")
+                self._listener.show_menu(pick, title, item.submenu, self.controller.lang)
             else:
                 self.controller.call_from_widget(item.action)
 

@@ -39,6 +39,11 @@ AUTOMATIC_PROPERTIES: Final = frozenset(
 """Properties that the cluster sets itself."""
 SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
 """The units outside the cluster software that effects mention, with their display names."""
+FREEZES: Final = {
+    "corosync": ("frozen.corosync", "resumed.corosync"),
+    **dict.fromkeys(("httpd", "apache2"), ("frozen", "resumed")),
+}
+"""The programs that effects mention when they hang, with the kinds of effect for SIGSTOP and SIGCONT."""
 SWITCHES: Final = {
     (changes.AttributeKind.NODE_ATTRIBUTE, "standby"): (False, ("node.standby.off", "node.standby.on")),
     (changes.AttributeKind.NODE_ATTRIBUTE, "maintenance"): (False, ("node.maintenance.off", "node.maintenance.on")),
@@ -161,6 +166,7 @@ def _find_changes(before: World, step: Step, make: Callable[..., Effect]) -> Ite
     yield from _find_restarts(before, step, make)
     if not isinstance(action, RunAction):
         return
+    yield from _find_freezes(before, action, after, make)
     died = {record.node for record in step.records if isinstance(record, records.KillRecord) and record.pid is None}
     killed = {(record.node, record.process) for record in step.records if isinstance(record, records.KillRecord)}
     shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
@@ -185,6 +191,25 @@ def _find_changes(before: World, step: Step, make: Callable[..., Effect]) -> Ite
             side = name if _is_cut_off(after, name) else ""
             yield from _date_changes(before, step, name, (old_cib, new_cib), partial(make, side=side))
             break
+
+
+def _find_freezes(before: World, command: RunAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe the programs in `FREEZES` that a command froze or resumed."""
+    for node, old in before.machines.items():
+        new = after.machines[node]
+        if old.processes is new.processes or not new.on or new.booted != old.booted:
+            continue
+        for program, (frozen, resumed) in FREEZES.items():
+            old_pids, new_pids = _find_frozen_pids(old, program), _find_frozen_pids(new, program)
+            if new_pids - old_pids:
+                yield make(frozen, nodes=(node,), values={"process": program})
+            # A resumed process exits if the cluster has tried to stop it, so only the signal tells this from a kill.
+            elif old_pids - new_pids and "CONT" in command.line:
+                yield make(resumed, nodes=(node,), values={"process": program})
+
+
+def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
+    return {process.pid for process in machine.processes.find_by_name(program) if process.stopped}
 
 
 def _describe_partition(before: World, after: World, sides: Sides) -> Effect | None:

@@ -26,7 +26,7 @@ RecordT = TypeVar("RecordT", bound=EventRecord)
 
 QUIET_MS: Final = 60_000
 """A transition that follows this much silence is the work of a timer, not a part of the earlier reaction."""
-KILLS: Final = ("killed", "killed.resource", "service.stopped")
+KILLS: Final = ("killed", "killed.resource", "service.stopped", "frozen")
 """The triggers that a monitor operation detects."""
 NETWORK_FAULTS: Final = (
     "fault.unplug",
@@ -41,7 +41,7 @@ SHUTDOWNS: Final = ("shutdown", "software.stopped", "software.restarted", "machi
 """The triggers with which a node leaves the cluster cleanly."""
 NODE_LOSSES: Final = (
     *("fault.power-off", "fault.broken", "fault.crash", "fault.unplug", "fault.cut", "fault.unreachable"),
-    *("interface.down", "killed.daemon", "died", "contact_lost", *SHUTDOWNS),
+    *("interface.down", "killed.daemon", "died", "contact_lost", "frozen.corosync", *SHUTDOWNS),
 )
 """The prefixes of the triggers that Corosync detects."""
 _LATE_TRIGGERS: Final = ("expired", "fenced.confirmed")
@@ -467,7 +467,9 @@ class _EpisodeBuilder:
     def _add_membership(self, record: records.MembershipRecord) -> None:
         """Add a trigger for a loss that no input explains, and for the return of a node that rebooted."""
         current, time = self.episodes[-1], record.time
-        if record.left and not self._has_node_loss():
+        # A resumed Corosync only now learns that it had been dropped.
+        has_resumed = not current.is_closed and any(each.kind == "resumed.corosync" for each in current.triggers)
+        if record.left and not self._has_node_loss() and not has_resumed:
             self._add_trigger(Effect("contact_lost", (), (record.node,), {"others": tuple(record.left)}, time), time)
         elif record.joined and current.is_closed:
             self._begin_unexplained(time)

@@ -16,7 +16,7 @@ from hasim.cluster.daemons.daemon_state import get_corosync, list_peers, update_
 from hasim.cluster.daemons.liveness import start_liveness_checks
 from hasim.cluster.daemons.operation_history import store_result
 from hasim.cluster.daemons.pacemakerd import RESPAWN_DELAY_MS, ROLES, get_daemon_role
-from hasim.cluster.world import Simulation
+from hasim.cluster.world import Simulation, World
 from hasim.engine import ScheduledEvent, on
 from hasim.linux.events import FreezeRequested, MachineOff, ProcessContinued, ProcessEnded, ProcessStopped
 
@@ -38,6 +38,12 @@ def reject_unsupported_freeze(sim: Simulation, event: ScheduledEvent[FreezeReque
             raise Unsupported(f"freezing {name}; corosync, Pacemaker's daemons, sbd and httpd can be frozen")
         if limitation := _find_limitation(sim, event.node, role, frozen):
             raise Unsupported(f"freezing {name} {limitation}")
+
+
+def can_freeze_corosync(world: World, node: str) -> bool:
+    """Return whether Corosync runs on a node, and freezing it is simulated there."""
+    stack = world.stacks[node]
+    return stack.corosync is not None and not _find_limitation(Simulation(world), node, "corosync", stack.frozen)
 
 
 def _find_limitation(sim: Simulation, node: str, role: str, frozen: frozenset[str]) -> str:

@@ -450,13 +450,17 @@ class ReactionExplainer:
         old = next(node for node in running if node != outcome.node)
         options = self._unpack(outcome.decision).options
         ring = self.world.stacks[old].corosync
-        if options.fencing_enabled or ring is None or outcome.node in ring.members:
-            return None
         nodes = format_names(running, self.lang)
+        if any(fencing.node == old and fencing.request is None for fencing in episode.fencings):
+            text = self._say("split_brain.confirmed", node=old, resource=outcome.resource, nodes=nodes)
+            return self._tell_outcome(episode, outcome, [Clause(text)])
+        is_frozen = "corosync" in self.world.stacks[old].frozen  # It still has the members and votes of the past.
+        if options.fencing_enabled or ring is None or (outcome.node in ring.members and not is_frozen):
+            return None
         clauses = [
             Clause(self._say("split_brain", node=old, resource=outcome.resource, nodes=nodes), "stonith-enabled")
         ]
-        if ring.quorate and options.no_quorum_policy == "ignore":
+        if is_frozen or (ring.quorate and options.no_quorum_policy == "ignore"):
             return self._tell_outcome(episode, outcome, clauses)  # Quorum would not have stopped it either way.
         return self._tell_outcome(episode, outcome, [*clauses, *self.describe_quorum(old)])
 

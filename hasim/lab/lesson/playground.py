@@ -10,16 +10,28 @@ import ipywidgets as widgets
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board import Board
+from hasim.lab.lesson.settings_form import SettingsForm
 from hasim.lab.lesson.study_form import StudyForm
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.linux.os_profile import PROFILES
+from hasim.replay.scenarios.config_files import TUTORIAL_RESOURCES
 from hasim.session import Session
 
 SCENARIOS: Final = {"web": "tutorial", "empty": "two-servers", "bare": "bare"}
 """The scenario of each starting point."""
+SAFE_CONFIG: Final = """\
+property no-quorum-policy=stop stonith-enabled=true
+primitive power-switch stonith:fence_apc \\
+    params ip=192.168.0.250 username=apc password=apc pcmk_host_map="node1:1;node2:2" \\
+    pcmk_reboot_action=off pcmk_delay_base="node1:5s;node2:0s" meta priority=-1 op monitor interval=60s
+"""
+"""The settings of the running clusters, with a device like the one that ``configure(fencing=True)`` adds.
+
+Its low priority has it placed last, so that the web server starts on node1, as in lesson 1.
+"""
 NODE_COUNTS: Final = (2, 3, 4, 5)
 _NODE_COMMANDS: Final = {
     "crm": ("[root@{node} ~]# crm cluster join -c {first}", "[root@{first} ~]# crm cluster remove -c {node}"),
@@ -128,6 +140,7 @@ class Playground:
         self.node_count.add_class("hasim-unlabeled").add_class("hasim-playground-nodes")
         self.servers = ServerForm(self.board, environment)
         self.builder = ClusterBuilder(self.board.controller)
+        self.settings = SettingsForm(self.board.controller, self.builder.edit)
         self.study = StudyForm(self.board.controller)
         self._start_row = create_row(self.start.description, self.start)
         self._nodes_row = create_row(self.node_count.description, self.node_count)
@@ -138,8 +151,12 @@ class Playground:
         self.board.controller.observe(lambda _: self._refresh(), "revision")
 
     def _create_session(self, start: str) -> Session:
-        options: dict[str, Any] = {"bare": self._environment, "empty": {"configure": "property stonith-enabled=false"}}
-        return Session(SCENARIOS[start], lang=self._lang, **options.get(start, {}))
+        options: dict[str, dict[str, Any]] = {
+            "web": {"configure": TUTORIAL_RESOURCES + SAFE_CONFIG},
+            "empty": {"configure": SAFE_CONFIG},
+            "bare": self._environment,
+        }
+        return Session(SCENARIOS[start], lang=self._lang, **options[start])
 
     def _refresh(self) -> None:
         session = self.board.session
@@ -148,8 +165,9 @@ class Playground:
         self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
         self._is_refreshing = False
         machines = self.servers.widget if session.scenario == "bare" else self._nodes_row
-        self.widget.children = (self._start_row, machines, self.builder.widget, self.study.widget)
+        self.widget.children = (self._start_row, machines, self.settings.widget, self.builder.widget, self.study.widget)
         self.servers.refresh()
+        self.settings.refresh()
         self.builder.refresh()
         self.study.refresh()
 
@@ -192,13 +210,13 @@ def _list_node_commands(before: Sequence[str], after: Sequence[str], tools: str)
 
 
 def open_playground(start: str | None = None, *, lang: str | None = None, **environment: Any) -> Playground:
-    """Show a cluster on a Board, with controls for its nodes, resources, constraints, and availability.
+    """Show a cluster on a Board, with controls for its nodes, settings, resources, constraints, and availability.
 
     Parameters
     ----------
     start : {"web", "empty", "bare"}, optional
-        The web cluster of lesson 1, a cluster without resources, or freshly installed servers. The default is "bare"
-        if `environment` is given, and otherwise "web".
+        The web cluster of lesson 1, a cluster without services, or freshly installed servers. Both clusters have a
+        fence device and respect quorum. The default is "bare" if `environment` is given, and otherwise "web".
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     **environment

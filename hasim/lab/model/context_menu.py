@@ -7,9 +7,10 @@ from itertools import groupby
 from typing import Final
 
 from hasim.cib import Cib
-from hasim.i18n import translate
+from hasim.cluster.daemons.freezing import can_freeze_corosync
+from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.kill_and_move_targets import list_killable, list_movable
+from hasim.lab.model.kill_and_move_targets import find_web_server, list_killable, list_movable
 from hasim.lab.model.partition_choices import MAX_ENUMERATED_NODES, list_partitions
 from hasim.linux.storage.disks import SHARED_DISKS, get_parent_disk
 from hasim.replay.partitions import Sides, read_sides
@@ -22,13 +23,17 @@ _MIN_NODES_FOR_SUBMENUS: Final = 4
 
 @dataclass(frozen=True, slots=True)
 class MenuItem:
-    """A menu entry. `key` is unique within the menu, and `checked` is None unless the entry is a toggle."""
+    """A menu entry. `key` is unique within the menu, and `checked` is None unless the entry is a toggle.
+
+    `warning` is shown above the submenu, in place of the label.
+    """
 
     key: str
     label: str
     action: Callable[[], None] = lambda: None
     checked: bool | None = None
     submenu: tuple["MenuItem", ...] = ()
+    warning: str = ""
 
 
 def list_menu_items(controller: BoardController, selection: Selection) -> list[MenuItem]:
@@ -60,6 +65,7 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
     if node not in session.machines:
         return
     yield from _iter_machine_items(controller, node)
+    yield from _iter_confirmation_items(controller, node)
     # With more than two nodes, the diagram does not draw a link for each pair.
     if len(session.nodes) > 2 and node in session.nodes:
         yield from (_create_peer_item(controller, node, peer) for peer in session.nodes if peer != node)
@@ -72,11 +78,13 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
     session, lang = controller.session, controller.lang
     if session.world.machines[node].power == "off":
         yield MenuItem("power-on", translate("board.power_on", lang), lambda: controller.power(node, True))
+        for link, network in enumerate(session.world.network.links):
+            if node in network.unplugged:
+                yield _create_fault_item(controller, "plug", link, node=node)
         return
     for resource in list_killable(session, node):
         yield _create_kill_item(controller, resource, node)
-    if session.world.stacks[node].sbd is not None:
-        yield MenuItem("freeze-sbd", translate("menu.freeze-sbd", lang), lambda: controller.freeze_sbd(node))
+    yield from _iter_daemon_items(controller, node)
     view = session.view(node) or session.view()  # Another partition reports the node as offline, even in standby.
     if view is not None and view.nodes.get(node) == "standby":
         yield MenuItem("online", translate("board.online", lang), lambda: controller.online(node))
@@ -93,6 +101,37 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
         )
 
 
+def _iter_daemon_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
+    """Yield the items that make the cluster software on a node hang, or let it continue."""
+    world, lang = controller.session.world, controller.lang
+    if "corosync" in world.stacks[node].frozen:
+        label = translate("menu.resume", lang, name="Corosync")
+        yield MenuItem("resume", label, partial(controller.resume, node, "corosync"))
+    elif can_freeze_corosync(world, node):
+        yield MenuItem("freeze", translate("menu.freeze", lang), partial(controller.freeze, node, "corosync"))
+    if world.stacks[node].sbd is not None:
+        yield MenuItem("freeze-sbd", translate("menu.freeze-sbd", lang), lambda: controller.freeze_sbd(node))
+
+
+def _iter_confirmation_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
+    """Yield Confirm fenced if another node waits for a node to be fenced. Its submenu gives the warning."""
+    session, lang = controller.session, controller.lang
+    views = {peer: session.view(peer) for peer in session.nodes if peer != node}
+    waiting = [peer for peer, view in views.items() if view is not None and view.nodes.get(node) == "unclean"]
+    if not waiting:
+        return
+    # Only the partition that gets the confirmation acts on it, so prefer one that may recover resources.
+    peer = max(waiting, key=session.has_quorum)
+    label = translate("menu.confirm.accept", lang, node=node)
+    accept = MenuItem("confirm-fenced:accept", label, partial(controller.confirm_fenced, node, peer))
+    cancel = MenuItem("confirm-fenced:cancel", translate("what_if.panel.cancel", lang))
+    warning = translate("menu.confirm.warning", lang, node=node)
+    if session.world.machines[node].on:
+        warning = join_sentences([warning, translate("menu.confirm.still_on", lang, node=node)], lang)
+    # The first item gets the focus, so a second Enter must not confirm.
+    yield MenuItem("confirm-fenced", translate("menu.confirm", lang), submenu=(cancel, accept), warning=warning)
+
+
 def _iter_resource_items(controller: BoardController, resource: str, node: str = "") -> Iterator[MenuItem]:
     session, lang = controller.session, controller.lang
     cib = session.cib()
@@ -101,6 +140,7 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
     yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(resource))
     if node and resource in list_killable(session, node):
         yield _create_kill_item(controller, resource, node)
+        yield from _iter_stop_failure_items(controller, resource, node)
     yield MenuItem("cleanup", translate("board.cleanup", lang), lambda: controller.cleanup(resource))
     top_level_id = find_top_level_id(cib, resource)
     for target in session.nodes:
@@ -111,6 +151,18 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
         yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(moved))
     toggle = partial(controller.toggle_scores, resource)
     yield MenuItem("scores", translate("menu.scores", lang), toggle, checked=controller.scored == resource)
+
+
+def _iter_stop_failure_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
+    """Yield the item that freezes or resumes a web server. Its agent cannot stop it while it is frozen."""
+    server, lang = find_web_server(controller.session, resource, node), controller.lang
+    if server is None:
+        return
+    if server.stopped:
+        label = translate("menu.resume", lang, name=resource)
+        yield MenuItem("resume", label, partial(controller.resume, node, server.name))
+    else:
+        yield MenuItem("fail-stop", translate("menu.fail_stop", lang), partial(controller.freeze, node, server.name))
 
 
 def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:

@@ -22,11 +22,12 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
-from hasim.replay.board_actions import FREEZE_SBD_COMMAND
+from hasim.replay.board_actions import FREEZE_SBD_COMMAND, choose_installed_tools
 from hasim.replay.config_editor import pause_before_kill
 from hasim.replay.inputs import CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
 from hasim.replay.partitions import find_partition_changes
 from hasim.session import CommandResult, Session, SessionError, Step
+from hasim.tools.equivalents.verbs import CRM, LOW, get_verb
 from hasim.views.labels import format_sides
 
 if TYPE_CHECKING:
@@ -123,6 +124,23 @@ class BoardController(ObservableBoardState):
     def freeze_sbd(self, node: str) -> None:
         """Stop sbd with SIGSTOP so that the watchdog expires. systemd would restart a killed sbd."""
         self._apply(lambda: self.session.run(node, FREEZE_SBD_COMMAND))
+
+    def freeze(self, node: str, program: str) -> None:
+        """Make the processes of a program hang, by sending them SIGSTOP."""
+        self._apply(lambda: self.session.run(node, f"pkill -STOP -x {program}"))
+
+    def resume(self, node: str, program: str) -> None:
+        """Let the frozen processes of a program continue."""
+        self._apply(lambda: self.session.run(node, f"pkill -CONT -x {program}"))
+
+    def confirm_fenced(self, node: str, peer: str) -> None:
+        """Tell the partition of `peer` that a node is off. The cluster does not check this."""
+        world = self.session.world
+        tools = choose_installed_tools(world, peer, self.tools)
+        if tools == CRM:  # crmsh does not confirm a node that is still a member, as it is after a failed stop.
+            tools = LOW
+        line = get_verb("node.clearstate").format(tools, {"target": node}, str(world.dialect))
+        self._apply(lambda: self.session.run(peer, line))
 
     def power(self, node: str, on: bool) -> None:
         """Call `Session.power` and show the result."""

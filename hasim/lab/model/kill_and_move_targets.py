@@ -33,6 +33,15 @@ def find_kill_node(session: Session, resource: str) -> str | None:
     return next((target.node for target in promoted or targets), None)
 
 
+def find_web_server(session: Session, resource: str, node: str) -> Process | None:
+    """Return the main process of a resource on a node if it uses the apache agent, or else None."""
+    primitive = read_resources(session.world).get(resource)
+    if not isinstance(primitive, Primitive) or primitive.type != "apache":
+        return None
+    target = find_fault_target(session.world, node, primitive.element)
+    return target if isinstance(target, Process) else None
+
+
 def find_active_nodes(session: Session, resource: str) -> set[str]:
     """Return the nodes on which the resource or any of its members runs."""
     definition, running = read_resources(session.world).get(resource), session.running()

@@ -61,9 +61,8 @@ class SaveOpenPanel:
         if text == self._shown:
             return
         self._shown = text
-        name = f"{self._controller.session.scenario}.jsonl"
         self._file.value = render_download_link(
-            text, name, "text/plain", translate("save.export", self._lang), "save-file"
+            text, "session.jsonl", "text/plain", translate("save.export", self._lang), "save-file"
         )
         self._link.layout.display = "none"
         self._hint.value = ""

@@ -71,8 +71,8 @@ class ClusterBuilder:
         self.constraint_button = create_button(add, self._add_constraint)
         self.resource_button.add_class("hasim-builder-add-resource")
         self.constraint_button.add_class("hasim-builder-add-constraint")
-        self.resources = RemovableList(lambda id: self._edit(lambda session: session.remove_resource(id)), lang)
-        self.constraints = RemovableList(lambda id: self._edit(lambda session: session.remove_constraint(id)), lang)
+        self.resources = RemovableList(lambda id: self.edit(lambda session: session.remove_resource(id)), lang)
+        self.constraints = RemovableList(lambda id: self.edit(lambda session: session.remove_constraint(id)), lang)
         self.message = widgets.HTML().add_class("hasim-builder-message")
         sentence = self.subject, self.relation, self.target, self.constraint_button
         rows = [
@@ -80,6 +80,7 @@ class ClusterBuilder:
             create_row(translate("builder.constraints", lang), *sentence, self.constraints.widget),
         ]
         self.widget = widgets.VBox([*rows, self.message]).add_class("hasim-builder")
+        self.name.on_msg(self._on_name_message)
         self.subject.observe(lambda _: self._update_targets(), "value")
         self.relation.observe(lambda _: self._update_targets(), "value")
         self.target.observe(lambda _: self._update_button(), "value")
@@ -152,9 +153,14 @@ class ClusterBuilder:
             reason = translate("builder.exists", self._lang)
         set_disabled(self.constraint_button, reason, tip=translate("builder.add.constraint", self._lang))
 
+    def _on_name_message(self, _: object, content: Mapping[str, str], __: object) -> None:
+        """Add the resource on Enter. Observing the value would miss the suggested name, and react to lost focus."""
+        if content.get("event") == "submit":
+            self._add_resource()
+
     def _add_resource(self) -> None:
         name = self.name.value.strip()
-        if self._edit(lambda session: session.add_resource(name)):
+        if self.edit(lambda session: session.add_resource(name)):
             self.name.value = ""
             self.refresh()
 
@@ -162,13 +168,13 @@ class ClusterBuilder:
         if self.constraint_button.disabled:  # The second click of a double click is already on its way.
             return
         subject, relation, target = self.subject.value, self.relation.value, self.target.value
-        is_added = self._edit(lambda session: relations.add_relation(session, subject, relation, target))
+        is_added = self.edit(lambda session: relations.add_relation(session, subject, relation, target))
         if is_added and relation in relations.LOCATION_SCORES and not self._controller.hidden:
             session = self._controller.session
             score = relations.LOCATION_SCORES[relation]
             self.show_outcome([relations.explain_unmet_preference(session, subject, target, score, self._lang)])
 
-    def _edit(self, change: Callable[[Session], None]) -> bool:
+    def edit(self, change: Callable[[Session], None]) -> bool:
         """Apply a change, and return whether it succeeded."""
         self._controller.edit_configuration(change)
         self.show_outcome()

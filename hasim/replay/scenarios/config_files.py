@@ -94,8 +94,7 @@ def _format_quorum(count: int, *, has_expected_votes: bool) -> str:
     return f"quorum {{\n        provider: corosync_votequorum\n{expected}{two_node}}}\n"
 
 
-TUTORIAL_CONFIG = """\
-property no-quorum-policy=ignore stonith-enabled=false
+TUTORIAL_RESOURCES = """\
 rsc_defaults resource-stickiness=INFINITY migration-threshold=3
 primitive vip ocf:heartbeat:IPaddr2 params ip=192.168.0.203 nic=ens33 cidr_netmask=24 op monitor interval=10s
 primitive httpd ocf:heartbeat:apache \\
@@ -106,4 +105,5 @@ primitive ping ocf:pacemaker:ping \\
 clone clone_ping ping
 location web_location web rule -inf: not_defined default_ping_set or default_ping_set lt 1000
 """
+TUTORIAL_CONFIG = "property no-quorum-policy=ignore stonith-enabled=false\n" + TUTORIAL_RESOURCES
 """The tutorial's configuration, which is committed in one step."""

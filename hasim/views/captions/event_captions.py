@@ -74,6 +74,7 @@ class EventCaptioner:
     def __init__(self, before: World, context: CaptionContext, view: ClusterView) -> None:
         self.context = context
         self.membership = MembershipTracker(before)
+        self.frozen_nodes = {name for name, stack in before.stacks.items() if "corosync" in stack.frozen}
         self.running: dict[str, set[str]] = {}
         for instance in view.instances:
             self.running.setdefault(instance.resource.id, set()).add(instance.node.name)
@@ -132,6 +133,12 @@ class EventCaptioner:
         return last
 
     def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Claim | None:
+        if all(record.node in self.frozen_nodes and record.left for record in events):
+            # A resumed Corosync sees the others leave, although they have been there all along.
+            for record in events:
+                self.membership.members[record.node] = frozenset(record.members)
+                self.frozen_nodes.discard(record.node)
+            return None
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
         for record in events:
             self.lost = {item for item in self.lost if item[2] != record.node or item[1] not in record.members}

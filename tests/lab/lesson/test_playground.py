@@ -11,6 +11,8 @@ from hasim.lab import demo, open_playground
 from hasim.lab.magics.shell import on
 from hasim.lab.model.relations import describe_constraint
 from hasim.lab.widgets.cluster_builder import RemovableList
+from hasim.replay.settings import get_settings, read_setting
+from hasim.views.comparison import format_value
 from tests.support import ROOT
 
 
@@ -20,6 +22,52 @@ def test_hasim_lab_finds_the_playground() -> None:
 
 def test_playground_opens_with_the_diagram() -> None:
     assert not open_playground(lang="en").board.controller.panel
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("start", ["web", "empty"])
+@pytest.mark.parametrize("nodes", [2, 3])
+def test_cluster_starts_safe_from_a_split_brain(start: str, nodes: int) -> None:
+    panel = open_playground(start, lang="en")
+    panel.builder.resource_button.click()
+    panel.node_count.value = nodes
+    controls, session = panel.settings.controls, panel.board.session
+    assert (controls["fencing"].value, controls["no_quorum_policy"].value) == ("on", "stop")
+    (host,) = session.running()["db"]
+    session.partition([host], [node for node in session.nodes if node != host])
+    assert len(session.running()["db"]) == 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", get_settings())
+def test_setting_is_changed_with_a_command_and_undone(name: str) -> None:
+    panel = open_playground(lang="en")
+    control, session = panel.settings.controls[name], panel.board.session
+    first = control.value
+    control.value = chosen = next(label for label in control.options if label != first)
+    assert {format_value(name, value, "en") for value in read_setting(session.world, name).values()} == {chosen}
+    assert "# crm " in panel.builder.message.value
+    panel.board.undo()
+    assert (control.value, session.history) == (first, ())
+
+
+@pytest.mark.slow
+def test_settings_follow_changes_made_elsewhere() -> None:
+    panel = open_playground(lang="en")
+    controller, control = panel.board.controller, panel.settings.controls["stickiness"]
+    controller.edit_configuration(lambda session: session.configure(stickiness=7))
+    assert control.value == "7"
+    controller.edit_configuration(lambda session: session.configure("ping", stickiness=0))
+    assert control.value == "varies"
+    panel.start.value = "empty"
+    assert control.disabled
+
+
+@pytest.mark.slow
+def test_enter_in_the_name_box_adds_the_resource() -> None:
+    panel = open_playground(lang="en")
+    panel.builder.name._handle_custom_msg({"event": "submit"}, [])
+    assert "db" in panel.board.session.resources
 
 
 def list_buttons(items: RemovableList) -> dict[str, Any]:
@@ -147,6 +195,29 @@ def test_database_follows_the_web_server_without_typing(lab_page: Any, edition: 
     lab_page.open_tab("configuration")
     lab_page.wait_for_text(".hasim-page .hasim-builder", "db")
     lab_page.save_screenshot("playground-nodes")
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("edition", ["en", "ja"])
+def test_failed_fencing_is_resolved_without_typing(lab_page: Any, edition: str) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1280, "height": 720})
+    lab_page.open_lesson("26-playground.ipynb", edition)
+    lab_page.run_cell("playground")
+    lab_page.wait_for_board()
+    page.press(".hasim-builder-name input", "Enter")
+    lab_page.wait_for_resource("db", "node2")
+    page.select_option(".hasim-setting-stickiness select", label="100")
+    lab_page.wait_for_text(".hasim-builder-message", "resource-stickiness=100")
+    lab_page.save_screenshot("playground-settings")
+    lab_page.choose("host:192.168.0.250", "host-down")
+    lab_page.choose("node:node1", "power-off")
+    lab_page.choose("node:node1", "confirm-fenced")
+    lab_page.wait_for_text(".hasim-menu > div", "node1 ")
+    lab_page.save_screenshot("playground-warning")
+    page.click("[data-hasim-menu-item='confirm-fenced:accept']")
+    lab_page.wait_for_resource("httpd", "node2")
 
 
 def test_form_creates_servers_for_the_cell_magics(capsys: pytest.CaptureFixture[str]) -> None:

@@ -20,6 +20,7 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
         "kill:httpd",
         "kill:vip",
         "kill:ping",
+        "freeze",
         "standby",
         "power-off",
         "broken",
@@ -28,14 +29,16 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
     ]
     board.view.run_menu_item("node:node1", "standby")
     board.view.run_menu_item("node:node1", "unplug")
-    assert keys(board, "node:node1") == ["online", "power-off", "broken", "plug", "why"]
+    assert keys(board, "node:node1") == ["freeze", "online", "power-off", "broken", "plug", "why"]
     board.view.run_menu_item("node:node1", "power-off")
+    assert keys(board, "node:node1") == ["power-on", "plug", "why"]
+    board.view.run_menu_item("node:node1", "plug")
     assert keys(board, "node:node1") == ["power-on", "why"]
 
 
 @pytest.mark.slow
 def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
-    expected = ["why", "kill:httpd", "cleanup", "move:node2", "force:node2", "scores"]
+    expected = ["why", "kill:httpd", "fail-stop", "cleanup", "move:node2", "force:node2", "scores"]
     assert keys(board, "resource:httpd@node1") == expected
     board.view.run_menu_item("resource:httpd@node1", "force:node2")
     assert board.session.running()["httpd"] == ["node2"]

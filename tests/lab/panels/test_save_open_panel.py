@@ -40,7 +40,7 @@ def open_panel(board: Board, key: str) -> Any:
 def test_download_contains_current_session(board: Board) -> None:
     board.power("node1", False)
     panel = open_panel(board, "save")
-    assert read_download(panel._file.value) == ("tutorial.jsonl", board.session.dumps())
+    assert read_download(panel._file.value) == ("session.jsonl", board.session.dumps())
 
 
 def test_link_restores_session_on_another_board(board: Board) -> None:
