@@ -190,6 +190,10 @@ class Evidence:
                 and _has_reachability_changed(claim, node, old, step.world)
             }
             return links >= {0, 1} if key.endswith(".links") else bool(links)
+        if key.startswith(("frozen", "resumed")):
+            processes = [world.machines[node].processes.find_by_name(values["process"]) for world in self.worlds]
+            is_frozen = [any(process.stopped for process in each) for each in processes]
+            return ((False, True) if key.startswith("frozen") else (True, False)) in pairwise(is_frozen)
         if key.endswith(".several"):
             ids = [{item.id for item in cib.constraints.children} for cib in self.cibs]
             return len(set().union(*ids) - set.intersection(*ids)) >= int(values["number"])

@@ -148,7 +148,7 @@
 .hasim-menu { position: fixed; z-index: 10000; max-height: 80vh; padding: 4px; overflow: auto; border: 1px solid var(--hasim-border); border-radius: 6px;
   color: var(--hasim-text); background: var(--hasim-background); box-shadow: 0 3px 12px rgb(0 0 0 / 30%); font: 13px / 1.3 var(--jp-ui-font-family, sans-serif); }
 .hasim-menu-large { font-size: 22px; }
-.hasim-menu > div { padding: 2px 10px 4px; font-weight: bold; }
+.hasim-menu > div { max-width: 24em; padding: 2px 10px 4px; font-weight: bold; }
 .hasim-menu button { display: flex; gap: 1.5em; justify-content: space-between; align-items: baseline; width: 100%; padding: 5px 10px; border: 0; border-radius: 4px;
   color: inherit; background: none; font: inherit; text-align: left; cursor: pointer; }
 .hasim-menu button:focus { background: var(--hasim-accent-surface); }
@@ -180,6 +180,9 @@
   & .hasim-builder-title { flex: none; width: 7em; font-weight: 600; }
   & .hasim-unlabeled { position: relative; width: auto; max-width: 98%; }
   & .hasim-unlabeled > select { flex: auto; width: auto; min-width: 4em; }
+  & .hasim-setting { flex: 1 1 16em; width: auto; max-width: 22em; }
+  & .hasim-setting > .widget-label { flex: none; width: 10.5em; text-align: left; }
+  & .hasim-setting > select { min-width: 0; }
   & .hasim-builder-name { width: 10em; }
   & .widget-toggle-buttons .widget-toggle-button { width: 3em; margin-block: 0; }
   & .hasim-builder-list { flex: 0 0 100%; flex-wrap: wrap; }
