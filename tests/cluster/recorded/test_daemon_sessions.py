@@ -1,5 +1,7 @@
 """Compare frozen daemons, shutdown locks, and self-fencing with recordings of Pacemaker 2.1.5 and Corosync 3.1.7.
 
+The ``menu-*`` sessions have the commands of the diagram's menu items for hangs and for confirming a fencing.
+
 For each session, ``NAME.warnings.txt`` contains the distinct warnings and errors that the real nodes logged. Messages
 from the setup, and messages that depend on a race between exiting or restarting daemons, are omitted.
 """

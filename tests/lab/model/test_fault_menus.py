@@ -2,6 +2,7 @@
 
 import pytest
 
+from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.model.caption_answer import explain_caption
 from hasim.lab.model.context_menu import MenuItem, list_menu_items
@@ -9,6 +10,7 @@ from hasim.session import Session
 from hasim.views.captions.headline import build_headline
 from hasim.views.cluster import Selection
 from tests.lab.board_inspection import get_selectable
+from tests.support.caption_oracle import check_narration
 
 pytestmark = pytest.mark.slow
 
@@ -33,6 +35,8 @@ def click(board: Board, selection: str, key: str) -> tuple[str, str]:
     board.view.run_menu_item(selection, key)
     assert not board.controller.outcome.error
     assert not board.controller.outcome.failed
+    for lang in LANGUAGES:
+        check_narration(before, session.history[start:], lang)
     steps = range(start, len(session.history))
     return build_headline(before, session.history[start:], "en"), explain_caption(session, steps, "en").text
 
