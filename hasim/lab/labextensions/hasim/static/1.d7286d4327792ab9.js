@@ -180,8 +180,8 @@
   & .hasim-builder-title { flex: none; width: 7em; font-weight: 600; }
   & .hasim-unlabeled { position: relative; width: auto; max-width: 98%; }
   & .hasim-unlabeled > select { flex: auto; width: auto; min-width: 4em; }
-  & .hasim-setting { flex: 1 1 16em; width: auto; max-width: 22em; }
-  & .hasim-setting > .widget-label { flex: none; width: 10.5em; text-align: left; }
+  & .hasim-setting { flex: 1 1 16em; width: auto; max-width: 18em; }
+  & .hasim-setting > .widget-label { flex: none; width: 10em; margin-right: 4px; }
   & .hasim-setting > select { min-width: 0; }
   & .hasim-builder-name { width: 10em; }
   & .widget-toggle-buttons .widget-toggle-button { width: 3em; margin-block: 0; }
