@@ -462,14 +462,13 @@ class _EpisodeBuilder:
             return False
         if current.select(records.FenceRequestRecord, records.PanicRecord, records.WatchdogRecord):
             return True
-        return any(trigger.kind.startswith(NODE_LOSSES) for trigger in current.triggers)
+        kinds = (*NODE_LOSSES, "resumed.corosync")  # A resumed Corosync only now learns that it had been dropped.
+        return any(trigger.kind.startswith(kinds) for trigger in current.triggers)
 
     def _add_membership(self, record: records.MembershipRecord) -> None:
         """Add a trigger for a loss that no input explains, and for the return of a node that rebooted."""
         current, time = self.episodes[-1], record.time
-        # A resumed Corosync only now learns that it had been dropped.
-        has_resumed = not current.is_closed and any(each.kind == "resumed.corosync" for each in current.triggers)
-        if record.left and not self._has_node_loss() and not has_resumed:
+        if record.left and not self._has_node_loss():
             self._add_trigger(Effect("contact_lost", (), (record.node,), {"others": tuple(record.left)}, time), time)
         elif record.joined and current.is_closed:
             self._begin_unexplained(time)

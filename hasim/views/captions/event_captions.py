@@ -29,6 +29,7 @@ class MembershipTracker:
     def __init__(self, world: World) -> None:
         rings = {name: stack.corosync for name, stack in world.stacks.items()}
         self.members = {name: frozenset(ring.members) for name, ring in rings.items() if ring is not None}
+        self._frozen = {name for name, stack in world.stacks.items() if "corosync" in stack.frozen}
 
     @property
     def partitions(self) -> Partitions:
@@ -38,6 +39,18 @@ class MembershipTracker:
     def remove(self, node: str) -> None:
         """Stop tracking a node that is powered off."""
         self.members.pop(node, None)
+
+    def apply_resumption(self, events: Sequence[records.MembershipRecord]) -> bool:
+        """Apply a change in which a resumed Corosync sees the others leave, and return whether it was one.
+
+        It is no news, because the others have been there all along.
+        """
+        if not all(record.node in self._frozen and record.left for record in events):
+            return False
+        for record in events:
+            self.members[record.node] = frozenset(record.members)
+            self._frozen.discard(record.node)
+        return True
 
     def classify_change(
         self, events: Sequence[records.MembershipRecord], leaving: Collection[str]
@@ -74,7 +87,6 @@ class EventCaptioner:
     def __init__(self, before: World, context: CaptionContext, view: ClusterView) -> None:
         self.context = context
         self.membership = MembershipTracker(before)
-        self.frozen_nodes = {name for name, stack in before.stacks.items() if "corosync" in stack.frozen}
         self.running: dict[str, set[str]] = {}
         for instance in view.instances:
             self.running.setdefault(instance.resource.id, set()).add(instance.node.name)
@@ -115,6 +127,8 @@ class EventCaptioner:
                 last = self._find_membership_end(events, index)
                 consumed = last + 1
                 change = [event for event in events[index:consumed] if isinstance(event, records.MembershipRecord)]
+                if self.membership.apply_resumption(change):
+                    continue
                 claim = self._caption_membership(change)
             else:
                 handler = _HANDLERS.get(type(record))
@@ -133,12 +147,6 @@ class EventCaptioner:
         return last
 
     def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Claim | None:
-        if all(record.node in self.frozen_nodes and record.left for record in events):
-            # A resumed Corosync sees the others leave, although they have been there all along.
-            for record in events:
-                self.membership.members[record.node] = frozenset(record.members)
-                self.frozen_nodes.discard(record.node)
-            return None
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
         for record in events:
             self.lost = {item for item in self.lost if item[2] != record.node or item[1] not in record.members}
