@@ -33,10 +33,10 @@ const en = {
   magics: {
     on: "Shell on ",
     write: "File on ",
-    cut: "On the Board: cut the link between $1 and $2",
-    unplug: "On the Board: unplug the network cable of $1",
-    "power-off": "On the Board: power off $1",
-    switch: "On the Board: open the cluster “$1”",
+    cut: "This cell cuts the link between $1 and $2",
+    unplug: "This cell unplugs the network cable of $1",
+    "power-off": "This cell powers off $1",
+    switch: "This cell opens the cluster “$1”",
   },
 };
 
@@ -73,10 +73,10 @@ const ja: typeof en = {
   magics: {
     on: "シェル: ",
     write: "ファイル: ",
-    cut: "ボードの操作: $1 と $2 の間のリンクを切断",
-    unplug: "ボードの操作: $1 の LAN ケーブルを抜く",
-    "power-off": "ボードの操作: $1 の電源を切る",
-    switch: "ボードの操作: クラスタ「$1」を開く",
+    cut: "このセルは $1 と $2 の間のリンクを切断します",
+    unplug: "このセルは $1 の LAN ケーブルを抜きます",
+    "power-off": "このセルは $1 の電源を切ります",
+    switch: "このセルはクラスタ「$1」を開きます",
   },
 };
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from hasim import Session
@@ -85,7 +87,36 @@ def test_agent_writes_only_where_hacluster_can(prepare: str, is_written: bool) -
     assert log.count("resource node1") == (2 if is_written else 0)
 
 
-def test_missing_alert_agent_is_only_logged() -> None:
-    session = create_alert_cluster("pcs alert create path=/nosuch id=a", DUMMY)
+# The messages are those of real nodes with Pacemaker 2.1.5. Their shell, dash, words its own errors differently.
+@pytest.mark.parametrize(
+    ("prepare", "journal", "log_file"),
+    [
+        (
+            "rm /usr/local/bin/tell",
+            [r"notice: Could not send alert: Not installed \(/usr/local/bin/tell: No such file or directory\)$"],
+            ["Could not send alert"],
+        ),
+        (
+            "chmod -x /usr/local/bin/tell",
+            ["error: Unable to execute a: Permission denied$", "completed but exited with status 4$"],
+            ["exited with status 4$"],
+        ),
+        (
+            "true",
+            [r"notice: Alert \[\d+\] completed but exited with status [12]$"],
+            [r"info: a\[\d+\] error output \[ .*/var/log/events: Permission denied \]$", "exited with status"],
+        ),
+        ("echo 'exit 3' > /usr/local/bin/tell", ["exited with status 3$"], ["exited with status 3$"]),
+        ("echo 'echo oops >&2' > /usr/local/bin/tell", [], [r"error output \[ oops \]$"]),
+        ("echo 'echo hello' > /usr/local/bin/tell", [], []),
+    ],
+)
+def test_failed_agent_is_only_logged(prepare: str, journal: list[str], log_file: list[str]) -> None:
+    session = create_alert_cluster("pcs alert create path=/usr/local/bin/tell id=a", DUMMY, prepare=prepare)
     assert session.running() == {"d": ["node1"]}
-    assert "could not run /nosuch" in run_command(session, "cat /var/log/pacemaker/pacemaker.log")
+    for command, patterns in (("journalctl -u pacemaker", journal), ("cat /var/log/pacemaker/pacemaker.log", log_file)):
+        output = run_command(session, command)
+        lines = re.findall(r"(?im)^.*pacemaker-execd.*(?:alert|error).*$", output)
+        # One alert is sent for the start, and one for the first monitor operation.
+        assert len(lines) == 2 * len(patterns), lines
+        assert all(map(re.search, patterns * 2, lines)), lines

@@ -1,5 +1,5 @@
 // Shows the magics at the top of a cell as a label, such as "Shell on node1". The node and the commands stay editable.
-// A cell that only injects a fault or switches the cluster is shown as the corresponding action on the Board.
+// A cell that only injects a fault or switches the cluster is shown as a sentence that says what it does.
 
 import { Decoration, EditorView, WidgetType } from "@codemirror/view";
 

@@ -9,19 +9,28 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import partial
 
 from hasim.cib import Element
 from hasim.cib.value_parsing import is_true
 from hasim.cluster.daemons import events
 from hasim.cluster.daemons.daemon_log import log_pacemaker
 from hasim.cluster.daemons.daemon_state import update_stack
-from hasim.cluster.daemons.executor import CANCELED, COMPLETE, MISSING, TIMED_OUT, OperationResult
+from hasim.cluster.daemons.executor import (
+    CANCELED,
+    COMPLETE,
+    INSUFFICIENT_PRIVILEGES,
+    MISSING,
+    TIMED_OUT,
+    OperationResult,
+)
 from hasim.cluster.daemons.operation_history import describe_rc
 from hasim.cluster.daemons.pacemakerd import daemon_name
 from hasim.cluster.fencing.state import FenceOperation, FencePhase
 from hasim.cluster.world import Simulation
 from hasim.engine import ScheduledEvent, on
-from hasim.linux.services.exec_lines import EXEC_FAILED, run_command
+from hasim.linux.log import syslog
+from hasim.linux.services.exec_lines import run_command
 from hasim.linux.time_formats import to_local_time
 from hasim.util.fast_replace import replace
 
@@ -117,15 +126,27 @@ def _format_time(sim: Simulation, form: str) -> str:
 
 @on(events.AlertDue)
 def run(sim: Simulation, event: ScheduledEvent[events.AlertDue]) -> None:
-    """Run an alert agent as hacluster. If it is missing or fails, the only effect is a log message."""
-    if not sim.machines[event.node].on or sim.stacks[event.node].executor is None:
+    """Run an alert agent as hacluster. If it fails, the only effect is in the logs, as in Pacemaker 2.1.5."""
+    node, alert, path = event.node, event.data.alert, event.data.path
+    machine, executor = sim.machines[node], sim.stacks[node].executor
+    if not machine.on or executor is None:
         return
-    status = run_command(sim, event.node, (event.data.path,), {**event.data.variables, "USER": "hacluster"})
-    executor = sim.stacks[event.node].executor
-    if status == EXEC_FAILED and executor is not None:
-        text = f"Alert {event.data.alert} could not run {event.data.path}: No such file or directory"
-        name = daemon_name(sim.dialect, "execd")
-        log_pacemaker(sim, event.node, name, executor.pid, "alert_complete", text, "warning")
+    daemon, pid = daemon_name(sim.dialect, "execd"), machine.processes.next_pid
+    log = partial(log_pacemaker, sim, node, daemon, executor.pid)
+    entry = machine.files.find(path)
+    if entry is None:
+        log("alert_complete", f"Could not send alert: Not installed ({path}: No such file or directory)")
+        return
+    if machine.files.is_file(path) and entry.mode & 0o111:
+        status, stderr = run_command(sim, node, (path,), {**event.data.variables, "USER": "hacluster"})
+    else:
+        # The child process reports this, and only to the system log.
+        syslog(sim, node, daemon, f" error: Unable to execute {alert}: Permission denied", pid)
+        status, stderr = INSUFFICIENT_PRIVILEGES, ""
+    for line in stderr.splitlines():
+        log("log_op_output", f"{alert}[{pid}] error output [ {line} ]", "info")
+    if status:
+        log("alert_complete", f"Alert [{pid}] completed but exited with status {status}")
 
 
 @on(events.MembershipChanged)

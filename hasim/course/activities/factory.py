@@ -81,6 +81,7 @@ def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -
         ),
         choices=tuple(variant.get("choices", ())),
         labels={answer: Text(label, tools) for answer, label in variant.get("labels", {}).items()},
+        explanation=Text(variant.get("explanation", ""), tools),
     )
 
 

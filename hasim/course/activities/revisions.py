@@ -21,6 +21,7 @@ GOAL_TEXT_KEYS: Final = {"text", "hint", "hint_if", "trial_names"}
 _UNGRADED_KEYS: Final = {
     *("title", "text", "question", "hint", "hints", "notes", "labels", "misconceptions", "live", "points"),
     *("solution", "alternatives", "wrong", "symptom", "evidence", "level", "topic", "kind", "lesson", "causes"),
+    "explanation",
 }
 """The keys of an activity that affect neither its initial cluster nor whether an attempt is correct."""
 

@@ -143,6 +143,7 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
         inputs.DISK_FAULTS: ["node", "disk"],
     }
     targets = {"node": _NODE, "between": _describe_list(_NODE), "host": STRING, "disk": STRING, "link": _INTEGER}
+    targets["keep_bmc"] = BOOLEAN
     needs = [
         {"if": {"properties": {"fault": {"enum": list(kinds)}}}, "then": {"required": keys}}
         for kinds, keys in faults.items()
@@ -322,6 +323,7 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
         "ask": STRING,
         "inputs": INPUTS,
         "choices": _STRINGS,
+        "explanation": TEXT,
         "labels": _describe_mapping(TEXT),
         "misconceptions": _describe_mapping(describe_table({"answer": STRING, "hint": TEXT}, "answer", "hint")),
         "lesson": lesson,

@@ -57,6 +57,8 @@ class Question:
         The answers offered. If it is empty, they depend on the kind of question.
     labels : mapping
         Labels for choices that are not names.
+    explanation : Text
+        Why the correct answer is correct. It may be empty.
 
     Examples
     --------
@@ -83,6 +85,7 @@ class Question:
     misconceptions: tuple[Distractor, ...]
     choices: tuple[str, ...]
     labels: Mapping[str, Text]
+    explanation: Text
 
     def __repr__(self) -> str:
         return f"<Question {self.name!r}>"

@@ -15,12 +15,13 @@ from typing import Any, TypeVar
 from hasim.core.errors import SessionError
 from hasim.course import ExerciseError, ExerciseResult, Question
 from hasim.course.activities.acceptance import AcceptanceCase, list_cases
-from hasim.course.activities.factory import Activity, build_activity
+from hasim.course.activities.factory import Activity, build_activity, classify_table
 from hasim.course.activities.task import Task, list_observations
 from hasim.course.exercise import Inputs
 from hasim.course.learner.spaced_repetition import PracticeAttempt, record_attempt
 from hasim.course.lessons.notebooks import detect_command_language, language
 from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, get_table, list_ids
+from hasim.course.variants import Table
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
@@ -106,9 +107,7 @@ def exercise(
     'cleanup-moves-back'
     """
     panel_lang = lang or language()
-    if name not in (known := list_ids("exercise", "quiz")):
-        raise KeyError(translate("exercise.unknown", panel_lang, name=name, names=", ".join(known)))
-    activity = build_activity(name, get_table(name), exam, detect_command_language())
+    activity = build_activity(name, _find_table(name, panel_lang), exam, detect_command_language())
     if isinstance(activity, Question):
         activity = find_answered_revision(activity)
     feedback = FeedbackLevel.ALL if hints else FeedbackLevel.GOALS
@@ -118,6 +117,17 @@ def exercise(
     elif board and hints and isinstance(activity, Task):
         return ProjectPanel(activity, panel_lang, board)
     return ExercisePanel(activity, panel_lang, feedback=feedback, board=board, investigating=not hints)
+
+
+def _find_table(name: str, lang: str) -> Table:
+    """Return the table of an exercise, even if it has been removed, because a saved notebook may still show it."""
+    known = list_ids("exercise", "quiz")
+    if name in known:
+        return get_table(name)
+    for table in reversed(find_revisions(name).values()):
+        if classify_table(table) in ("exercise", "quiz"):
+            return table
+    raise KeyError(translate("exercise.unknown", lang, name=name, names=", ".join(known)))
 
 
 def identify_attempt(exercise: Activity) -> str:
@@ -196,7 +206,8 @@ class ExercisePanel:
         if resumed or not self._has_own_board:
             self.leave_trial()
         self._checked, self._shows_hint = self.session.fork(), False
-        self.result, self._observations = self._read_saved_result()
+        result, self._observations = self._read_saved_result()
+        self._set_result(result)
         if self.result:
             self._progress.mark_done()
         self.card = TaskCard("exercise", self.board.view, lang)
@@ -294,9 +305,15 @@ class ExercisePanel:
         self._copy_first_answer()
         self._clear_result()
 
+    def _set_result(self, result: ExerciseResult | None) -> None:
+        """Store the result. After a pass, What if has no answer left to reveal, except to other tasks of a test."""
+        self.result = result
+        self.board.controller.graded = not (result and self.feedback is FeedbackLevel.ALL)
+
     def _clear_result(self) -> None:
         """Clear the displayed and the saved result."""
-        self.result, self._shows_hint = None, False
+        self._set_result(None)
+        self._shows_hint = False
         self.session.set_metadata(RESULT_KEY, None)
         self._show()
 
@@ -318,7 +335,8 @@ class ExercisePanel:
         """Evaluate the attempt. Only a success is recorded, because unfinished work is not a mistake."""
         result = self._evaluate()
         self._shows_hint &= self.result is not None and self.result.hint == result.hint
-        self.result, self._checked = result, self.session.fork()
+        self._set_result(result)
+        self._checked = self.session.fork()
         self._observations = self._list_observations(result) if self.feedback is FeedbackLevel.ALL else []
         if result:
             self._record_result(result)
@@ -448,8 +466,9 @@ class ExercisePanel:
         self.play()  # Otherwise the Board would contradict the verdict.
 
     def restart(self) -> None:
-        """Rewind to the initial state and clear the answer. If that state has been revised, open the new one."""
-        if self._is_superseded:
+        """Rewind to the initial state and clear the answer. If that state is not the current one, open that."""
+        # What if can replace the cluster with one that has other nodes.
+        if self._is_superseded or not self._find_variant(self.session.header):
             self.open_new_session()
         self._rewind()
         self._clear_answer()
@@ -566,7 +585,9 @@ class ExercisePanel:
             verdict = render_verdict(
                 translate("exercise.correct" if result else "exercise.incorrect", lang), result.done
             )
-            feedback = "".join(render_note(text) for text, _ in result.goals if text != chosen)  # A tie is explained.
+            if result and self.feedback is FeedbackLevel.ALL:
+                feedback = render_note(quiz.explanation.render(lang))
+            feedback += "".join(render_note(text) for text, _ in result.goals if text != chosen)  # A tie is explained.
         if self.is_graded:
             first = get_first_answer(quiz)
             key = "exercise.first_answer" if first else "exercise.first_counts"

@@ -133,7 +133,8 @@ class IncidentPanel(ExercisePanel):
         return find_saved_revision(_build_incident(name, seed), header)
 
     def _start_attempt(self) -> None:
-        self.result, self.hint_count, self.board.controller.investigating = None, 0, True
+        self._set_result(None)
+        self.hint_count, self.board.controller.investigating = 0, True
         note = translate("incident.variant", self.lang, seed=str(self.exercise.seed))
         self.board.open(self.exercise.setup.create_session(self.lang, self.exercise.name), note=note)
         self.session.set_metadata(ATTEMPT_KEY, {"hints": 0})  # This also saves the variant before the first command.

@@ -8,7 +8,7 @@ from itertools import takewhile
 from hasim.course.lessons.notebooks import language
 from hasim.course.lessons.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.course.questions.quiz import Question
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.lab.lesson.exercise import find_answered_revision, get_first_answer, keep_first_answer
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
@@ -102,11 +102,11 @@ class PrePostTestPanel:
                 answer=quiz.format_choice(answer, self.lang),
                 truth=quiz.format_choice(truth, self.lang),
             )
-            reference = (
-                "" if answer == truth else " " + translate("quiz.lesson", self.lang, number=quiz.table["lesson"])
-            )
+            sentences = [feedback, quiz.explanation.render(self.lang)]
+            if answer != truth:
+                sentences.append(translate("quiz.lesson", self.lang, number=quiz.table["lesson"]))
             rows.append((quiz.title.render(self.lang), answer == truth))
-            notes.append(feedback + reference)
+            notes.append(join_sentences(sentences, self.lang))
         heading = translate("quiz.score", self.lang, right=score, all=len(rows))
         if self.phase == AFTER and (earlier := _score_pre_test()) is not None:
             heading += " " + translate("quiz.previous_score", self.lang, right=earlier)

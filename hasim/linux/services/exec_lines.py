@@ -38,10 +38,17 @@ class LaunchRequest:
 
 
 class UnitCommand(NamedTuple):
-    """A request to run a short command, such as ExecStartPre. The handler returns the exit status."""
+    """A request to run a short command, such as ExecStartPre. The handler returns a `UnitCommandResult`."""
 
     words: tuple[str, ...]
     environment: Mapping[str, str]
+
+
+class UnitCommandResult(NamedTuple):
+    """The exit status and the standard error of a `UnitCommand`."""
+
+    status: int
+    stderr: str = ""
 
 
 Daemon = Callable[["MutableWorld", str, LaunchRequest], LaunchResult]
@@ -58,12 +65,14 @@ def daemon(*paths: str) -> Callable[[Daemon], Daemon]:
     return register
 
 
-def run_command(sim: MutableWorld, node: str, words: tuple[str, ...], environment: Mapping[str, str]) -> int:
-    """Run a short command and return its exit status."""
+def run_command(
+    sim: MutableWorld, node: str, words: tuple[str, ...], environment: Mapping[str, str]
+) -> UnitCommandResult:
+    """Run a short command and return its result."""
     if not sim.machines[node].files.is_file(words[0]):
-        return EXEC_FAILED
-    status: int = sim.request(UnitCommand(words, environment), node)
-    return status
+        return UnitCommandResult(EXEC_FAILED)
+    result: UnitCommandResult = sim.request(UnitCommand(words, environment), node)
+    return result
 
 
 def launch(sim: MutableWorld, node: str, request: LaunchRequest) -> LaunchResult:

@@ -138,7 +138,7 @@ def _run_all(sim: MutableWorld, node: str, unit: UnitFile, key: str, environment
     """Run the commands of an Exec setting until a command fails. Return its exit status, or 0 if none fails."""
     for command in unit.get_commands(key):
         words = _expand_words(command.words, environment, _get_state(sim, node, unit.name).main_pid)
-        status = run_command(sim, node, words, environment)
+        status = run_command(sim, node, words, environment).status
         if status and not command.ignore:
             return status
     return 0

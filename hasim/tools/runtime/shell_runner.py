@@ -26,7 +26,7 @@ from hasim.linux.packages.agent_files import MODEL_RUNNER
 from hasim.linux.programs import module_index as _table  # noqa: F401 (registers the base system's programs)
 from hasim.linux.programs import registry
 from hasim.linux.programs.machine_context import MachineFiles, PowerLostError
-from hasim.linux.services.exec_lines import UnitCommand
+from hasim.linux.services.exec_lines import UnitCommand, UnitCommandResult
 from hasim.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
 from hasim.linux.shell.background import start_background
 from hasim.linux.shell.interpreter import NOT_EXECUTABLE, ShellInterpreter
@@ -519,22 +519,23 @@ class MachineHost:
 
 
 @on(UnitCommand)
-def _run_unit_command(sim: Simulation, event: ScheduledEvent[UnitCommand]) -> int:
-    """Run a short command of a unit file, such as ExecStartPre, and discard its output."""
+def _run_unit_command(sim: Simulation, event: ScheduledEvent[UnitCommand]) -> UnitCommandResult:
+    """Run a short command, such as ExecStartPre or an alert agent, and discard its standard output."""
     node, (words, environment) = event.node, event.data
     state = make_login_state(node)
     state.cwd, state.name = "/", NAME
     state.variables.update(environment)
     state.exported |= set(environment)
+    stderr: list[str] = []
+    streams = CommandStreams(InputStream(), {2: collect(stderr)})
     try:
         with limit_execution():
-            return ShellInterpreter(MachineHost(sim, node), state).run_external(
-                list(words), CommandStreams(InputStream(), {})
-            )
+            status = ShellInterpreter(MachineHost(sim, node), state).run_external(list(words), streams)
     except BudgetExceeded:
-        return INTERRUPTED
-    except (Unsupported, UnsupportedSyntaxError, NestingTooDeep):
-        return REFUSED
+        return UnitCommandResult(INTERRUPTED)
+    except (Unsupported, UnsupportedSyntaxError, NestingTooDeep) as refusal:
+        return UnitCommandResult(REFUSED, f"{describe_refusal(refusal)}\n")
+    return UnitCommandResult(status, "".join(stderr))
 
 
 @on(ScriptRequest)

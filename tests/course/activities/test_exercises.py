@@ -118,6 +118,22 @@ def test_quiz_accepts_correct_and_tied_answers(quiz: Question) -> None:
     assert quiz.evaluate(before, "").done is None
 
 
+@pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
+def test_quiz_explains_its_answer_in_each_language(quiz: Question) -> None:
+    texts = {quiz.explanation.render(lang) for lang in LANGUAGES}
+    assert len(texts - {""}) == len(LANGUAGES)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
+def test_quiz_answer_stays_true_as_time_passes(quiz: Question) -> None:
+    before = quiz.setup.create_session()
+    after = quiz.apply_inputs(before)
+    truth = quiz.question.solve(after, before)
+    after.wait(600)
+    assert quiz.question.solve(after, before) == truth
+
+
 INITIAL_PLACEMENTS = {
     "screens/truth": {"httpd": ["node1"]},
     "failures/both-broken": {"httpd": ["node1"]},

@@ -102,7 +102,6 @@ SABOTAGES: Mapping[str, Callable[[Session], Iterator[list[str]]]] = {
 
 EXPECTED_MISCONCEPTIONS: Mapping[str, Mapping[str, str]] = {
     "agents/monitor": {},
-    "agents/stop": {},
     "exam/build": {"no-monitor": "not-watched"},
     "links/told": {},
     "remote/key": {},

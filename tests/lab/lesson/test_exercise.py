@@ -367,3 +367,54 @@ def test_playing_a_quiz_does_not_log_a_jump_in_the_history() -> None:
     panel = exercise("failover/one-more", lang="en")
     panel.play()
     assert not panel.board.controller.outcome.lines
+
+
+@pytest.mark.parametrize(("lang", "reason"), [("en", "removes constraints, not fail counts"), ("ja", "制約だけで")])
+def test_correct_answer_is_explained_and_opens_what_if(lang: str, reason: str) -> None:
+    panel = exercise("failover/one-more", lang=lang)
+    for answer, is_correct in (("node1", False), ("nowhere", True), ("node2", False)):
+        panel.card.click(f"choice:{answer}")
+        assert reason not in panel.card.html
+        assert panel.board.controller.what_if_obstacle
+        panel.card.click("check")
+        assert (reason in panel.card.html) == is_correct
+        assert bool(panel.board.controller.what_if_obstacle) != is_correct
+
+
+@pytest.mark.parametrize("hints", [True, False])
+def test_what_if_is_available_after_a_pass_except_in_a_test(hints: bool) -> None:
+    panel = exercise("failover/bring-back", lang="en", hints=hints)
+    assert panel.board.controller.what_if_obstacle
+    for entry in list_solution("failover/bring-back"):
+        panel.session.apply(entry)
+    assert panel.check()
+    panel.board.controller.toggle_what_if()
+    assert panel.board.controller.what_if_open == hints
+    panel.restart()
+    assert panel.board.controller.what_if_obstacle
+    assert not panel.board.controller.what_if_open
+
+
+def test_adopted_alternative_affects_neither_the_grade_nor_the_next_attempt(folder: Path) -> None:
+    panel = cell("failover/bring-back")
+    for entry in list_solution("failover/bring-back"):
+        panel.session.apply(entry)
+    assert panel.check()
+    assert not cell("failover/bring-back").board.controller.what_if_obstacle
+    panel = cell("failover/bring-back")
+    panel.board.controller.adopt(panel.session.what_if(node_count=3).alternative)
+    assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).done
+    panel.card.click("restart")
+    assert panel.exercise.setup.is_origin_of(panel.session)
+
+
+@pytest.mark.parametrize("name", ["clones/rejoin", "links/one-left"])
+def test_removed_exercise_still_opens_in_a_saved_notebook(name: str) -> None:
+    panel = exercise(name, lang="en")
+    if isinstance(panel.exercise, Question):
+        panel.select(panel.exercise.solve())
+    else:
+        for entry in panel.exercise.list_solution():
+            panel.session.apply(entry)
+    assert panel.check()
+    assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).done
