@@ -16,6 +16,7 @@ from hasim.course.learner.spaced_repetition import (
     schedule_reviews,
 )
 from hasim.course.lessons.selections import AFTER, BEFORE, PHASES, build_test
+from hasim.export.markdown import render_code_spans
 from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, get_first_answer, identify_attempt
 from hasim.lab.lesson.practice import practice
 from hasim.lab.lesson.pre_post_test import short_test
@@ -104,9 +105,11 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
             truth = quiz.solve()
             wrong = next(item for item in quiz.list_choices(start) if item != truth)
             assert "✔" not in test.card.html
+            assert render_code_spans(quiz.explanation.render(lang)) not in test.card.html
             test.answer(truth if phase == AFTER or number < 3 else wrong)
         page = test.card.html
         assert page.count("✔") == (8 if phase == AFTER else 3)
+        assert all(render_code_spans(quiz.explanation.render(lang)) in page for quiz in build_test(phase))
     assert {"en": "Before the course, you answered 3 correctly.", "ja": "受講前の正解数は 3 問でした。"}[lang] in page
     grades = [
         grade_session("", RECORD.get_attempt(identify_attempt(quiz))) for phase in PHASES for quiz in build_test(phase)
