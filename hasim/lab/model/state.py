@@ -55,10 +55,9 @@ class ObservableBoardState(HasTraits):
     predicting = Bool()
     """Whether a question about this cluster is waiting for the learner's prediction."""
     graded = Bool()
-    """Whether the cluster belongs to an exercise, a test, or the final project."""
+    """Whether the cluster belongs to a test, or to an exercise or the final project that has not been passed."""
     is_project = Bool()
     """Whether the learner builds the cluster from bare servers, so that the terminal matters more than the plots."""
-    """Whether the cluster belongs to a test, or to an exercise or the final project that has not been passed."""
     large = Bool()
     """Whether the Board fills the window in large type."""
     panel = Unicode()
