@@ -157,15 +157,17 @@ export class LessonFlow {
     for (const { node } of this.cells.slice(index, index + 2)) this.sizeObserver.observe(node);
   }
 
-  private onInput({ type, target }: Event): void {
+  private onInput(event: Event): void {
+    const { type, target } = event;
+    const isAction = type === "click" || (event instanceof KeyboardEvent && event.key === "Enter");
     this.hasUserActed = true;
     this.scheduleUpdate();
     const card = target instanceof Element && ["click", "keydown"].includes(type) && target.closest(".hasim-card");
     const cell = card && this.cells.find(({ node }) => node.contains(card));
     if (cell) this.keepInView(cell);
     else if (target instanceof Node && this.panel.content.node.contains(target)) this.sizeObserver?.disconnect();
-    else if (type === "click" && this.stop && readProgress(this.stop).state === "open" && this.isOnScreen(this.stop))
-      this.keepInView(this.stop); // a click on the Board can add a verdict to the open card
+    else if (isAction && this.stop && readProgress(this.stop).state === "open" && this.isOnScreen(this.stop))
+      this.keepInView(this.stop); // a click or a command on the Board can add a verdict to the open card
   }
 
   private isOnScreen(cell: Cell): boolean {
