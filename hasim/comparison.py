@@ -38,6 +38,9 @@ class Comparison(Generic[ReplayT]):
         The largest difference with its two figures, its reason, and the other resources that differ. It starts with
         "No difference" only if the same nodes are fenced, and every resource ends on the same nodes after the same
         downtime and time on too many nodes, to within a second.
+    needs_quorum : bool
+        Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
+        duplication or fewer fenced nodes. The explanation then starts with that, and gives the result with ``stop``.
     notes : tuple of str
         A sentence for each action that was no longer possible, and each command that would have undone a change.
     action_times : tuple of tuple of float
@@ -53,7 +56,14 @@ class Comparison(Generic[ReplayT]):
     httpd runs on node2, down for 5.5 s (1 outage)
     """
 
-    def __init__(self, builder: AlternativeBuilder[ReplayT], *, lang: str = "", is_on_board: bool = False) -> None:
+    def __init__(
+        self,
+        builder: AlternativeBuilder[ReplayT],
+        quorum_trial: AlternativeBuilder[ReplayT] | None = None,
+        *,
+        lang: str = "",
+        is_on_board: bool = False,
+    ) -> None:
         self.lang = lang = lang or builder.original.lang
         self.changes = tuple(builder.changes)
         self.commands = tuple(dict.fromkeys(builder.commands))
@@ -61,7 +71,9 @@ class Comparison(Generic[ReplayT]):
         self.resource, self.primitive = writer.resource, writer.primitive
         self._summaries = writer.before, writer.after
         self.outcomes = writer.describe_outcomes()
-        self.explanation = join_sentences(dict.fromkeys(writer.explain()), lang)
+        sentences = writer.explain_ignored_quorum(quorum_trial) if quorum_trial else []
+        self.needs_quorum = bool(sentences)
+        self.explanation = join_sentences(dict.fromkeys(sentences or writer.explain()), lang)
         self.notes = tuple(comparison.list_notes(builder, lang))
         self.action_times = tuple((each.original.time / 1000, each.alternative.time / 1000) for each in builder.actions)
         self.original, self.alternative = builder.original.fork(), builder.alternative.fork()

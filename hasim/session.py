@@ -1424,11 +1424,15 @@ class Session(Replay):
         """
         from hasim.comparison import Comparison
         from hasim.replay.alternative import AlternativeBuilder, SettingChange
+        from hasim.views.comparison import create_quorum_trial
 
         builder = AlternativeBuilder(self, [SettingChange(name, value, resource) for name, value in settings.items()])
         for _ in builder.build():
             pass
-        return Comparison(builder)
+        if trial := create_quorum_trial(builder):
+            for _ in trial.build():
+                pass
+        return Comparison(builder, trial)
 
     def simulate_failures(
         self,

@@ -43,7 +43,7 @@ export const createFrame = (fields: Partial<FrameData>): FrameData => ({
   facts: {},
   devices: [],
   fencing: [],
-  warning: "",
+  settings: [],
   monitors: {},
   text: "",
   duration: 0,

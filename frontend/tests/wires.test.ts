@@ -75,6 +75,7 @@ const createDisk = (names: string[]) => ({
   note: "",
   tone: "",
   selection: "",
+  is_needed: true,
   wires: Object.fromEntries(names.map((name) => [name, "mounted"])),
 });
 const createClient = (served: boolean, servers: string[]) => ({ served, servers, address: "", result: "", label: "" });
@@ -161,6 +162,17 @@ test("device is connected to every node if the cards form one row, and otherwise
         label,
       );
   });
+});
+
+test("no wire passes behind another device", () => {
+  const names = ["node1", "node2"];
+  const geometry = createGeometry(names, 640);
+  const frame = createFrame({ nodes: names.map((name) => createNode(name)), devices: [createDisk(names)] });
+  const disk = getRect(geometry.devices, "disk");
+  geometry.devices.set("gateway", { ...disk, left: disk.left + disk.width + EM });
+  assert.equal(routeWires(frame, geometry).length, 2);
+  geometry.devices.set("gateway", disk).set("disk", { ...disk, top: disk.top + 2 * disk.height });
+  assert.deepEqual(routeWires(frame, geometry), []);
 });
 
 test("fence arrow points at its target", () => {

@@ -116,6 +116,9 @@ def plot_comparison(
     ax = figure.add_axes(((_MARGIN_EM + indent) / width, 0, (text_width - indent) / width, 1))
     ax.set_axis_off()
     charts = [_AlignedChart(ax, timeline, comparison, side, indent) for side, timeline in enumerate(timelines)]
+    has_counts = any(chart.has_counts for chart in charts)
+    for chart in charts:
+        chart.has_counts = has_counts
     scales, palette = _align_scales(charts), charts[0].palette
 
     titles = [wrap_text(title, _WRAP_SHARE * text_width, 1, bold=True) for title in comparison.titles]

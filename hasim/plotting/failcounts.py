@@ -139,6 +139,7 @@ def plot_failcounts(
 
     def draw_chart() -> list[Artist]:
         chart = LaneChart(axes, timeline, lang, indent, series, legend=legend)
+        chart.has_counts = True  # This plot was asked for by name.
         scale, moment = chart.get_linear_scale(), LaneState(series, tuple(list_failed(timeline)))
         chart.arrange_rows(scale, [moment])
         return chart.draw([chart.list_marks(scale, moment)])
@@ -192,16 +193,18 @@ def plot_recent_failcounts(
         outages = list_outage_details(chart.timeline, chart.series.client, scale, lang)
         pages.append(Page(scale, list(shown), *chart.get_extent(), outages))
     chart.draw(marks)
-    _add_title(ax, resource, alt_text, lang, indent, controls)
+    _add_title(ax, resource, alt_text, lang, indent, controls, has_counts=chart.has_counts)
     return pages
 
 
-def _add_title(ax: Axes, resource: str, alt_text: str, lang: str, indent: float, controls: float = 0) -> Axes:
-    title, em = translate("plot.failcounts.title", lang), get_font_size()
+def _add_title(
+    ax: Axes, resource: str, alt_text: str, lang: str, indent: float, controls: float = 0, *, has_counts: bool = True
+) -> Axes:
+    title, em = translate("plot.failcounts.title" if has_counts else "plot.timeline.title", lang), get_font_size()
     width, size = get_size(ax)[0] / em, get_font_size(mpl.rcParams["axes.titlesize"]) / em
     indent *= mpl.rcParams["axes.titlelocation"] == "left"
     if resource:
-        if measure_text(f"{title}: {resource}", size) > width + indent - controls:
+        if has_counts and measure_text(f"{title}: {resource}", size) > width + indent - controls:
             title = translate("plot.failcounts.short_title", lang)
         room = width + indent - controls - measure_text(f"{title}: ", size)
         title += f": {shorten_text(resource, max(room, 4), size)}"
@@ -225,6 +228,7 @@ class LaneChart(TimeChart):
     ) -> None:
         super().__init__(ax, timeline, lang, indent)
         self.series, self.legend = series, legend
+        self.has_counts = series.needs_fail_counts
         palette, configuration = self.palette, timeline.configuration
         measured = configuration.members.get(configuration.website, [series.resource])
         self.is_named = series.client.service != WEBSITE or series.resource not in measured
@@ -308,7 +312,7 @@ class LaneChart(TimeChart):
             is_labeled = role and (end == inf or (role in _RED_ROLES and end - start > _BRIEF_SECONDS))
             yield Span(start, end, measure_label(self._label_role(role)) + padding if is_labeled else 0.4)
         current = self._label_count(node.fail_count.current, series.threshold.current)[0]
-        current_width = measure_label(current, bold=True) + padding if series.resource else 0
+        current_width = measure_label(current, bold=True) + padding if series.resource and self.has_counts else 0
         counts = []
         for start, end, count in node.fail_count.list_periods():
             width = measure_label(self._label_count(count, 0)[-1], bold=True) + padding if count else 0
@@ -379,9 +383,7 @@ class LaneChart(TimeChart):
             roles = {role for node in nodes for _, role in node.role.changes}
             roles -= {node.role.current for node in nodes} if self.is_roomy and not may_lack_room else set()
             entries += [KeyEntry(self._label_role(key), fill) for key, fill in self.role_fills.items() if key in roles]
-            entries.append(KeyEntry(translate("plot.fail_count", lang), self.count_fills[0]))
-            threshold = series.threshold.current
-            entries.append(KeyEntry(format_threshold(threshold, lang), "dashed" if threshold else "", gid="threshold"))
+            entries += self._list_count_key(series.threshold.current)
         if may_lack_room and self.legend:
             periods = (period for node in nodes for period in node.state.list_periods())
             states = {state for start, end, state in periods if start <= scale.times[-1] and end >= scale.start}
@@ -398,6 +400,14 @@ class LaneChart(TimeChart):
             text = translate("plot.other_failures", lang, names=abbreviate_list(others, 2, lang))
             entries.append(KeyEntry(text, color=self.palette.error, gid=f"select:{others[0]}"))
         return entries
+
+    def _list_count_key(self, threshold: int) -> list[KeyEntry]:
+        if not self.has_counts:
+            return []
+        return [
+            KeyEntry(translate("plot.fail_count", self.lang), self.count_fills[0]),
+            KeyEntry(format_threshold(threshold, self.lang), "dashed" if threshold else "", gid="threshold"),
+        ]
 
     # The marks
 
@@ -423,7 +433,7 @@ class LaneChart(TimeChart):
             scene.marks.append(Box(rect, self.lane_fill, zorder=1, gid="lane"))
             scene.marks.append(Label(-NAME_GAP_EM, rect.y, self.node_names[node.name], align="right", gid="name"))
             self._add_roles(scene, scale, node, lane)
-            if series.resource:
+            if series.resource and self.has_counts:
                 self._add_counts(scene, scale, node, lane, series.threshold)
             self._add_states(scene, scale, node, lane)
         heights = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM, self.lanes_bottom - _LANE_GAP_EM

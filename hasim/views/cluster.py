@@ -45,6 +45,8 @@ class NodeView:
         The number of its Corosync partition, starting at 1, or 0 if the cluster is not split.
     fencing : bool
         Whether the node is being fenced.
+    is_broken : bool
+        Whether it is off because its hardware has failed.
     """
 
     name: str
@@ -55,6 +57,7 @@ class NodeView:
     host: str = ""
     partition: int = 0
     fencing: bool = False
+    is_broken: bool = False
 
     @property
     def display_state(self) -> str:
@@ -180,6 +183,7 @@ class HostView:
     """A host outside the cluster and the nodes that cannot reach it.
 
     `kind` is "gateway", "fence", "quorum", "sbd" or "other". `devices` are the fence resources that use the host.
+    `is_needed` is False for a gateway that the configuration does not name and that no fault has concerned.
     """
 
     name: str
@@ -187,6 +191,7 @@ class HostView:
     down: bool = False
     unreachable_from: tuple[str, ...] = ()
     devices: tuple[str, ...] = ()
+    is_needed: bool = True
 
     @property
     def gateway(self) -> bool:

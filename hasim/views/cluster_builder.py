@@ -153,6 +153,7 @@ def _collect_world(world: World) -> ClusterView:
             _collect_node(name, str(world.machines[name].power), reports, kinds.get(name, "")),
             partition=partitions.get(name, 0),
             fencing=name in targets,
+            is_broken=world.machines[name].broken,
         )
         for name in world.nodes
     ]
@@ -253,7 +254,7 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
     network = world.network
     gateways = {machine.gateway for machine in world.machines.values()}
     storage = set(list_sbd_storage(world).values())
-    names = gateways | network.down | {host for _, host in network.unreachable} | storage | {arbiter}
+    names = {host for _, host in network.unreachable} | network.down | storage | {arbiter}
     devices = _find_fence_addresses(cib) if cib else {}
     kinds = dict.fromkeys((network.power_switch, network.hypervisor, *devices), "fence")
     kinds |= dict.fromkeys(storage, "sbd")
@@ -261,9 +262,10 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
     for element in cib.configuration.walk() if cib else ():
         if element.tag == "nvpair":
             names.update(_HOST_NAME.findall(element.get("value") or ""))
-    for name in sorted(names & network.hosts):
+    for name in sorted((names | gateways) & network.hosts):
         nodes = sorted(node for node in world.nodes if not network.is_host_reachable(node, name))
-        yield HostView(name, kinds.get(name, "other"), name in network.down, tuple(nodes), devices.get(name, ()))
+        kind = kinds.get(name, "other")
+        yield HostView(name, kind, name in network.down, tuple(nodes), devices.get(name, ()), is_needed=name in names)
 
 
 def _find_fence_addresses(cib: Cib) -> dict[str, tuple[str, ...]]:

@@ -13,7 +13,8 @@ from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.actions import Action
 from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.outage_phases import PHASES
-from hasim.replay.settings import has_fence_device
+from hasim.replay.serialization import ReplayT
+from hasim.replay.settings import has_fence_device, read_setting
 from hasim.replay.timeline import Timeline
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
@@ -28,6 +29,8 @@ from hasim.views.differences import (
 from hasim.views.timeline_series import ResourceSelection, choose_resource, format_action
 
 _MAX_COMMAND_CHARACTERS: Final = 60
+ENFORCE_QUORUM: Final = SettingChange("no_quorum_policy", "stop")
+"""The change that is tried if a cluster with more nodes ignores the loss of quorum."""
 
 
 def format_value(name: str, value: Any, lang: str) -> str:
@@ -57,6 +60,19 @@ def format_change(change: SettingChange, lang: str) -> str:
     if change.name == COMMAND:
         return truncate(change.value, _MAX_COMMAND_CHARACTERS)
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
+
+
+def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuilder[ReplayT] | None:
+    """Return an unstarted builder with `ENFORCE_QUORUM` if the finished one has more nodes but ignored quorum."""
+    alternative = builder.alternative
+    if len(alternative.nodes) <= len(builder.original.nodes):
+        return None
+    if read_setting(alternative.world, ENFORCE_QUORUM.name).get("") != "ignore":
+        return None
+    if not reasons.list_inquorate(alternative.timeline()):
+        return None
+    others = [change for change in builder.changes if change.name != ENFORCE_QUORUM.name]
+    return AlternativeBuilder(builder.original, [*others, ENFORCE_QUORUM], logs=False)
 
 
 def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
@@ -178,6 +194,23 @@ class ComparisonWriter:
             named = [name for name in others if name in self._with_clients] or others
             sentences.append(self._say("others", names=format_names(named, lang)))
         return sentences
+
+    def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
+        """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
+        lang, timeline = self._lang, trial.alternative.timeline()
+        _, enforced = summarize_resources(trial.original, trial.alternative, self.resource)[self.resource]
+        ends_split = self.after.state == "duplicated"
+        overlaps_less = ends_split or enforced.duplicated < self.after.duplicated - TOLERANCE_SECONDS
+        fences_fewer = len(enforced.fenced) < len(self.after.fenced)
+        if not enforced.is_healthy or not (overlaps_less or fences_fewer):
+            return []
+        added_count = len(self._second.nodes) - len(self._first.nodes)
+        inquorate = format_list(reasons.list_inquorate(self._second), lang)
+        sentences = [self._say("why.quorum.defeats", count=added_count, nodes=inquorate)]
+        # If both end in a split brain, its duration depends only on when they happen to end.
+        if not (ends_split and self.before.state == "duplicated" and list_differences(self.before, self.after)):
+            sentences += [self.explain()[0], *self._describe_fencing()[:1]]
+        return [*sentences, self._say("why.quorum.enforced", outcome=self._describe_outcome(enforced, timeline))]
 
     def _explain_end(self, primitive: str, before: ResourceSummary, after: ResourceSummary) -> list[str]:
         """Say why a resource ends as it does in the alternative, and what kept it down in the original."""

@@ -188,7 +188,7 @@ def describe_setting(
     return ""
 
 
-def _list_inquorate(timeline: Timeline) -> list[str]:
+def list_inquorate(timeline: Timeline) -> list[str]:
     """Return the nodes that were ever without quorum, except briefly while they joined."""
     states = timeline.node_states
     boots = {(row.node, row.end) for row in states if row.state in ("off", "offline")}
@@ -202,7 +202,7 @@ def _list_inquorate(timeline: Timeline) -> list[str]:
 
 def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
     session = builder.alternative
-    if lost := _list_inquorate(session.timeline()):
+    if lost := list_inquorate(session.timeline()):
         policy = read_setting(session.world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
         if policy == "ignore" and session.timeline().fencings:
@@ -211,6 +211,6 @@ def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_c
     has_two_node = any(stack.corosync and stack.corosync.two_node for stack in session.world.stacks.values())
     if has_two_node and any(row.state in ("split", "off") for row in session.timeline().node_states):
         return translate("what_if.why.two_node", lang)
-    if _list_inquorate(builder.original.timeline()):
+    if list_inquorate(builder.original.timeline()):
         return translate("what_if.why.quorum.kept", lang)
     return translate("what_if.why.quorate", lang) if is_policy_changed else ""

@@ -26,6 +26,8 @@ _STATE_MESSAGES = {
 def list_node_labels(node: NodeView, lang: str) -> list[str]:
     """Return the status labels of a node, the most important one last."""
     state = translate(f"caption.node.{node.state}", lang)
+    if node.is_broken:
+        state = translate("caption.node.broken", lang)
     if node.kind:
         state = translate("caption.node.with_kind", lang, kind=translate(f"placement.{node.kind}", lang), state=state)
     labels = [state]

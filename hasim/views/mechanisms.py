@@ -23,10 +23,11 @@ from hasim.cluster.fencing.operation import HUMAN, can_self_fence
 from hasim.cluster.fencing.state import FenceOperation, FencePhase
 from hasim.cluster.sbd.inquisitor import predict_reset
 from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
-from hasim.cluster.status.cluster_status import ClusterStatus
+from hasim.cluster.status.cluster_status import ClusterStatus, get_current_cib
 from hasim.linux.storage import drbd
 from hasim.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
 from hasim.linux.storage.mounting import CLUSTER_TYPES
+from hasim.replay.settings import has_fence_device
 
 _MIN_FENCE_DELAY_MS: Final = 500
 """The minimum wait in milliseconds that counts as a fencing delay. Shorter waits are caused by a busy device."""
@@ -141,7 +142,10 @@ class Mechanisms:
     beliefs : mapping of str to mapping of str to str
         The state of a node according to the DC of each other partition that can act on it.
     fencing : tuple of FencingView
-    fencing_enabled : bool
+    fencing_enabled, has_fence_device : bool
+        A watchdog counts as a device.
+    quorum_policy : str
+        ``no-quorum-policy``, or "" if the cluster is not running.
     failures : tuple of FatalFailure
     watchdogs : mapping of str to WatchdogView
     disks, mounts, replicas : tuple of DiskView, MountView and ReplicaView
@@ -157,6 +161,8 @@ class Mechanisms:
     beliefs: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     fencing: tuple[FencingView, ...] = ()
     fencing_enabled: bool = True
+    has_fence_device: bool = False
+    quorum_policy: str = ""
     failures: tuple[FatalFailure, ...] = ()
     watchdogs: Mapping[str, WatchdogView] = field(default_factory=dict)
     disks: tuple[DiskView, ...] = ()
@@ -178,6 +184,8 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
     off = {node for node in world.nodes if world.machines[node].power == "off"}
     devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
     fencing_enabled = next((get_cluster_option(sim, node, "stonith-enabled", "true") for node in reports), "true")
+    quorum_policy = next((get_cluster_option(sim, node, "no-quorum-policy", "stop") for node in reports), "")
+    cib = get_current_cib(world)
     return Mechanisms(
         votes=dict(_collect_votes(sim)),
         quorum_device=next((device.host for device in devices if device), ""),
@@ -190,6 +198,8 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
         beliefs=_collect_beliefs(sim, reports),
         fencing=tuple(_collect_fencing(sim, reports)),
         fencing_enabled=parse_boolean(fencing_enabled) is not False,
+        has_fence_device=cib is not None and has_fence_device(cib),
+        quorum_policy=quorum_policy,
         failures=tuple(_collect_failures(sim, reports)),
         watchdogs=dict(_collect_watchdogs(sim)),
         disks=tuple(_collect_disks(world.storage)),

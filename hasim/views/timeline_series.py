@@ -23,6 +23,8 @@ RECENT_ACTIONS: Final = 12
 """The largest number of actions that the Board's timeline shows at once."""
 CONFLICTS: Final = ("double address", "multiple active")
 """The reasons for an outage in which the service runs on too many nodes."""
+LOST_STATES: Final = ("off", "offline", "fenced", "inquorate", "split")
+"""The states of a node that is down or cut off."""
 _TRANSIENT_SECONDS: Final = 1.5
 """A node passes through shorter states whenever it joins the cluster or is reset."""
 _EPSILON_SECONDS: Final = 1e-6
@@ -119,6 +121,14 @@ class ResourceSeries(NamedTuple):
     threshold: StepSeries[int]
     nodes: tuple[NodeSeries, ...]
     actions: tuple[Action, ...]
+
+    @property
+    def needs_fail_counts(self) -> bool:
+        """Whether fail counts are worth showing: there are some, or there is a threshold and no node was lost."""
+        if any(count for node in self.nodes for _, count in node.fail_count.changes):
+            return True
+        has_lost_node = any(state in LOST_STATES for node in self.nodes for _, state in node.state.changes)
+        return bool(self.threshold.current) and not has_lost_node
 
     def crop(self, start: float, end: float, view: ClusterView | None = None) -> ResourceSeries:
         """Return the history from `start` as it was known at `end`, with at least the last action.

@@ -62,7 +62,9 @@ def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
 
 
 def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
-    title = next(text for text in svg.itertext() if re.match(r"(Fail count|フェイルカウント)", text))
+    title = next(
+        text for text in svg.itertext() if re.match(r"(Fail count|フェイルカウント|Timeline|タイムライン)", text)
+    )
     states = dict(name.split("=") for name in read_labels(svg, index, "current-state:"))
     for node in view.nodes if is_resting else ():
         expected = "inquorate" if node.quorate is False else node.state
@@ -75,6 +77,8 @@ def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bo
         counts = {
             node: re.split("[ /]", text)[0] for node, (text,) in read_labels(svg, index, "current-count:").items()
         }
+        if not counts and not resource.fail_counts:  # Rows of zeros may be left out.
+            continue
         if counts != {node.name: format_fail_count(resource.fail_counts.get(node.name, 0)) for node in view.nodes}:
             yield f"the lanes show the fail counts {counts}, the diagram {resource.fail_counts}"
 

@@ -76,5 +76,6 @@ def find_omissions(ax: Axes, session: Session, lang: str) -> Iterator[str]:
     if session.timeline().actions and "last-action" not in gids:
         yield "the last action has no label"
     counts = {gid for gid in gids if gid.startswith("current-count:")}
-    if session.running() and ("threshold" not in gids or len(counts) != len(session.machines)):
+    has_counts = counts or "threshold" in gids or any(gid.startswith("failcount:") for gid in shapes)
+    if has_counts and ("threshold" not in gids or len(counts) != len(session.machines)):
         yield "the threshold or a current fail count is missing"

@@ -149,7 +149,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     session = Session("tutorial")
     session.partition(["node1"])
     assert "or downtime. Each of the two nodes keeps quorum" in str(session.what_if(no_quorum_policy="stop"))
-    assert "node1 lost quorum, but no-quorum-policy=ignore" in str(session.what_if(node_count=3))
+    assert session.what_if(node_count=3).explanation.startswith("no-quorum-policy=ignore defeats the added node,")
     assert session.what_if(node_count=3, no_quorum_policy="stop").alternative.running()["httpd"] == ["node2"]
     assert "still overlap" in session.what_if(node_count=3, no_quorum_policy="stop").explanation
     fenced = session.what_if(fencing=True)

@@ -46,9 +46,49 @@ def test_healthy_cluster_shows_no_countdowns_or_warnings() -> None:
     nodes = ["node1", "node2"]
     assert frame["partitions"] == [{"nodes": nodes, "members": nodes, "votes": None, "countdown": None}]
     assert [device["icon"] for device in frame["devices"]] == ["gateway"]
-    assert not any(frame[key] for key in ("facts", "fencing", "warning", "monitors"))
+    assert not any(frame[key] for key in ("facts", "fencing", "monitors"))
     resources = frame["nodes"][0]["resources"]
     assert [(item["group"], bool(item["clone"])) for item in resources] == [("web", False), ("web", False), ("", True)]
+
+
+def test_settings_follow_the_configuration() -> None:
+    def list_settings() -> list[tuple[str, str]]:
+        return [(each["value"], each["tone"]) for each in draw(session)["settings"]]
+
+    session = Session("tutorial")
+    assert list_settings() == [("off", "warning"), ("ignore", "warning")]
+    session.run("node1", "crm -F configure property stonith-enabled=true no-quorum-policy=freeze")
+    assert list_settings() == [("no device", "warning"), ("freeze", "")]
+    session.run("node1", f"crm configure primitive switch {SWITCH}")
+    assert list_settings() == [("on", ""), ("freeze", "")]
+    assert not draw(Session("bare"))["settings"]
+
+
+def test_partition_names_its_policy_only_if_it_has_diverged() -> None:
+    session = start("property stonith-enabled=false", nodes=THREE)
+    session.fault("unplug", node="node3")
+    session.settle()
+    assert not draw(session)["partitions"][1]["votes"]["note"]
+    session.run("node3", "crm configure property no-quorum-policy=ignore")
+    frame = draw(session)
+    assert frame["settings"][1]["value"] == "stop"
+    assert frame["partitions"][1]["votes"]["note"] == "no-quorum-policy=ignore"
+
+
+def test_gateway_is_needed_only_if_it_is_monitored_or_has_a_fault() -> None:
+    assert draw(Session("tutorial"))["devices"][0]["is_needed"]
+    session = start("property stonith-enabled=false")
+    assert not draw(session)["devices"][0]["is_needed"]
+    session.fault("host-down", host="192.168.0.1")
+    assert draw(session)["devices"][0]["is_needed"]
+
+
+def test_node_that_stays_off_is_not_said_to_reboot() -> None:
+    session = start(f"property stonith-enabled=true\nprimitive switch {SWITCH}")
+    session.apply({"fault": "broken", "node": "node2", "keep_bmc": True})
+    session.settle()
+    assert draw(session)["nodes"][1]["label"] == "hardware failure"
+    assert list_facts(session, "node2") == ["fenced by node1 with switch"]
 
 
 def test_monitor_countdown_ends_when_failure_is_detected() -> None:
@@ -85,7 +125,6 @@ def test_votes_are_shown_per_partition() -> None:
     votes = [(part["nodes"], part["votes"]["own"], part["votes"]["quorate"]) for part in frame["partitions"]]
     assert votes == [(["node1", "node2"], 2, True), (["node3"], 1, False)]
     assert list_facts(session, "node3") == ["network cable unplugged", "node1 assumes that node3 is down"]
-    assert not frame["warning"]
 
 
 def test_votes_do_not_apply_to_node_without_corosync() -> None:
@@ -130,11 +169,10 @@ def test_losing_one_of_two_links_does_not_split_cluster() -> None:
     session.fault("cut", between=["node1", "node2"])
     session.settle()
     frame = draw(session)
-    assert (frame["links"], len(frame["partitions"]), frame["warning"]) == ([[["node1", "node2"]], []], 1, "")
+    assert (frame["links"], len(frame["partitions"])) == ([[["node1", "node2"]], []], 1)
     session.fault("cut", between=["node1", "node2"], link=1)
     session.settle()
     assert len(draw(session)["partitions"]) == 2
-    assert "stonith-enabled=false" in draw(session)["warning"]
 
 
 def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
@@ -142,7 +180,7 @@ def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
     session.fault("power-off", node="node2")
     session.wait(10)
     frame = draw(session)
-    assert [(device["icon"], device["title"]) for device in frame["devices"]][1] == ("fence", "Fence device switch")
+    assert [device["title"] for device in frame["devices"]] == ["Fence device switch", "Gateway"]
     route = {"origin": "node1", "target": "node2", "via": "192.168.0.250"}
     assert frame["fencing"] == [route | {"phase": "pending", "request": "request: fence node2"}]
     assert "UNCLEAN" in list_facts(session, "node2")[0]
@@ -192,9 +230,9 @@ def test_watchdog_countdown_ends_at_reset(fault: str, reason: str) -> None:
 def test_double_mount_and_lost_disk_are_shown() -> None:
     session = Session("two-servers")
     session.run("node1", "mkfs.xfs /dev/sdb1; mkdir /data; mount /dev/sdb1 /data")
-    assert draw(session)["devices"][-1]["wires"] == {"node1": "mounted", "node2": ""}
+    assert draw(session)["devices"][0]["wires"] == {"node1": "mounted", "node2": ""}
     session.run("node2", "mkdir /data; mount /dev/sdb1 /data")
-    assert draw(session)["devices"][-1]["wires"] == {"node1": "conflict", "node2": "conflict"}
+    assert draw(session)["devices"][0]["wires"] == {"node1": "conflict", "node2": "conflict"}
     session.fault("disk-lost", node="node2", disk="/dev/sdb")
     assert list_facts(session, "node2") == ["/data mounted (xfs)", "no path to /dev/sdb"]
 

@@ -139,6 +139,7 @@ export interface DeviceData {
   tone: string;
   wires: Record<string, string>;
   selection: string;
+  is_needed: boolean;
 }
 
 export interface DiagramLabels {
@@ -202,7 +203,7 @@ export interface FrameData {
   facts: Record<string, FactData[]>;
   devices: DeviceData[];
   fencing: FencingData[];
-  warning: string;
+  settings: SettingData[];
   monitors: Record<string, CountdownData | null>;
   time: number;
   clock: string;
@@ -346,7 +347,7 @@ export interface SceneData {
   facts: Record<string, FactData[]>;
   devices: DeviceData[];
   fencing: FencingData[];
-  warning: string;
+  settings: SettingData[];
   monitors: Record<string, CountdownData | null>;
   time: number;
   clock: string;
@@ -362,7 +363,7 @@ export interface SceneEventData {
   facts: Record<string, FactData[]>;
   devices: DeviceData[];
   fencing: FencingData[];
-  warning: string;
+  settings: SettingData[];
   monitors: Record<string, CountdownData | null>;
   time: number;
   clock: string;
@@ -385,6 +386,13 @@ export interface ScoreOverlayData {
   title: string;
   members: string[];
   nodes: Record<string, ScoreData>;
+}
+
+export interface SettingData {
+  label: string;
+  value: string;
+  option: string;
+  tone: string;
 }
 
 export interface TerminalCompleteRequest {

@@ -157,11 +157,9 @@ class Lecture:
 
     @property
     def note(self) -> Mapping[str, str]:
-        """The note of the last scene, by language. Off the script, where it may be false, a notice replaces it."""
+        """The note of the last scene, by language. There is none off the script, where it may be false."""
         position, lang = self.position, self._state.lang
-        if self.is_off_script:
-            return {each: translate("lecture.off_script", each) for each in (lang, self.second_language) if each}
-        if not position:
+        if self.is_off_script or not position:
             return {}
         note = self.scenes[position - 1].note
         if self.bilingual and isinstance(note, Mapping):
@@ -197,7 +195,7 @@ class Lecture:
 
     def _apply_scene(self, scene: LectureScene) -> None:
         state, position = self._state, self.position
-        state.close_what_if()
+        state.reset_what_if()
         if scene.hide:
             state.hidden = True
         for data in scene.inputs:
@@ -205,7 +203,7 @@ class Lecture:
             step = state.session.apply(data)
             # The animation already shows settling and faults.
             if not isinstance(step.input.action, SettleAction | FaultAction):
-                state.outcome.lines.append(describe_input(step, before, state.lang))
+                state.outcome.add_command(describe_input(step, before, state.lang))
             state.outcome.printed += translate_notices(step.result.stdout + step.result.stderr, state.lang)
         self._checkpoints[position + 1 :] = [state.session.fork()]
         self._outcomes[position + 1] = state.outcome
@@ -237,7 +235,7 @@ class Lecture:
                 session.adopt(checkpoint)
             self._state.outcome = self._outcomes.get(position, StepOutcome())
 
-        self._state.close_what_if()
+        self._state.reset_what_if()
         self._state.run_step("", rewind)
 
 

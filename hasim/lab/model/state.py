@@ -60,6 +60,8 @@ class ObservableBoardState(HasTraits):
     """Whether the Board fills the window in large type."""
     panel = Unicode()
     """The key of the open panel, or "". A step closes it to show the plots, except for the terminal and What if."""
+    what_if_resets = Int()
+    """Incremented when the What if panel must discard its changes."""
     scored = Unicode()
     """The resource whose scores the diagram shows, or ""."""
     selected = Unicode()
@@ -154,6 +156,11 @@ class ObservableBoardState(HasTraits):
         """Close the What if panel if it is open. Its changes are kept."""
         if self.what_if_open:
             self.panel = ""
+
+    def reset_what_if(self) -> None:
+        """Close the What if panel, and discard its changes."""
+        self.close_what_if()
+        self.what_if_resets += 1
 
     def toggle(self, name: str) -> None:
         """Invert a Boolean trait."""

@@ -51,3 +51,12 @@ class StepOutcome:
     """Whether the last command was rejected, in which case `printed` holds the reason."""
     warning: str = ""
     """A short remark about the cluster after a step that did not raise an error."""
+    earlier_output: dict[int, str] = field(default_factory=dict)
+    """The output of the commands before the last one, by their index in `lines`."""
+
+    def add_command(self, line: str) -> None:
+        """Log another command, and keep the output so far with the previous one."""
+        if self.lines:
+            self.earlier_output[len(self.lines) - 1] = self.printed
+            self.printed = ""
+        self.lines.append(line)

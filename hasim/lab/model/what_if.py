@@ -20,7 +20,7 @@ from hasim.replay.alternative import (
 )
 from hasim.replay.settings import read_setting
 from hasim.session import Session, SessionError
-from hasim.views.comparison import format_change, format_setting, format_value
+from hasim.views.comparison import ENFORCE_QUORUM, create_quorum_trial, format_change, format_setting, format_value
 
 RECENT_ACTIONS: Final = 10
 """The number of actions that `suggest_setting` considers."""
@@ -76,6 +76,7 @@ class WhatIfModel:
     def __init__(self, controller: BoardController) -> None:
         self._controller, self._lang = controller, controller.lang
         self._builder: AlternativeBuilder[Session] | None = None
+        self._quorum_trial: AlternativeBuilder[Session] | None = None
         self._has_logs = False
         self._actual_values: dict[tuple[str, str | None], list[Any]] = {}
         self._session = self._take_snapshot()
@@ -178,6 +179,17 @@ class WhatIfModel:
         self.changes.pop(name, None)
         self.restart()
 
+    def clear(self) -> None:
+        """Remove all changes."""
+        self.changes.clear()
+        self.restart()
+
+    def enforce_quorum(self) -> None:
+        """Add the change that a comparison with `needs_quorum` suggests, and put it on the slider."""
+        self.changes[ENFORCE_QUORUM.name] = ENFORCE_QUORUM
+        self.select_setting(ENFORCE_QUORUM.name)
+        self.restart()
+
     def set_command(self, line: str) -> None:
         """Set the command that runs before the user's first action. A blank line removes it."""
         self.remove(COMMAND)
@@ -186,7 +198,7 @@ class WhatIfModel:
 
     def restart(self) -> None:
         """Discard the result and any unfinished work."""
-        self._builder = self.comparison = None
+        self._builder = self._quorum_trial = self.comparison = None
         self.error, self.progress, self.is_canceled = "", (0, 0), False
         self.version += 1
 
@@ -206,8 +218,7 @@ class WhatIfModel:
                 pass
             alternative = builder.alternative
         changes = translate("list.separator", self._lang).join(map(self.describe_change, self.changes.values()))
-        self.changes.clear()
-        self.restart()
+        self.clear()
         self._controller.close_what_if()
         self._controller.adopt(alternative, translate("what_if.adopted_changes", self._lang, changes=changes))
 
@@ -230,12 +241,21 @@ class WhatIfModel:
         try:
             is_long = len(self._session.history) > MAX_PREVIEW_INPUTS
             builder = self._builder = self._builder or self._create_builder(logs=is_long)
-            for done, total in builder.build():
-                self.progress = done, total
-                if done < total and time.monotonic() >= deadline:
-                    builder.alternative.timeline(actions=1)  # Sampling all steps at the end would block the kernel.
-                    return
-            self.comparison = Comparison(builder, lang=self._lang, is_on_board=True)
+            if not self._build_until(builder, deadline):
+                return
+            trial = self._quorum_trial = self._quorum_trial or create_quorum_trial(builder)
+            if trial and not self._build_until(trial, deadline):
+                return
+            self.comparison = Comparison(builder, trial, lang=self._lang, is_on_board=True)
         except Exception as error:
             self._builder = None
             self.error = str(error) if isinstance(error, SessionError) else self._controller.handle_error(error)
+
+    def _build_until(self, builder: AlternativeBuilder[Session], deadline: float) -> bool:
+        """Repeat inputs until `time.monotonic` reaches the deadline, and return whether none are left."""
+        for done, total in builder.build():
+            self.progress = done, total
+            if done < total and time.monotonic() >= deadline:
+                builder.alternative.timeline(actions=1)  # Sampling all steps at the end would block the kernel.
+                return False
+        return True

@@ -10,6 +10,7 @@ from typing import Any, Final, TypedDict
 import ipywidgets as widgets
 import traitlets
 
+from hasim.comparison import Comparison
 from hasim.i18n import join_sentences, translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
@@ -21,12 +22,17 @@ from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_di
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.rendering import RENDER_LOCK, render_comparison
 from hasim.replay.alternative import COMMAND, get_alternative_settings
+from hasim.session import Session
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram.mechanism_labels import serialize_settings
 from hasim.views.palette import DARK, LIGHT
+from hasim.views.timeline_series import LOST_STATES
 
 TIME_SLICE_SECONDS: Final = 0.25
 """The work after which the kernel reports its progress and handles other input."""
 MAX_COMMANDS: Final = 2
-"""The number of commands that are shown without folding."""
+MAX_COMMAND_CHARACTERS: Final = 100
+"""The number of commands, and the length of all but the last one, up to which they are shown without folding."""
 MAX_NOTES: Final = 2
 """The number of notes that are shown in full. The timeline marks every action that was not possible."""
 
@@ -77,6 +83,11 @@ class WhatIfPanel:
         self._ticks = ClickableHtml(self._on_tick_clicked)
         self.adopt = create_button(translate("what_if.panel.adopt", lang), model.adopt)
         self.cancel = create_button("", lambda: self._run(model.restart if model.is_canceled else model.cancel))
+        self.enforce_quorum = create_button(
+            translate("what_if.panel.enforce_quorum", lang), partial(self._run, model.enforce_quorum), style="primary"
+        )
+        self.enforce_quorum.layout.display = "none"
+        self.unchanged = widgets.HTML().add_class("hasim-what-if-unchanged")
         tip = translate("what_if.panel.remove", lang)
         self._remove_buttons = {
             name: create_button("", partial(self._run, model.remove, name), tip=tip, icon="times")
@@ -89,6 +100,7 @@ class WhatIfPanel:
         self.plot.on_msg(lambda _, request, __: self.plot.send(self.create_reply(request)))
         self.widget = self._arrange()
         controller.observe(self._on_panel_change, "panel")
+        controller.observe(self._on_reset, "what_if_resets")
 
     def _arrange(self) -> widgets.Box:
         for control in (self.setting, self.resource, self.command):
@@ -99,10 +111,10 @@ class WhatIfPanel:
             "resource": self.resource,
             "scale": self._scale,
             "command": self.command,
-            "summary": widgets.HBox([self.changes.add_class("hasim-what-if-changes"), self.commands]),
+            "summary": widgets.HBox([self.changes.add_class("hasim-what-if-changes"), self.unchanged, self.commands]),
             "plot": self.plot,
             "work": self._work,
-            "result": widgets.VBox([self.explanation]),
+            "result": widgets.HBox([self.explanation, self.enforce_quorum]),
             "adopt": self.adopt,
         }
         children = [part.add_class(f"hasim-what-if-{name}") for name, part in parts.items()]
@@ -111,6 +123,7 @@ class WhatIfPanel:
     def dispose(self) -> None:
         """Stop observing and close the widgets."""
         self._controller.unobserve(self._on_panel_change, "panel")
+        self._controller.unobserve(self._on_reset, "what_if_resets")
         for widget in (self.widget, *self._remove_buttons.values()):
             dispose(widget)
 
@@ -121,6 +134,9 @@ class WhatIfPanel:
     def _on_panel_change(self, _: object) -> None:
         if self._controller.what_if_open and not self.model.changes:
             self._run(self.model.select_setting, suggest_setting(self._controller.session))
+
+    def _on_reset(self, _: object) -> None:
+        self._run(self.model.clear)
 
     def _on_tick_clicked(self, label: str) -> None:
         if label in self.slider.options:
@@ -198,9 +214,11 @@ class WhatIfPanel:
 
     def _show_result(self) -> None:
         comparison, lang = self.model.comparison, self._lang
+        self.enforce_quorum.layout.display = None if comparison and comparison.needs_quorum else "none"
         if comparison is None:
-            self.commands.value = self.explanation.value = ""
+            self.commands.value = self.explanation.value = self.unchanged.value = ""
             return
+        self.unchanged.value = _render_unchanged_settings(comparison, lang)
         self.commands.value = _render_commands(comparison.commands, lang)
         hint = "what_if.panel.hint" if comparison.action_times else "what_if.no_actions"
         lead = comparison.explanation if comparison.changes else translate(hint, lang)
@@ -238,10 +256,23 @@ class WhatIfPanel:
         return reply
 
 
+def _render_unchanged_settings(comparison: Comparison[Session], lang: str) -> str:
+    """Render the fencing state and the quorum policy that both clusters share, if either one has lost a node."""
+    sessions = comparison.original, comparison.alternative
+    if not any(row.state in LOST_STATES for session in sessions for row in session.timeline().node_states):
+        return ""
+    before, after = (serialize_settings(build_cluster_view(session), lang) for session in sessions)
+    return "".join(
+        f'<span class="hasim-setting {each["tone"]}">{escape(each["label"])}: <b>{escape(each["value"])}</b></span>'
+        for each in after
+        if each in before
+    )
+
+
 def _render_commands(commands: Sequence[str], lang: str) -> str:
     """Render the commands. A long list is folded under the last one, which completes the newest change."""
     lines = [f"<div># {escape(command)}</div>" for command in commands]
-    if len(lines) <= MAX_COMMANDS:
+    if len(lines) <= MAX_COMMANDS and all(len(command) <= MAX_COMMAND_CHARACTERS for command in commands[:-1]):
         return "".join(lines)
     rest = translate("what_if.panel.more", lang, number=len(lines) - 1)
     return f"<details><summary># {escape(commands[-1])} {escape(rest)}</summary>{''.join(lines)}</details>"

@@ -22,15 +22,26 @@ def render_alert(text: str) -> str:
 
 
 def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
-    """Render the commands of a step, their output unless it is hidden, and any error."""
+    """Render the commands of a step, each followed by its output unless that is hidden, and any error."""
     error = render_alert(outcome.error) if outcome.error else ""
-    printed = "" if hidden else escape(outcome.printed.rstrip("\n"))
+    parts = []
     # A warning shares the log's line so that it does not cover the plots. It comes first so that it is never truncated.
-    warning = f'<strong role="alert">{escape(outcome.warning)}</strong>' if outcome.warning and not hidden else ""
-    text = "\n".join(filter(None, (warning, *map(escape, outcome.lines), printed and f"<samp>{printed}</samp>")))
+    if outcome.warning and not hidden:
+        parts.append(f'<strong role="alert">{escape(outcome.warning)}</strong>')
+    for index, line in enumerate(outcome.lines):
+        parts.append(f"<span>{escape(line)}</span>")
+        if not hidden:
+            parts.append(_render_output(outcome.earlier_output.get(index, "")))
+    printed = "" if hidden else _render_output(outcome.printed)
+    text = "\n".join(filter(None, [*parts, printed]))
     classes = "hasim-log hasim-failed" if outcome.failed and printed else "hasim-log"
     link = f'tabindex="0" data-hasim-link="commands" title="{escape(translate("panel.commands", lang))}"'
     return (f'<pre class="{classes}" lang="{lang}" {link}>{text}</pre>' if text else "") + error
+
+
+def _render_output(text: str) -> str:
+    text = text.rstrip("\n")
+    return f"<samp>{escape(text)}</samp>" if text else ""
 
 
 LINK_STYLE = (

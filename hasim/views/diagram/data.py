@@ -119,6 +119,7 @@ class DeviceData(TypedDict):
     tone: str
     wires: dict[str, str]
     selection: str
+    is_needed: bool
 
 
 class FencingData(TypedDict):
@@ -131,6 +132,15 @@ class FencingData(TypedDict):
     request: str
 
 
+class SettingData(TypedDict):
+    """A cluster property that decides what happens when a node is lost. `option` is its form in the configuration."""
+
+    label: str
+    value: str
+    option: str
+    tone: str
+
+
 class MechanismsData(TypedDict):
     """The state that explains the placement. `links` holds the disconnected pairs of nodes on each link."""
 
@@ -140,7 +150,7 @@ class MechanismsData(TypedDict):
     facts: dict[str, list[FactData]]
     devices: list[DeviceData]
     fencing: list[FencingData]
-    warning: str
+    settings: list[SettingData]
     monitors: dict[str, CountdownData | None]
 
 

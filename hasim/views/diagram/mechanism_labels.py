@@ -17,6 +17,7 @@ from hasim.views.diagram.data import (
     FactData,
     MechanismsData,
     PartitionData,
+    SettingData,
     VotesData,
 )
 from hasim.views.mechanisms import Countdown, DiskView, FencingView, VoteCount
@@ -30,10 +31,10 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     mechanisms = view.mechanisms
     groups = group_nodes(view)
     is_split = sum(any(name in mechanisms.votes for name in group) for group in groups) > 1
-    counts = (next((mechanisms.votes[name] for name in group if name in mechanisms.votes), None) for group in groups)
-    is_contested = sum(count is not None and (count.quorate or count.policy == "ignore") for count in counts) > 1
     devices = [_serialize_host(view, host, lang) for host in view.hosts]
     devices += [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
+    # If the row wraps, the devices whose wires matter most must stay next to the nodes.
+    devices.sort(key=lambda device: device["icon"] in ("gateway", "other"))
     dead = ((item.resource.id, item.node.name) for item in view.instances if item.state == "dead")
     return {
         "links": [sorted(sorted(pair) for pair in cuts) for cuts in mechanisms.links],
@@ -56,15 +57,40 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
             for item in mechanisms.fencing
             if item.method != "manual"  # An arrow would suggest that a confirmation powers the node off.
         ],
-        "warning": translate("diagram.fencing.disabled", lang)
-        if is_contested and not mechanisms.fencing_enabled
-        else "",
+        "settings": serialize_settings(view, lang),
         "monitors": {
             str(Selection("resource", key)): serialize_countdown(mechanisms.monitors[key], lang)
             for key in dead
             if key in mechanisms.monitors
         },
     }
+
+
+def serialize_settings(view: ClusterView, lang: str) -> list[SettingData]:
+    """Return the state of fencing and the quorum policy, or nothing unless a running cluster has several nodes."""
+    mechanisms = view.mechanisms
+    policy = mechanisms.quorum_policy
+    if not policy or len(view.nodes) < 2:
+        return []
+    if not mechanisms.fencing_enabled:
+        state, tone = translate("setting.value.false", lang), "warning"
+    elif not mechanisms.has_fence_device:
+        state, tone = translate("diagram.fencing.no_device", lang), "warning"
+    else:
+        state, tone = translate("setting.value.true", lang), ""
+    fencing: SettingData = {
+        "label": translate("setting.name.fencing", lang),
+        "value": state,
+        "option": f"stonith-enabled={str(mechanisms.fencing_enabled).lower()}",
+        "tone": tone,
+    }
+    quorum: SettingData = {
+        "label": translate("setting.name.no_quorum_policy", lang),
+        "value": policy,
+        "option": f"no-quorum-policy={policy}",
+        "tone": "warning" if policy == "ignore" else "",
+    }
+    return [fencing, quorum]
 
 
 def serialize_countdown(countdown: Countdown | None, lang: str) -> CountdownData | None:
@@ -84,14 +110,16 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
     return {
         "nodes": names,
         "members": [name for name in names if name in mechanisms.votes],
-        "votes": _serialize_votes(votes, lang) if votes and matters else None,
+        "votes": _serialize_votes(votes, mechanisms.quorum_policy, lang) if votes and matters else None,
         "countdown": serialize_countdown(timer, lang),
     }
 
 
-def _serialize_votes(votes: VoteCount, lang: str) -> VotesData:
+def _serialize_votes(votes: VoteCount, shown_policy: str, lang: str) -> VotesData:
     verdict = translate("diagram.quorum" if votes.quorate else "caption.node.no_quorum", lang)
-    notes = [votes.rule, f"no-quorum-policy={votes.policy}" if votes.policy else ""]
+    notes = [votes.rule]
+    if votes.policy not in ("", shown_policy):  # The configurations of two partitions can diverge.
+        notes.append(f"no-quorum-policy={votes.policy}")
     return {
         "own": votes.total - votes.device,
         "device": votes.device,
@@ -159,9 +187,16 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
                 "belief", "warning", translate("diagram.peer_view.offline", lang, node=observer, target=name)
             )
     for item in fencing:
-        key = f"diagram.fencing.{item.phase}.{item.method}".rstrip(".")
-        text = translate(key, lang, node=item.origin, device=item.device, action=item.action)
-        yield _create_fact("fence", "error", text, serialize_countdown(item.countdown, lang))
+        yield _create_fact(
+            "fence", "error", _label_fencing(item, node, lang), serialize_countdown(item.countdown, lang)
+        )
+
+
+def _label_fencing(fencing: FencingView, target: NodeView, lang: str) -> str:
+    key = f"diagram.fencing.{fencing.phase}.{fencing.method}".rstrip(".")
+    if (fencing.phase, fencing.method, target.state) == ("done", "device", "off"):
+        key += ".off"  # The requested action may be "reboot" although the node stays off.
+    return translate(key, lang, node=fencing.origin, device=fencing.device, action=fencing.action)
 
 
 def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[FactData]:
@@ -216,6 +251,7 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
         "tone": "error" if host.down else "accent" if note and not lost else "lost" if lost else "",
         "wires": wires,
         "selection": str(Selection("host", (host.name,))),
+        "is_needed": host.is_needed,
     }
 
 
@@ -235,4 +271,5 @@ def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> DeviceData:
         "tone": "error" if is_unsafe else "",
         "wires": wires | {name: "lost" for name in disk.lost if name in running},
         "selection": "",
+        "is_needed": True,
     }

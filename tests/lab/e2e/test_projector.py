@@ -5,7 +5,6 @@ from typing import Any
 
 import pytest
 
-from hasim.i18n import translate
 from hasim.lab.lesson.demo import list_demos
 from scripts import browser
 
@@ -98,7 +97,7 @@ def test_presenter_can_improvise(lab_page: Any, lang: str) -> None:
     page.wait_for_selector(".hasim-scrubber")  # Only the timeline has one.
     note = page.inner_text(".hasim-note")
     page.click(".hasim-action-kill")
-    lab_page.wait_for_text(".hasim-note", translate("lecture.off_script", lang))
+    page.wait_for_selector(".hasim-note", state="detached")
     page.wait_for_selector(".hasim-lecture-resume")
     for size in ({"width": 1024, "height": 768}, {"width": 1920, "height": 1200}, PROJECTOR):
         page.set_viewport_size(size)

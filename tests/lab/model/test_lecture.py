@@ -1,5 +1,6 @@
 """Tests for lecture scenes, hidden results, and keyboard shortcuts."""
 
+import re
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -94,7 +95,7 @@ def test_page_down_advances_reveals_and_returns_to_script(board: Board) -> None:
     board.standby("node1")
     board.kill("httpd", "node2")
     assert board.controller.lecture.is_off_script
-    assert translate("lecture.off_script", board.lang) in board.view._note.value
+    assert not board.view._note.value
     assert press() == (2, False, False)
     assert board.session.world is then
     assert press() == (3, False, False)
@@ -110,19 +111,40 @@ DETOURS: dict[str, Callable[[Board], object]] = {
 
 @pytest.mark.parametrize("position", [1, 2])
 @pytest.mark.parametrize("detour", DETOURS)
-def test_detour_replaces_note_until_scene_is_restored(board: Board, detour: str, position: int) -> None:
+def test_detour_hides_note_until_scene_is_restored(board: Board, detour: str, position: int) -> None:
     lecture = board.controller.lecture
     for _ in range(position):
         lecture.next_scene()
     board.hidden = False
     note, world = board.view._note.value, board.session.world
     DETOURS[detour](board)
-    assert (lecture.position, lecture.note) == (position, {"en": "You have left the script."})
+    assert (lecture.position, lecture.note) == (position, {})
     lecture.advance()
     assert board.view._note.value == note
     assert board.session.world is world
     lecture.advance()
     assert (lecture.position, lecture.is_off_script) == (position + 1, False)
+
+
+@pytest.mark.parametrize("move", ["resume", "next_scene", "previous_scene"])
+def test_what_if_changes_do_not_outlive_the_scene(board: Board, move: str) -> None:
+    board.controller.lecture.next_scene()
+    panel = board.view.panels.open("what_if")
+    panel.slider.value = "1"
+    assert panel.model.changes
+    getattr(board.controller.lecture, move)()
+    assert not board.view.panels.open("what_if").model.changes
+
+
+def test_each_command_is_followed_by_its_own_output(start: Session) -> None:
+    board = Board(start.fork(), autosave=False)
+    lines = ["echo one | tr a-z A-Z", "true", "echo two | tr a-z A-Z"]
+    rows = [{"at": "node1", "run": line} for line in lines]
+    board.controller.lecture.load([{"note": "Three commands", "hide": True}, *rows])
+    board.controller.lecture.advance()
+    assert re.findall("one|ONE|true|two|TWO", board.view._log.value) == ["one", "true", "two"]
+    board.controller.lecture.advance()
+    assert re.findall("one|ONE|true|two|TWO", board.view._log.value) == ["one", "ONE", "true", "two", "TWO"]
 
 
 def test_page_up_without_script_keeps_history(start: Session) -> None:

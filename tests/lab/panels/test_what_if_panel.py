@@ -58,6 +58,33 @@ def test_looking_shows_the_command_and_changes_nothing(board: Board, tools: str)
     assert board.session.dumps() == saved
 
 
+@pytest.mark.parametrize("fencing", ["off", "on"])
+def test_one_click_enforces_the_quorum_that_an_added_node_needs(board: Board, fencing: str) -> None:
+    board.session.partition(["node1"], ["node2"])
+    panel = open_panel(board)
+    choose(panel, "fencing", fencing)
+    choose(panel, "node_count", "3")
+    with patch("hasim.lab.panels.what_if.TIME_SLICE_SECONDS", 0):
+        finish(panel)
+    assert "ignore" in panel.unchanged.value
+    assert panel.enforce_quorum.layout.display is None
+    promise = panel.explanation.value
+    panel.enforce_quorum.click()
+    assert finish(panel).running()["httpd"] == ["node2"]
+    assert panel.model.comparison
+    assert panel.model.comparison.outcomes[1].partition(" ")[2].partition(",")[0] in promise
+    assert panel.enforce_quorum.layout.display == "none"
+
+
+def test_enforcing_quorum_is_not_offered_if_it_would_stop_the_service() -> None:
+    session = Session("tutorial").what_if(node_count=3).alternative
+    for node in ("node1", "node2"):
+        session.power(node, on=False)
+    comparison = session.what_if(node_count=4)
+    assert "lost quorum" in comparison.explanation
+    assert not comparison.needs_quorum
+
+
 def test_buttons_update_both_timelines(board: Board, panel: WhatIfPanel) -> None:
     panel.slider.value = "4"
     last = finish(panel).history[-1]

@@ -17,6 +17,7 @@ import type {
   SceneData,
   ScoreData,
   ScoreOverlayData,
+  SettingData,
   VotesData,
 } from "../../generated/messages";
 import { createIcon } from "./icons";
@@ -283,16 +284,19 @@ function createNodes(context: RenderContext) {
   return container;
 }
 
-function createDevice({ name, icon, title, note, tone, selection }: DeviceData) {
+function createDevice({ name, icon, title, note, tone, selection, is_needed: isNeeded }: DeviceData) {
   const text = createBox(
     "",
-    createBox("", createText("hasim-device-title", `${title} `), name),
+    createBox("", createText("hasim-device-title", `${title} `), createText("hasim-device-name", name)),
     createText("hasim-device-note", note),
   );
-  const element = createBox(`hasim-device ${icon} ${tone}`, createIcon(icon), text);
+  const element = createBox(`hasim-device ${icon} ${tone} ${isNeeded ? "" : "unneeded"}`, createIcon(icon), text);
   element.dataset.device = name;
   return selection ? makeSelectable(element, selection, `${title} ${name}`, note) : element;
 }
+
+const createSetting = ({ label, value, option, tone }: SettingData) =>
+  addTooltip(createBox(`hasim-setting ${tone}`, `${label}: `, createElement("b", "", value)), option);
 
 function createInactive({ frame, labels, scores }: RenderContext) {
   const drawnIds = new Set(frame.nodes.flatMap((node) => node.resources.map(({ id }) => id)));
@@ -321,10 +325,8 @@ export function createDiagram(context: RenderContext): HTMLElement {
       createElement("b", "", labels.client),
       createText("", frame.client.label),
     );
-  const devices = [
-    ...frame.devices.map(createDevice),
-    frame.warning && createBox("hasim-device missing", createIcon("fence"), frame.warning),
-  ].filter(Boolean);
+  const settings = frame.settings.length && createBox("hasim-settings", ...frame.settings.map(createSetting));
+  const devices = frame.devices.map(createDevice);
   const hasFenceArrow = context.slots?.hasFenceArrow || needsFenceArrow(frame);
   const deviceList = devices.length && createBox(`hasim-devices ${devices.length > 4 ? "dense" : ""}`, ...devices);
   const footer =
@@ -338,6 +340,7 @@ export function createDiagram(context: RenderContext): HTMLElement {
       : deviceList;
   return createBox(
     `hasim-diagram ${hasFenceArrow ? "with-fence-arrow" : ""}`,
+    settings,
     client,
     createNodes(context),
     footer,

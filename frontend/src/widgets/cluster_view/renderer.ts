@@ -20,7 +20,8 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
   if (!bounds.width) return;
   const measure = (selector: string) => {
     const box = diagram.querySelector(selector)?.getBoundingClientRect();
-    return box && { left: box.left - bounds.left, top: box.top - bounds.top, width: box.width, height: box.height };
+    if (!box?.width) return undefined;
+    return { left: box.left - bounds.left, top: box.top - bounds.top, width: box.width, height: box.height };
   };
   const measureAll = (items: { name: string }[], attribute: string) =>
     new Map(items.map(({ name }) => [name, measure(`[${attribute}="${CSS.escape(name)}"]`)]));
@@ -31,6 +32,7 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
     cards: measureAll(frame.nodes, "data-node"),
     devices: measureAll(frame.devices, "data-device"),
     client: measure(".hasim-client"),
+    network: measure(".hasim-network"),
     grid,
     columnGap: parseFloat(getComputedStyle(nodes).columnGap) || 0,
     em: parseFloat(getComputedStyle(diagram).fontSize),

@@ -12,6 +12,8 @@ export interface Geometry {
   cards: ReadonlyMap<string, Rect | undefined>;
   devices: ReadonlyMap<string, Rect | undefined>;
   client?: Rect;
+  /** The overview of the partitions. */
+  network?: Rect;
   /** The container of the cards. */
   grid: Rect;
   /** The distance between two columns of cards. */
@@ -83,6 +85,11 @@ function* routeClientWires(frame: SceneData, { cards, client, grid, columnGap }:
   }
 }
 
+/** Return whether another box lies between a device and the cards. A wire behind it would look like a cut link. */
+function isObstructed(device: Rect, { devices, network }: Geometry) {
+  return [...devices.values(), network].some((other) => other !== undefined && other.top < device.top - 1);
+}
+
 function* routeDeviceWires(frame: SceneData, geometry: Geometry): Generator<Wire> {
   if (!hasOneRow(frame, geometry)) return; // the wires would run behind other cards
   const { cards, devices, grid, em } = geometry;
@@ -90,11 +97,12 @@ function* routeDeviceWires(frame: SceneData, geometry: Geometry): Generator<Wire
   for (const [index, { name, icon, wires }] of frame.devices.entries()) {
     const showsIdleWires = frame.devices.length === 1 || ["disk", "quorum"].includes(icon); // avoids crossing wires
     const device = devices.get(name);
+    if (!device || isObstructed(device, geometry)) continue;
     const position = (index + 1) / (frame.devices.length + 1);
     const fencing = frame.fencing.filter(({ via }) => !isGrid && via === name);
     for (const { name: node } of listTopLevelNodes(frame)) {
       const card = cards.get(node);
-      if (!card || !device) continue;
+      if (!card) continue;
       const from: Point = [card.left + card.width * position, getBottom(card)];
       const to: Point = [
         getCenterX(device) + (Math.sign(getCenterX(card) - getCenterX(grid)) * device.width) / 5,
