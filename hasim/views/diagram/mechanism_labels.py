@@ -31,8 +31,8 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     mechanisms = view.mechanisms
     groups = group_nodes(view)
     is_split = sum(any(name in mechanisms.votes for name in group) for group in groups) > 1
-    devices = [_serialize_host(view, host, lang) for host in view.hosts]
-    devices += [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
+    devices = [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
+    devices += [_serialize_host(view, host, lang) for host in view.hosts]
     # If the row wraps, the devices whose wires matter most must stay next to the nodes.
     devices.sort(key=lambda device: device["icon"] in ("gateway", "other"))
     dead = ((item.resource.id, item.node.name) for item in view.instances if item.state == "dead")

@@ -53,7 +53,7 @@ def test_past_transition_can_be_chosen(board: Board) -> None:
 
 
 def read_followed(board: Board) -> str:
-    return re.findall(r">Fail count timeline: (\w+)<", request_plot(board)["svg"])[0]
+    return re.findall(r">(?:Fail count t|T)imeline: (\w+)<", request_plot(board)["svg"])[0]
 
 
 @pytest.mark.slow
