@@ -62,9 +62,7 @@ def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
 
 
 def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
-    title = next(
-        text for text in svg.itertext() if re.match(r"Fail count|フェイル|Timeline|タイム", text)
-    )
+    title = next(text for text in svg.itertext() if re.match(r"Fail count|フェイル|Timeline|タイム", text))
     states = dict(name.split("=") for name in read_labels(svg, index, "current-state:"))
     for node in view.nodes if is_resting else ():
         expected = "inquorate" if node.quorate is False else node.state
