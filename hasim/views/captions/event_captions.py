@@ -29,6 +29,7 @@ class MembershipTracker:
     def __init__(self, world: World) -> None:
         rings = {name: stack.corosync for name, stack in world.stacks.items()}
         self.members = {name: frozenset(ring.members) for name, ring in rings.items() if ring is not None}
+        self._frozen = {name for name, stack in world.stacks.items() if "corosync" in stack.frozen}
 
     @property
     def partitions(self) -> Partitions:
@@ -38,6 +39,18 @@ class MembershipTracker:
     def remove(self, node: str) -> None:
         """Stop tracking a node that is powered off."""
         self.members.pop(node, None)
+
+    def apply_resumption(self, events: Sequence[records.MembershipRecord]) -> bool:
+        """Apply a change in which a resumed Corosync sees the others leave, and return whether it was one.
+
+        It is no news, because the others have been there all along.
+        """
+        if not all(record.node in self._frozen and record.left for record in events):
+            return False
+        for record in events:
+            self.members[record.node] = frozenset(record.members)
+            self._frozen.discard(record.node)
+        return True
 
     def classify_change(
         self, events: Sequence[records.MembershipRecord], leaving: Collection[str]
@@ -114,6 +127,8 @@ class EventCaptioner:
                 last = self._find_membership_end(events, index)
                 consumed = last + 1
                 change = [event for event in events[index:consumed] if isinstance(event, records.MembershipRecord)]
+                if self.membership.apply_resumption(change):
+                    continue
                 claim = self._caption_membership(change)
             else:
                 handler = _HANDLERS.get(type(record))
