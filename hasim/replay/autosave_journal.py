@@ -25,9 +25,11 @@ OPEN_STEP_KEY = "open_step"
 """The session header key for the cell id of the unfinished step, and the number of inputs before that step."""
 ACCEPTED_KEY = "accepted"
 """The header key for hashes of the configurations that correct answers have led to, by lesson position."""
+WARNED_KEY = "warned"
+"""The header key of the steps that passed with a warning: the lengths of the history before and after each, by id."""
 VERSION_KEY, REVISION_KEY = "version", "revision"
 """The header keys of the version of hasim, and the revision of the exercise, with which an attempt began."""
-LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, RESULT_KEY)
+LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, WARNED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, RESULT_KEY)
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
 

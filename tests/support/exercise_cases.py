@@ -46,3 +46,15 @@ def revise_activity(name: str, **changes: Any) -> None:
     """Change keys of an activity's compiled table for the current test, and archive the former table."""
     tables = {name: {**get_table(name), **changes}}
     register_activities(tables, update_archive({"activities": {name: get_table(name)}}, tables))
+
+
+def parse_answer(steps: list[Any]) -> list[Any]:
+    """Convert a stored answer, in which "@NODE" may precede a command, to the notation of a solution."""
+    inputs = []
+    for step in steps:
+        if isinstance(step, str) and step.startswith("@"):
+            node, _, line = step[1:].partition(" ")
+            inputs.append({"at": node, "run": line})
+        else:
+            inputs.append(step)
+    return inputs

@@ -301,6 +301,16 @@ class Task:
             return advice.describe_detours(session, lambda: advice.apply_solution(session, solution), lang)
         return advice.StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
 
+    def list_remaining_warnings(self, attempt: Session, later: World, lang: str) -> list[str]:
+        """Return the warnings of a passed `attempt` at a step that still apply to the cluster `later`, in `lang`."""
+        from hasim.course.harm.advice import StepReview  # Not needed for the first cluster view.
+
+        if not self._meets_goals(attempt):
+            return []
+        tools = attempt.tools if attempt.tools in TOOLS else self.text.tools
+        review = StepReview(attempt, tuple(self.list_inputs(attempt, tools)), self._meets_goals, None)
+        return review.list_remaining_warnings(later, lang, tools)
+
     def _meets_goals(self, session: Session) -> bool:
         # The copies leave the attempt's results cached.
         return all(replace(goal).is_met(session) for goal in self.goals)

@@ -17,6 +17,7 @@ from hasim.cluster.primitive_lookup import list_primitives
 from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.cluster.status.http_client import OK
 from hasim.cluster.status.records import (
+    BanRecord,
     ClientRecord,
     FaultRecord,
     JoinRecord,
@@ -56,6 +57,15 @@ def is_one_cluster(session: Session) -> bool:
         )
         and len({view.dc for view in views if view is not None}) == 1
     )
+
+
+def has_two_node_quorum(session: Session) -> bool:
+    """Return whether either of two nodes keeps quorum without the other, but cannot gain it alone after a reboot."""
+    states = [stack.corosync for stack in session.world.stacks.values() if stack.corosync is not None]
+    # Without wait_for_all, a fenced node would return and fence the survivor.
+    if any(state.two_node and not state.conf.wait_for_all for state in states):
+        return False
+    return all(state.quorum < state.expected for state in states)
 
 
 def is_port_closed(session: Session, node: str, port: str) -> bool:
@@ -122,6 +132,22 @@ def has_failed_over(session: Session) -> bool:
             server = record.servers[0] if record.seen == OK else ""
             if server and lost not in (None, server):
                 return True
+    return False
+
+
+def has_moved_after_crashes(session: Session, types: list[str]) -> bool:
+    """Return whether a resource of one of the agent types has crashed, reached its threshold, and started elsewhere."""
+    names = {primitive.id for primitive in list_primitives(get_cib(session)) if primitive.get("type") in types}
+    crashed_on, banned_on = set(), set()
+    for record in (record for step in session.history for record in step.records):
+        match record:
+            case MonitorFailureRecord() if record.resource in names:
+                crashed_on.add(record.node)
+            case BanRecord() if record.resource in names and record.node in crashed_on:
+                banned_on.add(record.node)
+            case OperationRecord(operation="start", failed=False) if record.resource in names:
+                if banned_on - {record.node}:
+                    return True
     return False
 
 
@@ -238,12 +264,14 @@ def _normalize(element: Element) -> NormalizedElement:
 
 CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "one-cluster": is_one_cluster,
+    "two-node-quorum": has_two_node_quorum,
     "port-closed": is_port_closed,
     "httpd-interval": has_interval,
     "survives-crash": survives_crash,
     "crashes-until-failover": fails_over_after,
     "downtime-until-failover": limits_downtime,
     "failed-over": has_failed_over,
+    "moved-after-crashes": has_moved_after_crashes,
     "worker-runs-once": lambda session: len(list_process_nodes(session)) == 1,
     "worker-recovers": recovers_on,
     "agent-passes-test": lambda session: all(run_manual_test(session, node)[0] for node in session.nodes),

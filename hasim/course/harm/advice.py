@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cached_property
 from itertools import islice, pairwise
-from typing import Final
+from typing import Final, NamedTuple
 
 from hasim.cib import Unsupported
 from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
@@ -26,10 +26,19 @@ from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
 from hasim.views.service import measure_step_downtime
 
-_DESTROYED_KINDS: Final = ("configuration", "deleted", "resource", "volume")
+_SELF_EXPLAINING_KINDS: Final = ("configuration", "deleted", "resource", "two_node", "volume")
 """The kinds of harm whose own message says how to recover."""
 _MAX_TRIALS: Final = 12
 """The number of inputs, and of reversals, that are examined for one warning while the learner waits."""
+
+
+class _HarmWarning(NamedTuple):
+    """A harm, the rule that found it, and its description. With `has_remedy`, the text says how to recover."""
+
+    rule: Rule
+    harm: Harm
+    text: str
+    has_remedy: bool
 
 
 class StepReview:
@@ -61,7 +70,22 @@ class StepReview:
 
     def list_warnings(self, lang: str, tools: str) -> tuple[str, ...]:
         """Return at most one warning for each input, and a note if a part of the review could not run."""
-        warnings: dict[int | None, str] = {}
+        warnings, notes = self._review(lang, tools)
+        if not (warnings or notes) and (detours := describe_detours(self._session, lambda: self._sample, lang)):
+            return detours if self._sample_fits else ()
+        texts = []
+        for warning in warnings:
+            fallback = "" if warning.has_remedy else translate("warning.by_hand", lang)
+            texts.append(join_sentences([warning.text, fallback], lang))
+        return (*texts, *sorted(notes))
+
+    def list_remaining_warnings(self, later: World, lang: str, tools: str) -> list[str]:
+        """Return the warnings whose harm a later state of the cluster still has."""
+        warnings, _ = self._review(lang, tools)
+        return [warning.text for warning in warnings if self._has_harm(later, warning.rule, warning.harm)]
+
+    def _review(self, lang: str, tools: str) -> tuple[list[_HarmWarning], set[str]]:
+        warnings: dict[int | None, _HarmWarning] = {}
         notes = set()
         seen = []
         for rule in STEP_RULES:
@@ -77,13 +101,10 @@ class StepReview:
                     continue
                 origin = self._find_origin(rule, harm)
                 if origin not in warnings:  # Otherwise, it is a consequence of the first harm.
-                    advice = self._advise(rule, harm, origin, lang, tools)
-                    warnings[origin] = join_sentences([harm.describe(lang), *advice], lang)
+                    warnings[origin] = self._advise(rule, harm, origin, lang, tools)
             except (SessionError, Unsupported) as error:
                 notes.add(translate("warning.incomplete", lang, reason=error))
-        if not (warnings or notes) and (detours := describe_detours(self._session, lambda: self._sample, lang)):
-            return detours if self._sample_fits else ()
-        return (*warnings.values(), *sorted(notes))
+        return list(warnings.values()), notes
 
     @cached_property
     def _sample_fits(self) -> bool:
@@ -119,22 +140,25 @@ class StepReview:
                 return index
         return None
 
-    def _advise(self, rule: Rule, harm: Harm, origin: int | None, lang: str, tools: str) -> Iterator[str]:
-        """Yield the sentences that follow a harm. A suggested command removes it on a copy, and keeps the goals met."""
+    def _advise(self, rule: Rule, harm: Harm, origin: int | None, lang: str, tools: str) -> _HarmWarning:
+        """Describe a harm and its origin. A suggested command removes it on a copy, and keeps the goals met."""
+        sentences = [harm.describe(lang)]
+        has_remedy = isinstance(harm.subject, Aspect) and harm.subject.kind in _SELF_EXPLAINING_KINDS
         before, after = self._session.initial_world, self._session.world
         if origin is not None:
             step = self._session.history[origin]
             before, after = self._get_world_before(origin), step.world
             if isinstance(action := step.input.action, RunAction):
-                yield translate("warning.origin", lang, command=action.line.partition("\n")[0], node=action.node)
+                line = action.line.partition("\n")[0]
+                sentences.append(translate("warning.origin", lang, command=line, node=action.node))
         for node, command in islice(iter_reversals(before, after, tools), _MAX_TRIALS):
             with suppress(SessionError):  # The node is off.
                 trial = simulate(self._session, {"at": node, "run": command})
                 if not self._has_harm(trial.world, rule, harm) and self._meets_goals(trial):
-                    yield translate("warning.reversal", lang, command=command, node=node)
-                    return
-        if not (isinstance(harm.subject, Aspect) and harm.subject.kind in _DESTROYED_KINDS):
-            yield translate("warning.by_hand", lang)
+                    sentences.append(translate("warning.reversal", lang, command=command, node=node))
+                    has_remedy = True
+                    break
+        return _HarmWarning(rule, harm, join_sentences(sentences, lang), has_remedy)
 
 
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:

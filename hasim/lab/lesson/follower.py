@@ -103,8 +103,6 @@ class LessonFollower:
         """The index of the lesson's cell that ran last."""
         self.entry: Entry | None = None
         """How the running cell starts. It is a `Reset` only if the cell must wait for the learner's consent."""
-        self.has_warned = False
-        """Whether a step has passed with a warning, so that later steps may be impossible on the learner's cluster."""
         self._is_applying = False
         """Whether the running cell applies its recorded inputs at once."""
         self._notice: tuple[widgets.Widget, StaticCopy] | None = None

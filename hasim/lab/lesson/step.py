@@ -10,14 +10,15 @@ from functools import cached_property
 from typing import Any, Final
 
 from hasim.cib import Unsupported
-from hasim.course import ExerciseError, Task
+from hasim.course import ExerciseError, ExerciseResult, Task
 from hasim.course.activities.task import list_observations
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
+from hasim.course.lessons.obstacles import can_solve, has_warned, list_earlier_warnings, record_warning
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.refusals import is_changing_command
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import truncate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
@@ -182,9 +183,13 @@ class StepPanel:
         self._has_terminal = step.table.get("terminal", bool(node))
         self._hint_count, self._feedback, self._verdict, self._is_solving = 0, "", "", False
         self._warnings: tuple[str, ...] = ()
-        self._checkpoint = self._get_checkpoint() if lesson.has_warned and not lesson.is_project else None
+        self._replacement_note = ""
+        """What Show me has replaced, and why."""
+        is_suspect = has_warned(view.controller.session)
+        self._checkpoint = self._get_checkpoint() if is_suspect and not lesson.is_project else None
         """The lesson's own cluster at the start of the step, if an earlier step may have harmed the learner's."""
-        self._offers_checkpoint = self._checkpoint is not None and not self._can_solve(self._start)
+        self._obstacle = self._describe_obstacle(self._start) if is_suspect else ""
+        """The warning that earlier changes are in the way of this step, if they are."""
         self.status: CardStatus = "open"
         self.card = TaskCard("step", view, view.controller.lang, step.table.get("node", node))
 
@@ -194,11 +199,25 @@ class StepPanel:
         self.card.display()
         RECORD.attach(*self._progress.keys)
 
+    def _describe_obstacle(self, session: Session) -> str:
+        """If the solution does not work on a cluster, say so and repeat the earlier warnings that still apply."""
+        if self._can_solve(session):
+            return ""
+        lang = self._controller.lang
+        since = min(len(self._start.history), len(session.history))
+        earlier = list_earlier_warnings(session, since, self._controller.tools)
+        sentences = [translate("warning.earlier", lang, warning=warning) for warning in earlier]
+        if self._checkpoint is not None:
+            sentences.append(translate("warning.checkpoint", lang))
+        if not sentences:  # In a project, the learner's own names are enough to break the sample solution.
+            return ""
+        return join_sentences([translate("warning.blocked", lang), *sentences], lang)
+
     def _open(self) -> None:
         self._lesson.add_step(self._index, self)
         self._mark(self._controller.session, len(self._start.history))
         self.status, self._paused_at = "open", None
-        self._warnings = ()
+        self._warnings, self._replacement_note = (), ""
         self._watch(True)
         self._check()
 
@@ -269,7 +288,7 @@ class StepPanel:
 
     def _use_checkpoint(self) -> None:
         """Start the step from the lesson's own cluster, and keep the learner's as a branch."""
-        self._offers_checkpoint = False
+        self._obstacle = ""
         self._watch(False)
         DOCK.activate(self._view)
         keep_experiment(self._controller)
@@ -278,32 +297,55 @@ class StepPanel:
         self._controller.restore(self._start)
         self._open()
 
-    def _return_to(self, start: Session) -> None:
-        controller, self._start = self._controller, start
+    def _return_to(self, start: Session) -> str:
+        """Restore a state. Return the name of the branch that keeps the learner's work, or "" if there was none."""
+        controller, self._start, branch = self._controller, start, ""
         DOCK.activate(self._view)
         if not has_same_start(controller.session.header, start.header):  # The learner has opened a file.
             controller.open(start.fork())
         elif controller.session.world is not start.world:
             if list_attempts(controller.session.history[self._count_earlier_inputs() :]):
-                keep_experiment(controller)
+                branch = keep_experiment(controller)
             self._view.animator.forget()
             controller.restore(start)
+        return branch
+
+    def _try_solution(self, start: Session) -> ExerciseResult:
+        with suppress(SessionError):  # A Board action can be impossible on the learner's cluster.
+            return self._step.evaluate_since(simulate(start, *self._solution), len(start.history))
+        return ExerciseResult(False)
+
+    def _choose_solution_start(self) -> tuple[Session, list[str]]:
+        """Return where the solution runs, and the sentences that say why, unless that loses none of the work."""
+        session, lang = self._controller.session, self._controller.lang
+        if self._lesson.is_project and session.world is not self._start.world and self._try_solution(session):
+            return session.fork(), []
+        result = self._try_solution(self._start)
+        if not result and (checkpoint := self._get_checkpoint()):
+            reason = [translate("step.replaced.checkpoint", lang)]
+            unmet = [text for text, is_met in result.goals if not is_met]
+            if unmet:
+                reason.append(translate("step.replaced.goal", lang, goal=unmet[0].rstrip(".。")))
+            return checkpoint, reason
+        has_left_start = self._count_earlier_inputs() < len(self._start.history)
+        if has_left_start or _has_changed_since(session, self._start):
+            return self._start, [translate("step.replaced.start", lang)]
+        return self._start, []
 
     def show_solution(self) -> None:
         """Run the solution from the start of the step or, if it does not fit the learner's cluster, the checkpoint.
 
-        A project keeps the work on the current step too.
+        A project keeps the work on the current step too, if possible. The card says what was replaced, and why.
         """
-        start = self._controller.session.fork() if self._lesson.is_project else self._start
-        fits = False
-        with suppress(SessionError):  # A Board action can be impossible on the learner's cluster.
-            fits = bool(self._step.evaluate_since(simulate(start, *self._solution), len(start.history)))
-        if not fits:
-            start = self._get_checkpoint() or self._start
+        lang = self._controller.lang
+        start, reason = self._choose_solution_start()
         metadata = {SOLUTION_KEY: True} if self._lesson.is_project else {}
         self._is_solving = True  # The goals may be met before the last command.
         try:
-            self._return_to(start)
+            branch = self._return_to(start)
+            if reason and branch:
+                reason.append(translate("step.replaced.kept", lang, name=branch))
+            self._replacement_note, self._obstacle = join_sentences(reason, lang), ""
             for data in self._solution:
                 _apply_input(data | metadata, self._controller)
         finally:
@@ -338,8 +380,8 @@ class StepPanel:
             return
         attempts = list_attempts(session.history[since:])
         self._cancel_trial()
-        if self._offers_checkpoint and attempts and not result.done:  # The learner may have taken the change back.
-            self._offers_checkpoint = not self._can_solve(session)
+        if self._obstacle and attempts and not result.done:  # The learner may have taken the change back.
+            self._obstacle = self._describe_obstacle(session)
         if self._has_undone_setup(since):
             self._feedback, self._verdict = "", render_note(translate("step.undone", lang))
         elif result.done:
@@ -352,7 +394,7 @@ class StepPanel:
             self._mark(session, None)
             self._warnings = result.warnings
             if result.warnings:  # Keep watching, so that a warning disappears with its cause.
-                self._lesson.has_warned = True
+                record_warning(session, self._step, since, len((self._result or session).history))
             else:
                 self._lesson.leave_steps(self._index)
         elif session.nodes != self._start.nodes or any(step.input.is_instant for step in session.history[since:]):
@@ -428,19 +470,7 @@ class StepPanel:
         return self._can_solve(self._start)
 
     def _can_solve(self, session: Session) -> bool:
-        """Return whether the solution, of which the learner may have applied a part, meets the goals on a copy."""
-        since = len(self._start.history)
-        for first in range(len(list_attempts(session.history[since:])) + 1):
-            trial = simulate(session, {"settle": True})
-            with suppress(SessionError):  # An input does not fit this cluster.
-                for data in self._solution[first:]:
-                    trial = simulate(trial, data)
-                    attempt = hide_history(trial, since)
-                    if all(goal.is_met(attempt) for goal in self._step.goals):
-                        return True
-            if first + 1 >= len(self._solution):
-                break
-        return False
+        return can_solve(self._step, self._solution, session, len(self._start.history))
 
     def close(self) -> None:
         """Stop watching the cluster, and mark the step as skipped unless it is done."""
@@ -467,7 +497,7 @@ class StepPanel:
             self.card.show(
                 self.status,
                 instruction,
-                feedback=render_warnings(self._warnings, lang),
+                feedback=render_note(self._replacement_note) + render_warnings(self._warnings, lang),
                 details="" if has_terminal else transcript,
                 verdict=self._verdict,
                 actions=actions,
@@ -478,9 +508,10 @@ class StepPanel:
             actions = [CardAction("resume", translate("step.resume", lang), self._resume)]
             self.card.show("open", instruction, verdict=render_note(translate("step.paused", lang)), actions=actions)
             return
-        notice, offers = "", []
-        if self._offers_checkpoint:
-            notice = render_warnings([translate("warning.checkpoint", lang)], lang)
+        notice, offers = render_note(self._replacement_note), []
+        if self._obstacle:
+            notice += render_warnings([self._obstacle], lang)
+        if self._obstacle and self._checkpoint is not None:
             offers = [CardAction("checkpoint", translate("warning.use_checkpoint", lang), self._use_checkpoint)]
         has_changed = session.world is not self._start.world
         self.card.show(

@@ -1,13 +1,16 @@
 """Tests that every built-in "Your turn" step is solved by its solution in the lesson that uses it."""
 
 import re
+from collections.abc import Iterator
 from itertools import product
+from typing import Any
 
 import pytest
 
 from hasim import Session
+from hasim.cluster.status import records
 from hasim.course.lessons.checkpoints import FOLDER, SUFFIX, RecordedCell, parse_cells
-from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.compiled import LESSONS, load_builtin
 from hasim.course.lessons.registry import list_ids, load_step
 
 RECORDINGS = {
@@ -69,6 +72,28 @@ def test_steps_of_core_lessons_do_not_mention_the_other_tool(tools: str, other: 
     for step, lang in product(steps, ("en", "ja")):
         texts = [step.text.render(lang), *step.list_hints(lang), *(goal.hint.render(lang) for goal in step.goals)]
         assert not re.search(other, " ".join(texts)), step.name
+
+
+def iter_events(condition: Any) -> Iterator[dict[str, Any]]:
+    """Yield the arguments of each ``event`` condition that must hold."""
+    if isinstance(condition, list):
+        for item in condition:
+            yield from iter_events(item)
+    elif isinstance(condition, dict):
+        if event := condition.get("event"):
+            yield event if isinstance(event, dict) else {"kind": event}
+        yield from iter_events([condition.get(key) for key in ("all", "any", "after")])
+
+
+def test_goal_about_a_resource_event_names_the_resource() -> None:
+    """Otherwise, a failure of any other resource meets the goal."""
+    classes = (each for each in vars(records).values() if "resource" in getattr(each, "__dataclass_fields__", ()))
+    kinds = {getattr(each, "kind", "") for each in classes}
+    assert "ban" in kinds
+    for lesson in load_builtin().values():
+        for name, table in lesson["activities"].items():
+            for event in iter_events(table.get("goals")):
+                assert event["kind"] not in kinds or "resource" in event, name
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ import pytest
 from hasim.course import ExerciseResult, load_task
 from hasim.i18n import has_message, translate
 from hasim.replay.sandbox import simulate
-from tests.support.exercise_cases import is_met
+from tests.support.exercise_cases import is_met, parse_answer
 
 pytestmark = pytest.mark.slow
 
@@ -21,10 +21,7 @@ open_task = cache(load_task)
 
 
 def evaluate(name: str, steps: list[Any]) -> ExerciseResult:
-    attempt, inputs = open_task(name), []
-    for step in steps:
-        match = re.fullmatch(r"@(\S+) (.*)", step) if isinstance(step, str) else None
-        inputs.append({"at": match[1], "run": match[2]} if match else step)
+    attempt, inputs = open_task(name), parse_answer(steps)
     task, start = attempt.exercise, attempt.session
     return task.evaluate(simulate(start, *task.parse_inputs(inputs, nodes=start.nodes), settle=False))
 

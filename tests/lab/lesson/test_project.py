@@ -59,6 +59,7 @@ def test_solution_that_does_not_fit_keeps_own_cluster_as_branch() -> None:
         panel = open_step(lesson, "fencing")
         panel.show_solution()
         assert "Done" in panel.card.html
+        assert all(text in panel.card.html for text in ("was replaced", "left this goal unmet", "Experiment 1"))
         lesson.board.controller.switch_branch("Experiment 1")
         assert lesson.session.run("node1", "cat /root/notes").stdout == "mine\n"
         open_step(lesson, "website")

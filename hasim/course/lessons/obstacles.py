@@ -1,0 +1,63 @@
+"""Find out whether a step can be solved on the learner's cluster, and which earlier warnings may be in the way."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+from hasim.course.activities.task import Task
+from hasim.course.lessons.continuation import rewind
+from hasim.course.lessons.registry import list_ids, load_step
+from hasim.course.solutions import is_wait
+from hasim.replay.autosave_journal import WARNED_KEY
+from hasim.replay.sandbox import hide_history, simulate
+from hasim.session import Session, SessionError
+
+
+def can_solve(step: Task, solution: Sequence[Mapping[str, Any]], session: Session, since: int) -> bool:
+    """Return whether a solution meets the goals on a copy. The step began when the history had the length `since`.
+
+    The learner may have applied the first inputs of the solution already.
+    """
+    attempt_count = sum(not is_wait(each.input.to_json()) for each in session.history[since:])
+    for first in range(min(attempt_count + 1, len(solution))):
+        trial = simulate(session, {"settle": True})
+        with suppress(SessionError):  # An input does not fit this cluster.
+            for data in solution[first:]:
+                trial = simulate(trial, data)
+                attempt = hide_history(trial, since)
+                if all(goal.is_met(attempt) for goal in step.goals):
+                    return True
+    return False
+
+
+def record_warning(session: Session, step: Task, start: int, end: int) -> None:
+    """Note in the header that the inputs between two positions have passed a step with a warning."""
+    warned = _read_warned_steps(session)
+    if warned.get(step.name) != [start, end]:
+        session.set_metadata(WARNED_KEY, warned | {step.name: [start, end]})
+
+
+def has_warned(session: Session) -> bool:
+    """Return whether a step has passed with a warning, so that later steps may be impossible on this cluster."""
+    return bool(_read_warned_steps(session))
+
+
+def list_earlier_warnings(session: Session, since: int, tools: str) -> list[str]:
+    """Return the warnings that still apply, from the steps within the first `since` inputs.
+
+    They are computed again, because the learner may have removed the harm or returned to a checkpoint.
+    """
+    warnings = []
+    for name, span in _read_warned_steps(session).items():
+        match span:
+            case [int(start), int(end)] if 0 <= start < end <= since and name in list_ids("step"):
+                attempt = hide_history(rewind(session, end), start)
+                warnings += load_step(name, tools).list_remaining_warnings(attempt, session.world, session.lang)
+    return warnings
+
+
+def _read_warned_steps(session: Session) -> dict[str, object]:
+    warned = session.header.get(WARNED_KEY)
+    return warned if isinstance(warned, dict) else {}

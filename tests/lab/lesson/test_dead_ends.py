@@ -1,0 +1,134 @@
+"""Follow each flawed answer of the core path with the remaining solutions, as a learner would.
+
+A later step must pass, or repeat the earlier warning with a way out. A checkpoint must say why it resets the cluster.
+"""
+
+import os
+import re
+import tomllib
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+from unittest.mock import patch
+
+import pytest
+
+from hasim.course.lessons.compiled import LESSONS, load_builtin
+from hasim.course.lessons.registry import list_ids, load_step
+from hasim.i18n import translate
+from hasim.lab.lesson.step import StepPanel
+from hasim.session import SessionError
+from tests.support import ROOT
+from tests.support.exercise_cases import parse_answer
+from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
+
+pytestmark = pytest.mark.slow
+
+LAST_CORE_LESSON = 11
+STORED = tomllib.loads((ROOT / "tests/course/harm/step_answers.toml").read_text(encoding="utf-8"))
+NOTICE = "hasim-checkpoint"
+EARLIER_WARNING = translate("warning.earlier", "en", warning="")
+
+
+def iter_flawed_answers() -> Iterator[Any]:
+    for lesson in (each for each in LESSONS if each.number <= LAST_CORE_LESSON):
+        for name, table in load_builtin()[lesson.name]["activities"].items():
+            if name not in list_ids("step"):
+                continue
+            stored = {key: parse_answer(case["steps"]) for key, case in STORED.get(name, {}).items() if "harm" in case}
+            for key, answer in (stored | table.get("wrong", {})).items():
+                yield pytest.param(lesson.name, name, answer, id=f"{name}-{key}")
+
+
+def open_step(lesson: LessonKernel, cell_id: str) -> tuple[StepPanel, str]:
+    spy = patch.object(StepPanel, "display", autospec=True, side_effect=StepPanel.display)
+    with patch.dict(os.environ, HASIM_PREDICT="on"), spy as display:
+        output = lesson.run(cell_id)
+    return display.call_args.args[0], output
+
+
+def apply_answer(lesson: LessonKernel, name: str, answer: Any) -> None:
+    with suppress(SessionError):  # A command cannot run on a node that is off.
+        for data in load_step(name).parse_inputs(answer, nodes=lesson.session.nodes):
+            lesson.session.apply(data)
+    lesson.board.controller.refresh()
+
+
+def find_step(source: str) -> str:
+    match = re.search(r'your_turn\("(.+)"\)', source)
+    return match[1] if match else ""
+
+
+@pytest.mark.exhaustive(sample=3)
+@pytest.mark.parametrize(("notebook", "name", "answer"), list(iter_flawed_answers()))
+def test_flawed_answer_leads_to_no_dead_end(notebook: str, name: str, answer: Any) -> None:
+    cells = read_code_cells("en", notebook)
+    steps = {cell_id: find_step(source) for cell_id, source in cells.items()}
+    ids = list(cells)
+    first = list(steps.values()).index(name)
+    last = max(index for index, cell_id in enumerate(ids) if steps[cell_id])
+    with open_kernel(cells) as lesson:
+        lesson.run(ids[0])
+        if name.startswith("project/"):  # It has no checkpoints to jump to.
+            lesson.run(*ids[1:first])
+        panel, _ = open_step(lesson, ids[first])
+        apply_answer(lesson, name, answer)
+        if panel.status != "done":
+            assert answer in load_step(name).table.get("wrong", {}).values(), "a stored answer must pass"
+            return
+        for cell_id in ids[first + 1 : last + 1]:
+            if later := steps[cell_id]:
+                panel, output = open_step(lesson, cell_id)
+            else:
+                output = lesson.run(cell_id)
+            if NOTICE in output:  # From here on, the lesson runs as recorded.
+                assert re.search("because this cell needs|However, the next part", output)
+                return
+            if later and not follow_step(lesson, panel, later):
+                return
+
+
+def follow_step(lesson: LessonKernel, panel: StepPanel, name: str) -> bool:
+    """Solve a step, and return whether that was possible on the learner's own cluster."""
+    solution = load_step(name).variant["solution"]
+    if panel.status != "done":
+        apply_answer(lesson, name, solution)
+    if panel.status == "done":
+        return True
+    assert EARLIER_WARNING in panel.card.html, f"{name} is a dead end"
+    panel.card.click("checkpoint")
+    apply_answer(lesson, name, solution)
+    assert panel.status == "done", f"the lesson's cluster does not help in {name}"
+    return False
+
+
+def test_blocked_step_repeats_the_warning_until_it_is_resolved(tmp_path: Path) -> None:
+    cells = read_code_cells("en", "30-workshop")
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start")
+        open_step(lesson, "banned-1")
+        apply_answer(
+            lesson, find_step(cells["banned-1"]), "crm resource meta httpd set migration-threshold 2\npkill -9 httpd"
+        )
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start")
+        panel, _ = open_step(lesson, "banned-2")
+        warning = panel.card.html.partition(EARLIER_WARNING)[2]
+        origin, cure = re.findall("<code>(.*?)</code>", warning)[:2]
+        assert origin == "crm resource meta httpd set migration-threshold 2"
+        apply_answer(lesson, find_step(cells["banned-2"]), cure)
+        assert EARLIER_WARNING not in panel.card.html
+
+
+@pytest.mark.parametrize(
+    ("command", "is_replaced"), [("crm_mon -1", False), ("crm resource meta httpd set migration-threshold 9", True)]
+)
+def test_show_me_says_if_it_sets_an_attempt_aside(command: str, is_replaced: bool) -> None:
+    with open_kernel(read_code_cells("en", "01-failover")) as lesson:
+        lesson.run("start", "kill-1")
+        panel, _ = open_step(lesson, "kill-2")
+        apply_answer(lesson, "failover/kill", command)
+        panel.card.click("show")
+        assert panel.status == "done"
+        assert ("set aside" in panel.card.html, "Experiment 1" in panel.card.html) == (is_replaced, is_replaced)
