@@ -91,12 +91,16 @@ def test_flawed_answer_leads_to_no_dead_end(notebook: str, name: str, answer: An
 
 def follow_step(lesson: LessonKernel, panel: StepPanel, name: str) -> bool:
     """Solve a step, and return whether that was possible on the learner's own cluster."""
-    solution = load_step(name).variant["solution"]
+    solution, opening_html = load_step(name).variant["solution"], panel.card.html
+    if name.startswith("project/"):  # Which node must fail first depends on the learner's cluster.
+        panel.card.click("show")
+        assert (panel.status, "replaced" in panel.card.html) == ("done", False), f"{name} is a dead end"
+        assert EARLIER_WARNING not in opening_html
     if panel.status != "done":
         apply_answer(lesson, name, solution)
     if panel.status == "done":
         return True
-    assert EARLIER_WARNING in panel.card.html, f"{name} is a dead end"
+    assert EARLIER_WARNING in opening_html, f"{name} is a dead end"
     panel.card.click("checkpoint")
     apply_answer(lesson, name, solution)
     assert panel.status == "done", f"the lesson's cluster does not help in {name}"
