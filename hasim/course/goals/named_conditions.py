@@ -5,7 +5,7 @@ Archived tasks refer to these names and arguments, so add a new check instead of
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from math import inf
 from typing import Final
 
@@ -122,22 +122,30 @@ def has_failed_over(session: Session) -> bool:
     """Return whether the node that served the site has lost power, and another took over before it rejoined."""
     start = session.fork()
     start.reset()
+    addresses = _find_primitives(session, ("IPaddr", "IPaddr2"))
     server, lost = get_serving_node(start), None
     for record in (record for step in session.history for record in step.records):
-        if isinstance(record, FaultRecord) and record.fault in ("power-off", "crash", "broken"):
-            lost = record.node if record.node == server else lost
-        elif isinstance(record, JoinRecord) and record.node == lost:
-            lost = None
-        elif isinstance(record, ClientRecord) and record.address == VIRTUAL_ADDRESS:
-            server = record.servers[0] if record.seen == OK else ""
-            if server and lost not in (None, server):
-                return True
+        match record:
+            case FaultRecord(fault="power-off" | "crash" | "broken") if record.node == server:
+                lost = record.node
+            case JoinRecord() if record.node == lost:
+                lost = None
+            # The client asks only once a second, so it can miss a move just before the fault.
+            case OperationRecord(operation="start", failed=False) if record.resource in addresses:
+                server = record.node or ""
+            case ClientRecord() if (record.address, record.seen) == (VIRTUAL_ADDRESS, OK):
+                if lost not in (None, record.servers[0]):
+                    return True
     return False
+
+
+def _find_primitives(session: Session, types: Collection[str]) -> set[str]:
+    return {primitive.id for primitive in list_primitives(get_cib(session)) if primitive.get("type") in types}
 
 
 def has_moved_after_crashes(session: Session, types: list[str]) -> bool:
     """Return whether a resource of one of the agent types has crashed, reached its threshold, and started elsewhere."""
-    names = {primitive.id for primitive in list_primitives(get_cib(session)) if primitive.get("type") in types}
+    names = _find_primitives(session, types)
     crashed_on, banned_on = set(), set()
     for record in (record for step in session.history for record in step.records):
         match record:

@@ -32,20 +32,6 @@ def can_solve(step: Task, solution: Sequence[Mapping[str, Any]], session: Sessio
     return False
 
 
-def mirror_faults(solution: Sequence[Mapping[str, Any]], nodes: Sequence[str]) -> list[dict[str, Any]]:
-    """Return a solution whose faults hit the nodes in reverse order, for a cluster that runs its service elsewhere.
-
-    >>> mirror_faults([{"at": "a", "run": "date"}, {"fault": "power-off", "node": "a"}], ["a", "b"])
-    [{'at': 'a', 'run': 'date'}, {'fault': 'power-off', 'node': 'b'}]
-    """
-    opposite = dict(zip(nodes, reversed(nodes), strict=True))
-    mirrored = [dict(data) for data in solution]
-    for data in mirrored:
-        if "fault" in data and data.get("node") in opposite:
-            data["node"] = opposite[data["node"]]
-    return mirrored
-
-
 def record_warning(session: Session, step: Task, start: int, end: int) -> None:
     """Note in the header that the inputs between two positions have passed a step with a warning."""
     warned = _read_warned_steps(session)

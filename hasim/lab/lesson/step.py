@@ -15,7 +15,7 @@ from hasim.course.activities.task import list_observations
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
-from hasim.course.lessons.obstacles import can_solve, has_warned, list_earlier_warnings, mirror_faults, record_warning
+from hasim.course.lessons.obstacles import can_solve, has_warned, list_earlier_warnings, record_warning
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.refusals import is_changing_command
 from hasim.i18n import join_sentences, translate
@@ -178,12 +178,8 @@ class StepPanel:
         self._was_shown = False
         if (position := lesson.find_step_start(view.controller.session)) is not None:
             self._start = rewind(self._start, position)
-        solution = step.list_inputs(self._start, view.controller.tools)
-        self._solutions = [solution]
-        # In a project, the learner's choice of names decides which node runs the service.
-        if lesson.is_project and (mirrored := mirror_faults(solution, self._start.nodes)) != solution:
-            self._solutions.append(mirrored)
-        node = next((data["at"] for data in solution if "at" in data), "")
+        self._solution = step.list_inputs(self._start, view.controller.tools)
+        node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = step.table.get("terminal", bool(node))
         self._hint_count, self._feedback, self._verdict, self._is_solving = 0, "", "", False
         self._warnings: tuple[str, ...] = ()
@@ -314,35 +310,27 @@ class StepPanel:
             controller.restore(start)
         return branch
 
-    def _try_solutions(self, start: Session) -> tuple[list[dict[str, Any]], ExerciseResult]:
-        """Return the first solution that works on a cluster or else the sample solution, with its result."""
-        failures = []
-        for solution in self._solutions:
-            result = ExerciseResult(False)
-            with suppress(SessionError):  # A Board action can be impossible on the learner's cluster.
-                result = self._step.evaluate_since(simulate(start, *solution), len(start.history))
-            if result:
-                return solution, result
-            failures.append((solution, result))
-        return failures[0]
+    def _try_solution(self, start: Session) -> ExerciseResult:
+        with suppress(SessionError):  # A Board action can be impossible on the learner's cluster.
+            return self._step.evaluate_since(simulate(start, *self._solution), len(start.history))
+        return ExerciseResult(False)
 
-    def _plan_solution(self) -> tuple[Session, list[dict[str, Any]], list[str]]:
-        """Return where to start, the solution, and the sentences that say why work is replaced, if it is."""
+    def _choose_solution_start(self) -> tuple[Session, list[str]]:
+        """Return where the solution runs, and the sentences that say why, unless that loses none of the work."""
         session, lang = self._controller.session, self._controller.lang
-        if self._lesson.is_project and session.world is not self._start.world:
-            solution, result = self._try_solutions(session)
-            if result:
-                return session.fork(), solution, []
-        solution, result = self._try_solutions(self._start)
+        if self._lesson.is_project and session.world is not self._start.world and self._try_solution(session):
+            return session.fork(), []
+        result = self._try_solution(self._start)
         if not result and (checkpoint := self._get_checkpoint()):
             reason = [translate("step.replaced.checkpoint", lang)]
-            if unmet := [text for text, is_met in result.goals if not is_met]:
+            unmet = [text for text, is_met in result.goals if not is_met]
+            if unmet:
                 reason.append(translate("step.replaced.goal", lang, goal=unmet[0].rstrip(".。")))
-            return checkpoint, solution, reason
+            return checkpoint, reason
         has_left_start = self._count_earlier_inputs() < len(self._start.history)
         if has_left_start or _has_changed_since(session, self._start):
-            return self._start, solution, [translate("step.replaced.start", lang)]
-        return self._start, solution, []
+            return self._start, [translate("step.replaced.start", lang)]
+        return self._start, []
 
     def show_solution(self) -> None:
         """Run the solution from the start of the step or, if it does not fit the learner's cluster, the checkpoint.
@@ -350,7 +338,7 @@ class StepPanel:
         A project keeps the work on the current step too, if possible. The card says what was replaced, and why.
         """
         lang = self._controller.lang
-        start, solution, reason = self._plan_solution()
+        start, reason = self._choose_solution_start()
         metadata = {SOLUTION_KEY: True} if self._lesson.is_project else {}
         self._is_solving = True  # The goals may be met before the last command.
         try:
@@ -358,7 +346,7 @@ class StepPanel:
             if reason and branch:
                 reason.append(translate("step.replaced.kept", lang, name=branch))
             self._replacement_note, self._obstacle = join_sentences(reason, lang), ""
-            for data in solution:
+            for data in self._solution:
                 _apply_input(data | metadata, self._controller)
         finally:
             self._is_solving = False
@@ -482,8 +470,7 @@ class StepPanel:
         return self._can_solve(self._start)
 
     def _can_solve(self, session: Session) -> bool:
-        since = len(self._start.history)
-        return any(can_solve(self._step, solution, session, since) for solution in self._solutions)
+        return can_solve(self._step, self._solution, session, len(self._start.history))
 
     def close(self) -> None:
         """Stop watching the cluster, and mark the step as skipped unless it is done."""

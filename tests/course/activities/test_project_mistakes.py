@@ -106,6 +106,7 @@ MISTAKES = {
         ("pcs stonith update switch password=apc", CLEAN_UP),
     ),
     "random delay": Mistake("crm", "fencing", ('pcmk_delay_base="node1:10s;node2:0s"', "pcmk_delay_max=15")),
+    "other name": Mistake("crm", "fencing", ("primitive switch", "primitive apc")),
     "delay for node2": Mistake("pcs", "fencing", ("node1:10s;node2:0s", "node2:10s")),
     "old name of the login": Mistake(
         "crm",

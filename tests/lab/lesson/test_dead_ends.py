@@ -92,7 +92,7 @@ def test_flawed_answer_leads_to_no_dead_end(notebook: str, name: str, answer: An
 def follow_step(lesson: LessonKernel, panel: StepPanel, name: str) -> bool:
     """Solve a step, and return whether that was possible on the learner's own cluster."""
     solution, opening_html = load_step(name).variant["solution"], panel.card.html
-    if name.startswith("project/"):  # Which node must fail first depends on the learner's cluster.
+    if name.startswith("project/"):  # Show me must keep the learner's own cluster.
         panel.card.click("show")
         assert (panel.status, "replaced" in panel.card.html) == ("done", False), f"{name} is a dead end"
         assert EARLIER_WARNING not in opening_html
