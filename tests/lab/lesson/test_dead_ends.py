@@ -83,7 +83,7 @@ def test_flawed_answer_leads_to_no_dead_end(notebook: str, name: str, answer: An
             else:
                 output = lesson.run(cell_id)
             if NOTICE in output:  # From here on, the lesson runs as recorded.
-                assert re.search("because this cell needs|However, the next part", output)
+                assert re.search("which needs the state|However, the next part", output)
                 return
             if later and not follow_step(lesson, panel, later):
                 return
