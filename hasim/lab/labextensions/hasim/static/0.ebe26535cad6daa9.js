@@ -342,6 +342,9 @@
   flex-direction: column; justify-content: center; }
 .hasim-cluster-view .hasim-diagram-placeholder { flex: 1; display: grid; place-items: center; border: 2px dashed var(--hasim-border);
   border-radius: 10px; font-size: 20px; text-align: center; padding: 20px; }
+.hasim-setting { color: var(--hasim-muted); }
+.hasim-setting > b { color: var(--hasim-ok); white-space: nowrap; }
+.hasim-setting.warning > b { color: var(--hasim-warning); }
 .hasim-cluster-view .hasim-diagram {
   /* The scripts override these properties. */
   --hasim-columns: 1; --hasim-viewport-height: 0px; --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0;
@@ -360,6 +363,9 @@
   & .hasim-wire.boundary { stroke-dasharray: .5em .3em; stroke-width: .25em; }
   & .hasim-wire.arrowhead { fill: var(--hasim-error); stroke: none; }
 
+  & .hasim-settings { display: flex; flex-wrap: wrap; gap: 0 1.5em; justify-content: center; margin-bottom: -.2em; line-height: 1.1;
+    font-size: clamp(.8em, var(--hasim-min-font-size, 11px), 1em); }
+
   /* The client and the devices */
   & :is(.hasim-client, .hasim-device) { display: flex; gap: .5em; align-items: center; padding: .2em .9em; border: 2px solid var(--hasim-border);
     border-radius: 1.1em; background: var(--hasim-view-background); }
@@ -373,8 +379,7 @@
   & .hasim-nodes + .hasim-devices { margin-top: 1.4em; }
   & .hasim-device:not(.gateway, .other) { border-radius: .35em; padding-inline: .6em; }
   & .hasim-device:not(.gateway, .other) .hasim-device-title { font-weight: 600; }
-  & .hasim-device:is(.error, .missing) { border-color: var(--hasim-error); color: var(--hasim-error); }
-  & .hasim-device.missing { border-style: dashed; }
+  & .hasim-device.error { border-color: var(--hasim-error); color: var(--hasim-error); }
   & .hasim-device.accent { border-color: var(--hasim-accent); color: var(--hasim-accent); }
   & .hasim-device-note { display: block; font-size: clamp(.9em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-device:is(.error, .accent, .lost) .hasim-device-note { font-weight: 600; }
@@ -481,7 +486,7 @@
   & .hasim-link-line.cut .hasim-cable { background: linear-gradient(var(--hasim-error) 0 0) center / 100% .2em no-repeat; }
   & .hasim-cable .hasim-icon { width: 2em; height: 2em; padding: .35em; border-radius: 50%; background: var(--hasim-error); color: var(--hasim-view-background);
     stroke-width: 2.2; box-shadow: 0 0 0 .2em var(--hasim-view-background); }
-  & .hasim-diagram-footer { display: flex; flex-wrap: wrap; gap: .4em .8em; justify-content: center; align-items: center; }
+  & .hasim-diagram-footer { display: flex; flex-wrap: wrap; gap: .4em .8em; justify-content: center; align-items: start; }
   & .hasim-network { display: flex; flex-wrap: wrap; gap: .3em 0; align-items: center; justify-content: center; font-size: clamp(.88em, var(--hasim-min-font-size, 11px), 1em); }
   & .hasim-network > .hasim-link { width: 3.4em; }
   & .hasim-partition { --hasim-partition-color: var(--hasim-border); display: flex; flex-direction: column; align-items: center; gap: .1em; padding: .2em .6em;
@@ -605,7 +610,7 @@
 .hasim-large .hasim-output { grid-area: log; margin: 0; max-height: 29vh; overflow: auto; display: flex; flex-direction: column-reverse; }
 .hasim-large .hasim-log { padding: .2em .6em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
   white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
-/* Long output scrolls below its commands. */
+/* Long output scrolls below its command. */
 .hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 29vh; overflow: auto; }
 .hasim-large .hasim-log > samp { display: flex; flex-direction: column-reverse; overflow: auto; }
 .hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
@@ -617,6 +622,9 @@
 .hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; word-break: keep-all; }
 .hasim-large .hasim-cluster-view .hasim-caption-text:has(> .hasim-headline:empty) { min-height: 0; }
 .hasim-large .hasim-cluster-view .hasim-devices { flex-wrap: wrap; }
+.hasim-large .hasim-cluster-view :is(.hasim-device.unneeded, .hasim-devices:not(:has(> :not(.unneeded)))) { display: none; }
+/* Without its address, the gateway fits in one row with a fence or quorum device. */
+.hasim-large .hasim-cluster-view .hasim-device.gateway:not(:only-child) .hasim-device-name { display: none; }
 /* The button would need a row of its own. A click on a partition opens the same menu. */
 .hasim-large .hasim-cluster-view .hasim-network:has(> .hasim-link) + .hasim-split:not(:focus-visible) { position: absolute; opacity: 0; pointer-events: none; }
 /* A diagram that would have to shrink its text takes more room instead, and as a last resort the full width; see renderer.ts. */
@@ -862,6 +870,7 @@
 }
 .hasim-what-if-summary { grid-area: summary; column-gap: .6em; }
 .hasim-what-if-summary .widget-html-content { color: var(--hasim-muted); font-family: var(--jp-code-font-family, monospace); overflow-wrap: anywhere; }
+.hasim-what-if .hasim-what-if-unchanged > .widget-html-content { display: flex; gap: .8em; align-items: center; font-family: inherit; }
 .hasim-what-if-summary summary { cursor: pointer; }
 .hasim-what-if .hasim-what-if-changes { display: contents; }
 .hasim-what-if-changes > .jupyter-button { max-width: 100%; color: var(--hasim-text); background: var(--hasim-accent-surface); }
@@ -870,8 +879,10 @@
 .hasim-what-if-plot > .hasim-plot-image[role="status"] { color: var(--hasim-text); text-align: center; white-space: pre-line; }
 .hasim-what-if-work { grid-area: plot; z-index: 1; place-self: start center; padding: .5em 1em; background: var(--hasim-background); }
 .hasim-what-if-work > .widget-hprogress { width: 24em; font-variant-numeric: tabular-nums; }
-.hasim-what-if-result { grid-area: result; min-height: 2.7em; justify-content: center; padding: 1px .5em;
+.hasim-what-if-result { grid-area: result; min-height: 2.7em; gap: .6em; align-items: center; padding: 1px .5em;
   border-left: 4px solid var(--hasim-accent); background: var(--hasim-accent-surface); }
+.hasim-what-if-result > .widget-html { flex: 1 1 12em; }
+.hasim-what-if-result > .jupyter-button { flex: none; }
 .hasim-large .hasim-page > .hasim-what-if {
   --jp-widgets-inline-height: calc(1.5 * var(--jp-widgets-font-size));
   grid-template-areas: "setting scale adopt" "resource scale command" "summary summary summary" "plot plot plot" "result result result";
