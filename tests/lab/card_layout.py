@@ -67,7 +67,7 @@ def check_card(card: Any, source: str) -> list[str]:
     """Make a wrong attempt on the card of the active cell, whose code is `source`, and return the layout problems."""
     card.wait_for()
     if source.startswith("incident(") or card.locator(".hasim-terminal-link").count():
-        card.locator(".hasim-terminal-link").wait_for()
+        card.locator(".hasim-terminal-link").click()
         make_wrong_attempt(card, PaneDriver(card.page, within=".hasim-terminal-slot"), source)
         return find_problems(card)
     pane = PaneDriver(card.page, within=".jp-Cell.jp-mod-active")
