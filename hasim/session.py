@@ -12,18 +12,11 @@ from os import PathLike
 from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 
 from hasim.cib import INFINITY
-from hasim.cluster import World
-from hasim.cluster.faults.kill_commands import index_resources
-from hasim.cluster.status import cluster_status
-from hasim.cluster.status.event_text import describe_record
-from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
-from hasim.cluster.support.settings import format_setting_warnings
 from hasim.core import configuration
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
-from hasim.linux.time_formats import get_timezone
 from hasim.replay import serialization
 from hasim.replay.admin_node import choose_viewpoint
 from hasim.replay.board_actions import get_movable, get_resource, is_placed
@@ -44,8 +37,15 @@ from hasim.replay.serialization import ReplayError
 from hasim.replay.settings import check_setting_name, convert_settings, get_settings
 from hasim.replay.share_link import decode_link, encode_link
 from hasim.replay.steps import Step
-from hasim.tools.equivalents.verbs import CRM
-from hasim.tools.runtime.shell_runner import CommandResult
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack import World
+from hasim.simulator.stack.faults.kill_commands import index_resources
+from hasim.simulator.stack.status import cluster_status
+from hasim.simulator.stack.status.event_text import describe_record
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.simulator.stack.support.settings import format_setting_warnings
+from hasim.simulator.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.runtime.shell_runner import CommandResult
 from hasim.views.graph_export import flatten_attributes
 
 if TYPE_CHECKING:

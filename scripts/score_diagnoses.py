@@ -30,12 +30,12 @@ from functools import cache
 from hasim import Session
 from hasim.cib import write_xml_line
 from hasim.cib.secrets import mask_text
-from hasim.cluster import Simulation
-from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.service_availability import find_website
 from hasim.explain.explanation import Explanation
 from hasim.replay.inputs import RunAction
+from hasim.simulator.stack import Simulation
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.service_availability import find_website
 from scripts.real_nodes.course import SETTLE, Lines, find_lessons, read_sections
 from scripts.slips import STATUS_COMMAND, Slip, generate_slip, parse_seeds
 

@@ -14,8 +14,8 @@ from hasim.explain.remedies import changes as change
 from hasim.i18n import LANGUAGES
 from hasim.importers.import_notes import iter_live_notes
 from hasim.lab.widgets.equivalent_commands import CommandList
-from hasim.tools.equivalents import translate_change
-from hasim.tools.equivalents.verbs import get_verb
+from hasim.simulator.tools.equivalents import translate_change
+from hasim.simulator.tools.equivalents.verbs import get_verb
 from tests.support import require_program
 from tests.support.malformed_cibs import MALICIOUS_NAMES, document, group, primitive
 

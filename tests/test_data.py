@@ -11,8 +11,8 @@ import pytest
 import hasim.data
 from hasim.cib import Dialect
 from hasim.data import load_toml, split_toml
-from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES
-from hasim.linux.packages.catalog import get_catalog
+from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, PROFILES
+from hasim.simulator.linux.packages.catalog import get_catalog
 
 ROOTFS = Path(hasim.data.__file__).with_name("rootfs")
 

@@ -25,13 +25,13 @@ def test_autosave_does_not_import_simulator() -> None:
     assert not [
         name
         for name in list_imported_modules("import hasim, hasim.replay.autosave_journal")
-        if name.startswith("hasim.linux")
+        if name.startswith("hasim.simulator.linux")
     ]
 
 
 def test_creating_board_defers_unused_imports() -> None:
     begin = "from hasim import Session; from hasim.lab import Board; Board(Session('tutorial'), autosave=False)"
-    deferred = {"hasim.analysis", "hasim.course.lessons.registry", "hasim.tools.completion"}
+    deferred = {"hasim.analysis", "hasim.course.lessons.registry", "hasim.simulator.tools.completion"}
     assert list_imported_modules(begin) & {"pandas", "networkx", "jinja2", "rich", *deferred} == set()
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from importlib import import_module
 
-from hasim.linux.programs.registry import list_programs
-from hasim.tools.common.options import Option, OptionArity
-from hasim.tools.common.tool_spec import ToolSpec, list_tools
-from hasim.tools.crm.command_tree import CommandLevel, CrmCommand
-from hasim.tools.crm.root_level import ROOT
-from hasim.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands
+from hasim.simulator.linux.programs.registry import list_programs
+from hasim.simulator.tools.common.options import Option, OptionArity
+from hasim.simulator.tools.common.tool_spec import ToolSpec, list_tools
+from hasim.simulator.tools.crm.command_tree import CommandLevel, CrmCommand
+from hasim.simulator.tools.crm.root_level import ROOT
+from hasim.simulator.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands
 
 ARGUMENT_CHECKS_ONLY = (
     "crm configure rsctest",
@@ -23,7 +23,7 @@ ARGUMENT_CHECKS_ONLY = (
 
 def render_tools() -> Iterator[str]:
     """Yield an overview of the low-level tools, and the options of each."""
-    import_module("hasim.tools.runtime.shell_runner")  # registers the programs
+    import_module("hasim.simulator.tools.runtime.shell_runner")  # registers the programs
     yield from ("| Tool | Purpose |", "|---|---|")
     yield from (f"| [`{spec.name}`](#{spec.name}) | {spec.summary} |" for spec in list_tools())
     for spec in list_tools():
@@ -94,6 +94,6 @@ def render_pcs() -> Iterator[str]:
 
 def render_programs() -> Iterator[str]:
     """Yield the names of all other simulated programs."""
-    import_module("hasim.tools.runtime.shell_runner")  # registers the programs
+    import_module("hasim.simulator.tools.runtime.shell_runner")  # registers the programs
     known = {spec.name for spec in list_tools()} | {"crm", "pcs"}
     yield ", ".join(f"`{name}`" for name in list_programs() if name not in known)

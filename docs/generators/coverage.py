@@ -10,15 +10,15 @@ from inspect import getdoc
 
 from babel.messages.pofile import read_po
 
-from hasim.cluster.agents import list_agents
-from hasim.cluster.fencing.agents import FENCE_AGENTS
 from hasim.i18n import get_template, has_message
 from hasim.i18n.catalog import PO_FILES
-from hasim.tools.common.tool_spec import list_tools
-from hasim.tools.crm.command_tree import CommandLevel
-from hasim.tools.crm.root_level import ROOT as CRM
-from hasim.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands
-from tests.cluster.agents.real_agents import CASES
+from hasim.simulator.stack.agents import list_agents
+from hasim.simulator.stack.fencing.agents import FENCE_AGENTS
+from hasim.simulator.tools.common.tool_spec import list_tools
+from hasim.simulator.tools.crm.command_tree import CommandLevel
+from hasim.simulator.tools.crm.root_level import ROOT as CRM
+from hasim.simulator.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands
+from tests.simulator.stack.agents.real_agents import CASES
 from tests.support.conformance import load_baseline
 
 COMPARISONS = {
@@ -47,7 +47,7 @@ def cases() -> set[str]:
 def render_agents() -> Iterator[str]:
     """Yield the table of resource agents, and the names of the fence agents."""
     yield from ("| Agent | Model | Compared with the real agent |", "|---|---|---|")
-    import_module("hasim.cluster.agents.import_all")
+    import_module("hasim.simulator.stack.agents.import_all")
     descriptions: dict[str, list[str]] = {}
     compared = Counter(f"ocf:heartbeat:{case.agent}" for case in CASES)
     agents = {name: agent for name, agent in list_agents().items() if type(agent).__module__.startswith("hasim.")}

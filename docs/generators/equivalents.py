@@ -10,8 +10,8 @@ from typing import Any
 
 from hasim.cib import Cib
 from hasim.session import Session
-from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
-from hasim.tools.equivalents.verbs import CRM, PCS, get_verb, select_optional_parts
+from hasim.simulator.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
+from hasim.simulator.tools.equivalents.verbs import CRM, PCS, get_verb, select_optional_parts
 
 SECTIONS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))["section"]
 TASK_HEADINGS = {"en": "Task", "ja": "操作"}

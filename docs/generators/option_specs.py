@@ -8,12 +8,12 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-import hasim.linux.programs
-import hasim.tools.pcs
-from hasim.tools.common.options import Option, OptionArity
-from hasim.tools.common.tool_spec import list_tools
-from hasim.tools.crm.program import OPTIONS as CRM_OPTIONS
-from hasim.tools.pcs.command_registry import NOUNS, list_commands
+import hasim.simulator.linux.programs
+import hasim.simulator.tools.pcs
+from hasim.simulator.tools.common.options import Option, OptionArity
+from hasim.simulator.tools.common.tool_spec import list_tools
+from hasim.simulator.tools.crm.program import OPTIONS as CRM_OPTIONS
+from hasim.simulator.tools.pcs.command_registry import NOUNS, list_commands
 
 __all__ = [
     "IGNORED_PCS_OPTIONS",
@@ -66,7 +66,7 @@ def _format_option(option: Option) -> str:
 
 def _summarize_base_system() -> Iterator[OptionSummary]:
     """Summarize the base system programs by reading their ``getopt`` calls."""
-    folder = Path(hasim.linux.programs.__file__).parent
+    folder = Path(hasim.simulator.linux.programs.__file__).parent
     for path in sorted(folder.rglob("*.py")):
         yield from _summarize_module(ast.parse(path.read_text(encoding="utf-8")))
 
@@ -127,7 +127,7 @@ IGNORED_PCS_OPTIONS = {
 def find_unread_pcs_options() -> set[str]:
     """Return the options that a pcs command accepts but never reads."""
     read: set[str] = set()
-    for path in Path(hasim.tools.pcs.__file__).parent.rglob("*.py"):
+    for path in Path(hasim.simulator.tools.pcs.__file__).parent.rglob("*.py"):
         tree = ast.parse(path.read_text(encoding="utf-8"))
         defined: set[int] = set()
         for node in ast.walk(tree):

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterator
 
 from hasim.cib import Dialect
-from hasim.cluster.corosync.conf_keys import KEYS, ConfKey, KeySupport
-from hasim.cluster.support.settings import NEWER_NAMES, SETTINGS, WARNED, Setting, SettingScope, SettingSupport
+from hasim.simulator.stack.corosync.conf_keys import KEYS, ConfKey, KeySupport
+from hasim.simulator.stack.support.settings import NEWER_NAMES, SETTINGS, WARNED, Setting, SettingScope, SettingSupport
 
 STATUSES = {
     SettingSupport.RECORDED: (

@@ -12,7 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from hasim.cluster.status.records import (
+from hasim.session import Session
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status.records import (
     AttributeRecord,
     DcElectionRecord,
     FailCountRecord,
@@ -23,8 +25,6 @@ from hasim.cluster.status.records import (
     OperationStartRecord,
     PanicRecord,
 )
-from hasim.engine import EventRecord
-from hasim.session import Session
 
 Data = dict[str, Any]
 SETTLE: Data = {"settle": True}

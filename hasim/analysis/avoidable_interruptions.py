@@ -19,14 +19,14 @@ from hasim.cib import Cib, Element
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.service_availability import ADDRESS_AGENTS, Service, ServiceMonitor
-from hasim.cluster.world import Simulation, World
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
-from hasim.linux.shell.quoting import quote_command
 from hasim.replay.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
+from hasim.simulator.linux.shell.quoting import quote_command
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, Service, ServiceMonitor
+from hasim.simulator.stack.world import Simulation, World
 
 SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
 """The command that sets a stickiness high enough to outweigh typical location preferences."""

@@ -11,14 +11,14 @@ from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.faults import Disturbance
 from hasim.cib import Cib
 from hasim.cib.duration import parse_duration
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.sbd.state import read_sysconfig
-from hasim.cluster.sbd.watchdog_checks import read_configured_timeout
-from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.mistakes.checks import Mistake
 from hasim.i18n import translate
 from hasim.i18n.display import format_seconds
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.sbd.state import read_sysconfig
+from hasim.simulator.stack.sbd.watchdog_checks import read_configured_timeout
+from hasim.simulator.stack.world import World
 
 UNFENCED_MESSAGE: Final = "check.error.unfenced"
 

@@ -14,24 +14,24 @@ from hasim.analysis.faults import has_fencing
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
 from hasim.cib.duration import parse_duration
-from hasim.cluster.agents.storage_prerequisites import read_prerequisites
-from hasim.cluster.corosync.conf import PATH
-from hasim.cluster.corosync.qdevice import QDEVICE
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.sbd.state import PATH as SBD_PATH
-from hasim.cluster.status.cluster_status import get_current_cib, read_statuses
-from hasim.cluster.status.records import FenceSuccessRecord
-from hasim.cluster.status.service_availability import Service, ServiceMonitor, find_services
-from hasim.cluster.world import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.causes.unnoticed_failure import find_enabled_unit
 from hasim.explain.explanation import Explanation
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.mistakes.dependencies import check_storage
 from hasim.i18n import format_list, join_sentences, translate
-from hasim.linux.shell.quoting import quote_command
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import QNETD_ADDRESS
+from hasim.simulator.linux.shell.quoting import quote_command
+from hasim.simulator.stack.agents.storage_prerequisites import read_prerequisites
+from hasim.simulator.stack.corosync.conf import PATH
+from hasim.simulator.stack.corosync.qdevice import QDEVICE
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.sbd.state import PATH as SBD_PATH
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses
+from hasim.simulator.stack.status.records import FenceSuccessRecord
+from hasim.simulator.stack.status.service_availability import Service, ServiceMonitor, find_services
+from hasim.simulator.stack.world import World
 
 FENCE_DEVICE_ID: Final = "check-fencing"
 STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"

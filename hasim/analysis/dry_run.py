@@ -7,15 +7,15 @@ import re
 from dataclasses import dataclass, field
 
 from hasim.cib import Cib, CibError, parse_xml
-from hasim.cluster import World
-from hasim.cluster.status.cluster_status import read_status
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.explain.scheduling.reason_text import describe_reason
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.replay import Replay
 from hasim.replay.sandbox import Sandbox
-from hasim.tools.runtime.shell_runner import CommandResult
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import read_status
+from hasim.simulator.tools.runtime.shell_runner import CommandResult
 
 CRM_PATH, XML_PATH, CIB_COPY_PATH = "/root/cluster.crm", "/root/configuration.xml", "/root/cluster.xml"
 """Paths on the node for the edited crm statements, the edited XML, and the trial copy of the CIB."""

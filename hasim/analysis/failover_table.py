@@ -10,11 +10,11 @@ from dataclasses import dataclass
 
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import Disturbance, find_sites
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.status.service_availability import MONITORING_AGENTS
 from hasim.importers import ImportedConfig
 from hasim.importers.scheduler_forecast import RolesByResource, SchedulerForecast
 from hasim.replay.scenarios.header_validation import list_remote_nodes
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.status.service_availability import MONITORING_AGENTS
 
 
 @dataclass(frozen=True, slots=True)

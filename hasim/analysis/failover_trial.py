@@ -10,10 +10,14 @@ from hasim.analysis.diagnosis import TraceDiagnoser, diagnose_inactive
 from hasim.analysis.fault_injection import InjectionResult, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, iter_major_faults, iter_repairs
 from hasim.analysis.trace_search import FaultTrace
-from hasim.cluster.settle import is_busy
-from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import get_current_cib, read_statuses, unpack_cached
-from hasim.cluster.status.service_availability import (
+from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
+from hasim.i18n import join_sentences, translate
+from hasim.replay.inputs import SessionInput
+from hasim.replay.sandbox import Sandbox
+from hasim.simulator.stack.settle import is_busy
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses, unpack_cached
+from hasim.simulator.stack.status.service_availability import (
     Service,
     ServiceMonitor,
     ServicePartKind,
@@ -21,11 +25,7 @@ from hasim.cluster.status.service_availability import (
     find_unserved,
     read_activity,
 )
-from hasim.cluster.world import Simulation, World
-from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
-from hasim.i18n import join_sentences, translate
-from hasim.replay.inputs import SessionInput
-from hasim.replay.sandbox import Sandbox
+from hasim.simulator.stack.world import Simulation, World
 from hasim.util.fast_replace import replace
 
 NODE_FAULTS: Final = {"power-off": "power-off", "unplug": "unplug", "partition": "isolated"}

@@ -10,29 +10,29 @@ from typing import Final
 
 from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.analysis.state_key import compute_state_key
-from hasim.cluster.daemons import events
-from hasim.cluster.daemons.pacemakerd import daemon_name
-from hasim.cluster.settle import is_busy
-from hasim.cluster.status.cluster_status import get_current_cib, read_status, unpack_cached
-from hasim.cluster.status.records import (
+from hasim.core.scheduler import schedule
+from hasim.explain.mistakes.dependencies import find_stranded_addresses
+from hasim.replay.inputs import SessionInput
+from hasim.replay.sandbox import Sandbox
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.pacemakerd import daemon_name
+from hasim.simulator.stack.settle import is_busy
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_status, unpack_cached
+from hasim.simulator.stack.status.records import (
     FenceFailureRecord,
     FenceRequestRecord,
     FenceSuccessRecord,
     MembershipRecord,
     TransitionRecord,
 )
-from hasim.cluster.status.service_availability import (
+from hasim.simulator.stack.status.service_availability import (
     Service,
     ServiceMonitor,
     ServicePartKind,
     ServiceState,
     read_activity,
 )
-from hasim.cluster.world import Simulation, World
-from hasim.core.scheduler import schedule
-from hasim.explain.mistakes.dependencies import find_stranded_addresses
-from hasim.replay.inputs import SessionInput
-from hasim.replay.sandbox import Sandbox
+from hasim.simulator.stack.world import Simulation, World
 from hasim.util.fast_replace import replace
 
 WARMUP_TRANSITIONS: Final = 5

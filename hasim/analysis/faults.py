@@ -11,15 +11,15 @@ from typing import Any, Final
 
 from hasim.cib import INFINITY, Cib
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.faults.targets import build_break_command, build_signal_command
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.sbd.state import list_sbd_storage
-from hasim.cluster.status.cluster_status import get_current_cib, read_status, unpack_cached
-from hasim.cluster.world import World
 from hasim.i18n import format_list, translate
-from hasim.linux.machine import PowerState
-from hasim.linux.shell.quoting import quote_command
 from hasim.replay.scenarios.host_requirements import HostRequirements
+from hasim.simulator.linux.machine import PowerState
+from hasim.simulator.linux.shell.quoting import quote_command
+from hasim.simulator.stack.faults.targets import build_break_command, build_signal_command
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.sbd.state import list_sbd_storage
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_status, unpack_cached
+from hasim.simulator.stack.world import World
 
 _SITE_ATTRIBUTE: Final = re.compile(
     r"(?:^|[-_.])(?:site|data-?cent(?:er|re)|dc|zone|az|region|location|building|room|rack)$", re.I

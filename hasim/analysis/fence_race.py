@@ -10,12 +10,12 @@ from itertools import combinations
 from typing import Final
 
 from hasim.analysis.faults import has_fencing
-from hasim.cluster.fencing.catalog import FenceDependency, FenceEffect, classify_agent
-from hasim.cluster.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
-from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
-from hasim.cluster.world import Simulation, World
 from hasim.core.scheduler.actions.fencing import compute_node_priority, get_priority_fencing_delay
 from hasim.i18n import translate
+from hasim.simulator.stack.fencing.catalog import FenceDependency, FenceEffect, classify_agent
+from hasim.simulator.stack.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
+from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.world import Simulation, World
 
 REQUEST_SPREAD_MS: Final = 1000
 """The longest gap between the two fencing requests that was measured on real nodes."""

@@ -19,11 +19,11 @@ from hasim.analysis.outage_search import (
 )
 from hasim.analysis.verdict import CheckResult, Verdict, apply_baseline
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster.status.service_availability import ServiceMonitor, find_stopped_ids
 from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig
+from hasim.simulator.stack.status.service_availability import ServiceMonitor, find_stopped_ids
 
 MAX_UNGROUPED_FINDINGS: Final = 20
 """Above this number of single-fault findings, similar ones are grouped."""

@@ -20,17 +20,22 @@ from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.analysis.verdict import DEFAULT_MAX_DOWNTIME_SECONDS, CheckResult, apply_baseline
 from hasim.cib import Cib
-from hasim.cluster.settle import is_busy
-from hasim.cluster.status.cluster_status import get_current_cib, read_unsimulated_settings
-from hasim.cluster.status.service_availability import Service, ServicePartKind, find_missing_members, find_unserved
-from hasim.cluster.support.settings import SettingSupport
-from hasim.cluster.world import Simulation, World
 from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
 from hasim.replay.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
 from hasim.replay.replay import Replay
+from hasim.simulator.stack.settle import is_busy
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unsimulated_settings
+from hasim.simulator.stack.status.service_availability import (
+    Service,
+    ServicePartKind,
+    find_missing_members,
+    find_unserved,
+)
+from hasim.simulator.stack.support.settings import SettingSupport
+from hasim.simulator.stack.world import Simulation, World
 
 WARMUP_SECONDS: Final = 60
 """Time for a freshly imported cluster to set its node attributes."""

@@ -11,12 +11,8 @@ from math import comb, inf
 from random import Random
 from typing import Final, Literal, NamedTuple
 
-from hasim.cluster import World
-from hasim.cluster.faults.kill_commands import find_kill_targets
-from hasim.cluster.status.cluster_status import get_current_cib, read_fail_counts
 from hasim.core.errors import SessionError, VerbError
 from hasim.i18n import translate
-from hasim.linux.services.unitfile import list_boot_units
 from hasim.replay.admin_node import read_resources
 from hasim.replay.config_editor import ConfigEditor
 from hasim.replay.inputs import INITIAL_KEY, MAX_WAIT_SECONDS, SessionInput, format_session_file, parse_session_file
@@ -27,7 +23,11 @@ from hasim.replay.settings import read_property
 from hasim.replay.state_sampling import StateSample, StateSampler
 from hasim.replay.steps import SETUP_KEY
 from hasim.replay.timeline import Downtime
-from hasim.tools.equivalents.verbs import CRM
+from hasim.simulator.linux.services.unitfile import list_boot_units
+from hasim.simulator.stack import World
+from hasim.simulator.stack.faults.kill_commands import find_kill_targets
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_fail_counts
+from hasim.simulator.tools.equivalents.verbs import CRM
 
 _CACHED_DESIGNS: Final = 16
 

@@ -17,11 +17,11 @@ from hasim.analysis.faults import Disturbance
 from hasim.cib import Cib, Element
 from hasim.cib.identity_cache import cache_by_identity
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.daemons.daemon_state import NodeDaemonStates
-from hasim.cluster.world import Simulation, World
 from hasim.core.failcount import LAST_FAILURE_PREFIX
-from hasim.linux.machine import Machine
-from hasim.linux.process import ProcessTable
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.process import ProcessTable
+from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates
+from hasim.simulator.stack.world import Simulation, World
 
 _BOOLEAN_OPTIONS: Final = frozenset({"standby", "maintenance", "maintenance-mode"})
 """Attributes and properties for which false is equivalent to absent."""

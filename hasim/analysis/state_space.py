@@ -18,12 +18,12 @@ from hasim._version import __version__
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
-from hasim.cluster.status.http_client import stop_client
-from hasim.cluster.status.service_availability import Service, find_services
-from hasim.cluster.world import World
 from hasim.replay.inputs import SessionInput
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import dumps, loads
+from hasim.simulator.stack.status.http_client import stop_client
+from hasim.simulator.stack.status.service_availability import Service, find_services
+from hasim.simulator.stack.world import World
 
 EventPath = tuple[Disturbance, ...]
 

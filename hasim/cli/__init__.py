@@ -139,7 +139,7 @@ def _dispatch(arguments: list[str]) -> int:
 
 
 def _build_main_parser() -> CommandParser:
-    from hasim.tools import PROGRAMS
+    from hasim.simulator.tools import PROGRAMS
 
     programs = " ".join(name for name in PROGRAMS if name.startswith(("crm", "cib", "attrd", "pcs")))
     listing = fill(f"Programs: {programs}", 78, initial_indent="  ", subsequent_indent="    ")

@@ -18,10 +18,10 @@ from hasim.host_files import HostFiles, read_stream
 
 def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
     """Run a cluster tool on the file named by ``CIB_file``, and save the file if the tool changed the CIB."""
-    from hasim.linux.programs import registry
-    from hasim.linux.programs.context import ProgramContext
-    from hasim.tools import PROGRAMS
-    from hasim.tools.common.cib_file import CibFile, NoClusterConnection
+    from hasim.simulator.linux.programs import registry
+    from hasim.simulator.linux.programs.context import ProgramContext
+    from hasim.simulator.tools import PROGRAMS
+    from hasim.simulator.tools.common.cib_file import CibFile, NoClusterConnection
 
     # Allow only cluster tools, so that programs such as rm or sed never run on real files.
     program = registry.lookup(name) if name in PROGRAMS else None

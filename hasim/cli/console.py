@@ -179,7 +179,7 @@ class Deadline:
 
 def get_local_timezone() -> tzinfo:
     """Return the host's time zone, from TZ or else /etc/localtime, as the real tools do."""
-    from hasim.linux.time_formats import get_timezone, resolve_tz_variable
+    from hasim.simulator.linux.time_formats import get_timezone, resolve_tz_variable
 
     name = os.environ.get("TZ", "/etc/localtime").removeprefix(":")
     if not name.startswith("/"):

@@ -27,7 +27,7 @@ from hasim.course.lessons.notebooks import detect_system_language, get_learner_f
 from hasim.host_files import read_bytes, write_bytes, write_text
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
-from hasim.tools.equivalents.verbs import CRM, PCS
+from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 if TYPE_CHECKING:
     from jupyter_server.serverapp import ServerApp

@@ -17,7 +17,7 @@ from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, LESSONS, Edition
 from hasim.course.lessons.notebooks import find_lesson, find_sources_folder
 from hasim.course.variants import TOOLS
 from hasim.host_files import read_text, write_text
-from hasim.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.equivalents.verbs import CRM
 
 EXAMPLES = ("hasim new week3.md", "hasim new week4.md --from fencing --lang ja --tools pcs")
 

@@ -18,11 +18,11 @@ from hasim.cli.input_files import (
     read_session_text,
     warn_about_mismatch,
 )
-from hasim.cluster.status.cluster_status import read_unsimulated_settings
-from hasim.cluster.support.settings import format_setting_warnings
 from hasim.i18n.notices import translate_notices
-from hasim.linux.time_formats import to_local_time
 from hasim.session import ReplayError, Session, SessionError
+from hasim.simulator.linux.time_formats import to_local_time
+from hasim.simulator.stack.status.cluster_status import read_unsimulated_settings
+from hasim.simulator.stack.support.settings import format_setting_warnings
 
 EXAMPLES = (
     "hasim play session.jsonl",

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cached_property
 
-from hasim.cluster.status.cluster_status import read_cib_status, unpack_cached
-from hasim.cluster.status.viewpoint import Viewpoint
-from hasim.cluster.world import World
 from hasim.core.scheduler import Decision
-from hasim.engine import EventRecord
 from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts
 from hasim.explain.scheduling.what_if import WhatIfScheduler
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.episodes import Fencing, Outcome, list_fencings, list_outcomes
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.cluster_status import read_cib_status, unpack_cached
+from hasim.simulator.stack.status.viewpoint import Viewpoint
+from hasim.simulator.stack.world import World
 
 
 class Context:

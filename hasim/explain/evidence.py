@@ -15,9 +15,9 @@ from hasim.explain.cause import Cause
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_result
 from hasim.i18n import translate
-from hasim.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
-from hasim.tools.crm.language.object_index import CibObject
-from hasim.tools.crm.language.schema import CibSchema
+from hasim.simulator.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
+from hasim.simulator.tools.crm.language.object_index import CibObject
+from hasim.simulator.tools.crm.language.schema import CibSchema
 
 OPTION_BY_CAUSE: Final = {
     CauseKind.STICKINESS: "resource-stickiness",

@@ -7,12 +7,16 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from hasim.cib import Cib
-from hasim.cluster.agents.node_attributes import find_external_attributes, list_resource_stubs
-from hasim.cluster.corosync.conf import is_loopback
-from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_listed
-from hasim.cluster.corosync.votequorum import has_tie_breaker
-from hasim.cluster.fencing.agents import is_fence_agent_missing
-from hasim.cluster.fencing.devices import (
+from hasim.core.scheduler.working_set import FailedOperation
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.filesystem import FileContent
+from hasim.simulator.linux.network.reachability import can_ping, resolve
+from hasim.simulator.stack.agents.node_attributes import find_external_attributes, list_resource_stubs
+from hasim.simulator.stack.corosync.conf import is_loopback
+from hasim.simulator.stack.corosync.totem import can_communicate, find_mismatch, is_listed
+from hasim.simulator.stack.corosync.votequorum import has_tie_breaker
+from hasim.simulator.stack.fencing.agents import is_fence_agent_missing
+from hasim.simulator.stack.fencing.devices import (
     FenceDevice,
     build_call,
     can_fence,
@@ -23,18 +27,14 @@ from hasim.cluster.fencing.devices import (
     read_devices,
     read_topology,
 )
-from hasim.cluster.fencing.state import list_fencers
-from hasim.cluster.observation import Observation
-from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
-from hasim.cluster.status.cluster_status import find_running, read_cib_status
-from hasim.cluster.status.records import OperationResultRecord
-from hasim.cluster.status.viewpoint import find_viewpoint
-from hasim.cluster.support.agent_notices import AgentNotice, find_agent_notices
-from hasim.cluster.world import Simulation, World
-from hasim.core.scheduler.working_set import FailedOperation
-from hasim.engine import EventRecord
-from hasim.linux.filesystem import FileContent
-from hasim.linux.network.reachability import can_ping, resolve
+from hasim.simulator.stack.fencing.state import list_fencers
+from hasim.simulator.stack.observation import Observation
+from hasim.simulator.stack.sbd.watchdog_checks import get_watchdog_timeout
+from hasim.simulator.stack.status.cluster_status import find_running, read_cib_status
+from hasim.simulator.stack.status.records import OperationResultRecord
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.support.agent_notices import AgentNotice, find_agent_notices
+from hasim.simulator.stack.world import Simulation, World
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,22 +9,22 @@ from itertools import chain, repeat
 from typing import Final, NamedTuple
 
 from hasim._version import __version__
-from hasim.cluster import World
-from hasim.cluster.status.event_text import describe_record
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.explain.context import Context
 from hasim.explain.live.subject import explain_problems
 from hasim.export.templating import render_table, render_template
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.i18n.notices import translate_notices
-from hasim.linux.time_formats import to_local_time
 from hasim.plotting.rendering import render_plot
 from hasim.replay.inputs import FaultAction, InputAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import dumps, mask_secrets
 from hasim.replay.steps import Step
 from hasim.replay.terminal.shell_input import format_prompt
+from hasim.simulator.linux.time_formats import to_local_time
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.event_text import describe_record
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.util.execution_budget import WorkLimitExceeded, charge_work, limit_work
 from hasim.views.alt_text import describe_failcounts, describe_history, describe_placement
 from hasim.views.cluster import ClusterView

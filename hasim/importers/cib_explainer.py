@@ -8,7 +8,6 @@ from datetime import UTC, tzinfo
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster.agents.node_attributes import find_external_attributes
 from hasim.explain import categories
 from hasim.explain.causes.activity import describe_other_actions, note_fencing, note_operations
 from hasim.explain.causes.node import explain_scheduled_node
@@ -20,6 +19,7 @@ from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.scheduling.what_if import WhatIfScheduler, count_affordable_runs
 from hasim.i18n import translate
 from hasim.importers.scheduler_forecast import has_status, simulate_startup
+from hasim.simulator.stack.agents.node_attributes import find_external_attributes
 
 _WORK_LIMIT = 6_000
 _MIN_EXPLAINED, _MAX_EXPLAINED = 3, 60

@@ -7,7 +7,7 @@ from typing import Final
 from hasim.cib import Cib, CibError, Element, parse_xml
 from hasim.core.failcount import parse_name
 from hasim.importers.errors import ConfigImportError
-from hasim.tools.common.working_set import has_legacy_failures
+from hasim.simulator.tools.common.working_set import has_legacy_failures
 
 _SECTIONS: Final = ("resources", "nodes", "constraints", "crm_config")
 

@@ -16,8 +16,6 @@ from hasim.cib.dialect import infer_dialect
 from hasim.cib.ids import find_invalid_ids
 from hasim.cib.secrets import mask_cib, mask_text
 from hasim.cib.xml import COMMENT
-from hasim.cluster.daemons.election import put_property
-from hasim.cluster.primitive_lookup import list_primitives
 from hasim.i18n import translate
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
@@ -52,8 +50,10 @@ from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, list_members
 from hasim.replay.scenarios.sbd import validate_sbd_variables
 from hasim.replay.scenarios.site_network import is_host_name
-from hasim.tools.crm.language.formatter.configuration import format_configuration
-from hasim.tools.crm.language.schema import CibSchema
+from hasim.simulator.stack.daemons.election import put_property
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.tools.crm.language.formatter.configuration import format_configuration
+from hasim.simulator.tools.crm.language.schema import CibSchema
 
 MAX_LIVE_SIZE: Final = 2_400
 """The maximum number of primitives multiplied by nodes. Larger clusters are too slow to simulate."""

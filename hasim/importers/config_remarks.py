@@ -9,8 +9,6 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster.agents import list_agents
-from hasim.cluster.primitive_lookup import list_primitives
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.working_set import WorkingSet
@@ -19,6 +17,8 @@ from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.mistakes.hazards import find_hazards, merge_hazards
 from hasim.i18n import translate
 from hasim.replay.scenarios.host_requirements import get_agent_name
+from hasim.simulator.stack.agents import list_agents
+from hasim.simulator.stack.primitive_lookup import list_primitives
 
 MAX_NAMES: Final = 6
 """The maximum number of names listed per remark. The rest are only counted."""

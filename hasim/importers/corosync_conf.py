@@ -8,17 +8,17 @@ from typing import Final
 
 from hasim.cib import Cib, Dialect
 from hasim.cib.secrets import mask_text
-from hasim.cluster.corosync.conf import ConfError, ConfSection, CorosyncConf, read_conf
-from hasim.cluster.corosync.conf_keys import KEYS, KeySupport, iter_settings
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.import_notes import ImportNote
-from hasim.linux.network.hosts_file import is_address
 from hasim.replay.scenarios.config_files import format_default_conf
 from hasim.replay.scenarios.corosync import match_entries, parse_sections, read_imported_conf
 from hasim.replay.scenarios.header_validation import DEFAULT_NODES, list_members
 from hasim.replay.scenarios.sbd import infer_sbd_setup
 from hasim.replay.scenarios.site_network import is_host_name
-from hasim.tools.pcs.cluster.corosync_conf import format_conf, list_node_sections
+from hasim.simulator.linux.network.hosts_file import is_address
+from hasim.simulator.stack.corosync.conf import ConfError, ConfSection, CorosyncConf, read_conf
+from hasim.simulator.stack.corosync.conf_keys import KEYS, KeySupport, iter_settings
+from hasim.simulator.tools.pcs.cluster.corosync_conf import format_conf, list_node_sections
 
 ADDRESSING_KEYS: Final = (
     *("totem.key", "totem.keyfile", "totem.nodeid", "totem.clear_node_high_bit", "totem.ip_version"),

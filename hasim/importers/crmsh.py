@@ -10,14 +10,14 @@ from typing import Final
 from hasim.cib import Cib, Element
 from hasim.cib.ids import is_id, sanitize_id
 from hasim.cib.secrets import mask_text
-from hasim.cluster.fencing.devices import parse_host_map
-from hasim.cluster.fencing.stubs import HOST_PARAMETERS, parse_hostlist
 from hasim.importers.errors import ConfigImportError
 from hasim.replay.scenarios.host_requirements import list_parameter_values
-from hasim.tools.crm.language.diagnostics import Severity
-from hasim.tools.crm.language.draft_cib import DraftCib
-from hasim.tools.crm.language.load import load_statements
-from hasim.tools.crm.language.parser.statement import KEYWORDS
+from hasim.simulator.stack.fencing.devices import parse_host_map
+from hasim.simulator.stack.fencing.stubs import HOST_PARAMETERS, parse_hostlist
+from hasim.simulator.tools.crm.language.diagnostics import Severity
+from hasim.simulator.tools.crm.language.draft_cib import DraftCib
+from hasim.simulator.tools.crm.language.load import load_statements
+from hasim.simulator.tools.crm.language.parser.statement import KEYWORDS
 
 BUILTIN_ATTRIBUTE: Final = re.compile(r"#[\w.-]+")
 """Matches the name of a built-in node attribute, which Pacemaker evaluates itself."""

@@ -14,21 +14,9 @@ from functools import cached_property
 from typing import Final
 
 from hasim.cib import Cib
-from hasim.cluster import World
-from hasim.cluster.agents.ocf import OK, PROMOTED
-from hasim.cluster.daemons.status_edits import put_attribute
-from hasim.cluster.status.records import (
-    FenceFailureRecord,
-    FenceSuccessRecord,
-    JoinRecord,
-    OperationResultRecord,
-    TransitionEndRecord,
-    TransitionRecord,
-)
 from hasim.core.failcount import FAILURE_PREFIXES
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.engine import EventRecord
 from hasim.i18n import format_list, translate
 from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_startup, simulate_until_idle
 from hasim.replay.sandbox import Sandbox
@@ -37,6 +25,18 @@ from hasim.replay.scenarios.recorded_status import (
     is_shutting_down,
     list_recorded_instances,
     unpack_recorded_status,
+)
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack import World
+from hasim.simulator.stack.agents.ocf import OK, PROMOTED
+from hasim.simulator.stack.daemons.status_edits import put_attribute
+from hasim.simulator.stack.status.records import (
+    FenceFailureRecord,
+    FenceSuccessRecord,
+    JoinRecord,
+    OperationResultRecord,
+    TransitionEndRecord,
+    TransitionRecord,
 )
 
 OBSERVATION_SECONDS: Final = 60

@@ -8,20 +8,12 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster.agents.node_attributes import find_external_attributes, iter_tested_attributes, list_resource_stubs
-from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
-from hasim.cluster.fencing.stubs import HOST_PARAMETERS
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.remote.daemon import PORT
-from hasim.cluster.support.settings import find_unsimulated_settings, group_setting_uses
-from hasim.cluster.support.unsupported import find_unsupported_features
 from hasim.core.failcount import is_fail_count
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.i18n import format_list, has_message, translate
 from hasim.importers.config_remarks import abbreviate_names, iter_misspelled_agents
-from hasim.linux.shell.quoting import quote_command
 from hasim.replay.scenarios.host_requirements import (
     ADDRESS_AGENTS,
     PING,
@@ -30,6 +22,18 @@ from hasim.replay.scenarios.host_requirements import (
     list_parameter_values,
 )
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
+from hasim.simulator.linux.shell.quoting import quote_command
+from hasim.simulator.stack.agents.node_attributes import (
+    find_external_attributes,
+    iter_tested_attributes,
+    list_resource_stubs,
+)
+from hasim.simulator.stack.fencing.catalog import AGENT_CLASSES, FenceAgentClass, FenceDependency, FenceEffect
+from hasim.simulator.stack.fencing.stubs import HOST_PARAMETERS
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.remote.daemon import PORT
+from hasim.simulator.stack.support.settings import find_unsimulated_settings, group_setting_uses
+from hasim.simulator.stack.support.unsupported import find_unsupported_features
 
 MAX_LISTED_IDS: Final = 6
 """The maximum number of IDs listed per note. The rest are only counted."""

@@ -6,7 +6,6 @@ import warnings
 from collections.abc import Sequence
 from os import PathLike, fspath
 
-from hasim.cluster import World
 from hasim.core.errors import check_name
 from hasim.host_files import read_bytes
 from hasim.i18n import LANGUAGES
@@ -15,6 +14,7 @@ from hasim.importers.errors import ConfigImportError
 from hasim.importers.forecast_comparison import ForecastComparison, format_differences
 from hasim.importers.import_notes import format_warnings
 from hasim.replay.scenarios.header_validation import validate_nodes
+from hasim.simulator.stack import World
 
 
 def import_config(

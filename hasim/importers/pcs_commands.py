@@ -9,8 +9,6 @@ from typing import Final
 
 from hasim.cib import Cib
 from hasim.cib.secrets import mask_text
-from hasim.cluster.daemons.election import put_property
-from hasim.cluster.primitive_lookup import list_primitives
 from hasim.data import load_table
 from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError
@@ -18,7 +16,9 @@ from hasim.importers.pcs_corosync import StackSettings
 from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES
 from hasim.replay.scenarios.site_network import is_host_name
-from hasim.tools.pcs.invocation import tolerate_unknown_agents
+from hasim.simulator.stack.daemons.election import put_property
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.tools.pcs.invocation import tolerate_unknown_agents
 
 _COMMAND: Final = re.compile(
     rf"\s*({SUDO})?(/usr/sbin/)?pcs\s+(-\S+\s+(\S+\s+)?)?"

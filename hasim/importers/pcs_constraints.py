@@ -13,8 +13,8 @@ from typing import Final
 from hasim.cib import Element
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.indented_text import IndentedLine, parse_pairs, split_annotations, split_id
-from hasim.tools.pcs.ids import make_unique_id, sanitize_id
-from hasim.tools.pcs.rules import RuleSyntaxError, build_defaults_rule, parse_defaults_rule
+from hasim.simulator.tools.pcs.ids import make_unique_id, sanitize_id
+from hasim.simulator.tools.pcs.rules import RuleSyntaxError, build_defaults_rule, parse_defaults_rule
 
 _ROLE: Final = r"(?:(Master|Slave|Promoted|Unpromoted|Started|Stopped) )?"
 _QUOTED_NAME: Final = re.compile(r"resource( pattern)? '([^']*)'|(?:node|ticket) '([^']*)'")

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from hasim.cluster.corosync.conf import ConfSection
 from hasim.importers.indented_text import IndentedLine
 from hasim.replay.scenarios.sbd import SBD_VARIABLES
-from hasim.tools.pcs.cluster.corosync_conf import LINK_NAMES, format_conf
+from hasim.simulator.stack.corosync.conf import ConfSection
+from hasim.simulator.tools.pcs.cluster.corosync_conf import LINK_NAMES, format_conf
 
 _KEYWORDS: Final = ("transport", "link", "compression", "crypto", "totem", "quorum", "model", "heuristics")
 """The words that start a group of options in a pcs command."""

@@ -7,8 +7,6 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster.agents.node_attributes import find_published_attribute
-from hasim.cluster.daemons.status_edits import put_attribute
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.summary import TransitionSummary
@@ -19,6 +17,8 @@ from hasim.core.simulate.injection import Injections, inject
 from hasim.core.simulate.transition import simulate_transition
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.replay.scenarios.sbd import infer_sbd_setup
+from hasim.simulator.stack.agents.node_attributes import find_published_attribute
+from hasim.simulator.stack.daemons.status_edits import put_attribute
 
 MAX_TRANSITIONS = 8
 """The maximum number of transitions that a cluster may need to settle, for probes, starts and promotions."""

@@ -7,7 +7,7 @@ from typing import Final
 
 from hasim.importers.crmsh import PROMPT
 from hasim.importers.pcs_config import SECTION_START
-from hasim.tools.crm.language.parser.statement import KEYWORDS
+from hasim.simulator.tools.crm.language.parser.statement import KEYWORDS
 
 _START: Final = re.compile(
     r"[\s*]*(Cluster (name|Summary|Status):|Stack: |Current DC: |Last updated: |Status of pacemakerd:|Node List:"

@@ -8,7 +8,6 @@ from uuid import uuid4
 
 import ipywidgets as widgets
 
-from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_menu_items
 from hasim.lab.model.controller import BoardController
@@ -28,6 +27,7 @@ from hasim.lab.widgets.terminal_slot import TerminalSlot
 from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
 from hasim.replay.admin_node import read_resources
 from hasim.replay.autosave_journal import has_same_start
+from hasim.simulator.stack import World
 from hasim.views.cluster import Selection
 
 OVERFLOW = "overflow"

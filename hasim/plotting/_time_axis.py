@@ -22,7 +22,6 @@ from matplotlib.transforms import Affine2D
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_duration
-from hasim.linux.time_formats import to_local_time
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
@@ -41,6 +40,7 @@ from hasim.plotting._time_scale import Span, TimeScale
 from hasim.replay.actions import Action
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import Timeline
+from hasim.simulator.linux.time_formats import to_local_time
 from hasim.views.timeline_series import (
     CONFLICTS,
     ClientSeries,

@@ -7,9 +7,9 @@ from dataclasses import replace
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeAlias, overload
 
-from hasim.cluster.status.viewpoint import append_viewpoint
 from hasim.core.errors import check_name
 from hasim.replay.admin_node import choose_viewpoint
+from hasim.simulator.stack.status.viewpoint import append_viewpoint
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import select_primitives
 

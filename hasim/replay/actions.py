@@ -6,16 +6,16 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
-from hasim.cluster import World
-from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.linux.programs.registry import list_programs
 from hasim.replay.effects import Effect, list_effects
 from hasim.replay.inputs import CALL_KEY, SKIPPED_KEY, FaultAction, RunAction, SessionInput, WriteAction
 from hasim.replay.partitions import is_link_fault, read_sides
 from hasim.replay.settings import get_settings
 from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step
+from hasim.simulator.linux.programs.registry import list_programs
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 
 _CALL_VERBS: Final = frozenset({
     "kill", "cleanup", "move", "unmove", "standby", "online",

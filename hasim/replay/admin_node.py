@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from hasim.cluster import World
-from hasim.cluster.faults.kill_commands import index_resources
-from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
-from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.core.errors import UnknownNameError, VerbError, check_name
 from hasim.core.resource import Resource
 from hasim.i18n import translate
+from hasim.simulator.stack import World
+from hasim.simulator.stack.faults.kill_commands import index_resources
+from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 
 
 def choose_viewpoint(world: World, seen_from: str | None, lang: str) -> Viewpoint | None:

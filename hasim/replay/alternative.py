@@ -10,12 +10,6 @@ from typing import Any, Final, Generic, NamedTuple
 
 from hasim.cib import Cib
 from hasim.cib.edits.nvpairs import find_pairs
-from hasim.cluster import Simulation, World
-from hasim.cluster.faults.kill_commands import build_kill_command, find_kill_targets
-from hasim.cluster.settle import SETTLE_TIMEOUT_MS, is_busy, is_only_monitoring
-from hasim.cluster.status.records import OperationResultRecord
-from hasim.cluster.status.service_availability import IGNORED_DIRECTORIES
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.resource import Bundle, Clone
 from hasim.i18n import translate
@@ -39,6 +33,12 @@ from hasim.replay.serialization import ReplayT
 from hasim.replay.settings import Setting, check_setting_name, get_settings, read_setting
 from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import SETUP_KEY, Step, count_initial
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.faults.kill_commands import build_kill_command, find_kill_targets
+from hasim.simulator.stack.settle import SETTLE_TIMEOUT_MS, is_busy, is_only_monitoring
+from hasim.simulator.stack.status.records import OperationResultRecord
+from hasim.simulator.stack.status.service_availability import IGNORED_DIRECTORIES
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 NODE_COUNT: Final = Setting("node_count", "property", "nodelist", "nodes", 1, MAX_NODES, typical=(2, 3, 4, 5))
 """The setting that only an alternative has, because a session cannot gain machines."""

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from hasim.cluster import World
-from hasim.cluster.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
 from hasim.core.errors import SessionError, VerbError, check_name
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
 from hasim.i18n import translate
 from hasim.replay.admin_node import read_resources, require_admin_node
 from hasim.replay.inputs import CALL_KEY
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
+from hasim.simulator.stack import World
+from hasim.simulator.stack.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 BOARD_ACTIONS: Final = {
     "kill": ("node",),

@@ -7,7 +7,6 @@ from contextlib import suppress
 from typing import Any
 
 from hasim.cib import Cib
-from hasim.cluster.faults.kill_commands import build_kill_command, can_kill, measure_time_to_mid_interval
 from hasim.core import configuration
 from hasim.core.errors import SessionError, VerbError
 from hasim.i18n import translate
@@ -25,8 +24,9 @@ from hasim.replay.settings import (
     read_property,
     write_setting,
 )
-from hasim.tools.equivalents import CommandLanguage, generate_commands
-from hasim.tools.equivalents.verbs import CRM, LOW
+from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_kill, measure_time_to_mid_interval
+from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW
 
 _TARGET_ROLE = Setting("target_role", "meta", "target-role")
 _SETTINGS_WITHOUT_CIB_DEFAULT = ("monitor_interval", "preferred_node")

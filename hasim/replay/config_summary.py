@@ -6,11 +6,11 @@ from typing import Any, NamedTuple, TypeVar
 
 from hasim.cib import Cib
 from hasim.cib.score import parse_score
-from hasim.cluster import World
-from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.core.errors import check_name
 from hasim.replay.admin_node import read_resources
 from hasim.replay.settings import get_settings, read_resource_setting
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 
 
 class ResourceSummary(NamedTuple):

@@ -13,21 +13,21 @@ from typing import Any, Final
 from hasim.cib import Cib, Element
 from hasim.cib.secrets import mask_value
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster import World, primitive_lookup
-from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import find_running, get_current_cib, get_node_cib, read_statuses
-from hasim.cluster.status.service_availability import read_part
-from hasim.cluster.status.viewpoint import find_viewpoint, is_outside_partition
-from hasim.cluster.support.settings import SettingScope, SettingUse
 from hasim.data import load_table, split_toml
-from hasim.linux.events import ShutdownCheckDue
-from hasim.linux.machine import Machine
 from hasim.replay.inputs import FaultAction, RunAction
 from hasim.replay.partitions import Sides, find_partition_changes
 from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step, replay_snapshots
-from hasim.tools.equivalents import changes
-from hasim.tools.equivalents.diff import diff_configurations, is_cli_constraint
+from hasim.simulator.linux.events import ShutdownCheckDue
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.stack import World, primitive_lookup
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, get_node_cib, read_statuses
+from hasim.simulator.stack.status.service_availability import read_part
+from hasim.simulator.stack.status.viewpoint import find_viewpoint, is_outside_partition
+from hasim.simulator.stack.support.settings import SettingScope, SettingUse
+from hasim.simulator.tools.equivalents import changes
+from hasim.simulator.tools.equivalents.diff import diff_configurations, is_cli_constraint
 
 MAX_DESCRIBED_CHANGES: Final = 2
 """The maximum number of configuration changes to describe. Beyond this, none is described."""

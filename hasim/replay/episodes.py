@@ -11,16 +11,16 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final, TypeVar
 
-from hasim.cluster import Simulation, World
-from hasim.cluster.settle import is_only_monitoring
-from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.core.scheduler.summary import ResourceRow
-from hasim.engine import EventRecord
 from hasim.replay.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
 from hasim.replay.inputs import RunAction
 from hasim.replay.partitions import is_link_fault
 from hasim.replay.steps import Step
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.settle import is_only_monitoring
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 
 RecordT = TypeVar("RecordT", bound=EventRecord)
 

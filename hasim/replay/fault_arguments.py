@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from itertools import combinations
 from typing import Any
 
-from hasim.cluster import World
 from hasim.core.errors import SessionError, check_name
 from hasim.i18n import translate
-from hasim.linux.storage.disks import SHARED_DISKS
 from hasim.replay import inputs
 from hasim.replay.inputs import FaultAction
+from hasim.simulator.linux.storage.disks import SHARED_DISKS
+from hasim.simulator.stack import World
 
 _KEYWORDS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(inputs.NODE_FAULTS, ("node",)),

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 from hasim.core.errors import SessionError
 
 if TYPE_CHECKING:
-    from hasim.linux.shell.tty import Reply
+    from hasim.simulator.linux.shell.tty import Reply
 
 FORMAT_VERSION = 1
 AUTOSAVE_KEY = "kept"

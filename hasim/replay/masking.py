@@ -25,14 +25,14 @@ from hasim.cib.secrets import (
     rewrite_attributes,
 )
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster.agents.storage_prerequisites import PATH_PARAMETERS
-from hasim.cluster.fencing.stubs import HOST_PARAMETERS
-from hasim.cluster.support.settings import NEWER_NAMES, SETTINGS
 from hasim.core.errors import SessionError
-from hasim.linux.accounts import compute_checksum, find_checksums, truncate_hashes
-from hasim.linux.programs.registry import list_programs
-from hasim.linux.shell.interpreter import BUILTINS
 from hasim.replay.digests import recompute_digests
+from hasim.simulator.linux.accounts import compute_checksum, find_checksums, truncate_hashes
+from hasim.simulator.linux.programs.registry import list_programs
+from hasim.simulator.linux.shell.interpreter import BUILTINS
+from hasim.simulator.stack.agents.storage_prerequisites import PATH_PARAMETERS
+from hasim.simulator.stack.fencing.stubs import HOST_PARAMETERS
+from hasim.simulator.stack.support.settings import NEWER_NAMES, SETTINGS
 
 LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
     {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score", "node_list"}

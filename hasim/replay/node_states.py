@@ -8,12 +8,12 @@ from math import inf
 from typing import NamedTuple
 
 from hasim.cib import Cib, Element
-from hasim.cluster import Simulation, World
-from hasim.cluster.status.cluster_status import get_node_cib, read_node_state
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.unpack.cib import unpack_cluster
-from hasim.linux.time_formats import get_timezone
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.status.cluster_status import get_node_cib, read_node_state
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 
 class _Report(NamedTuple):

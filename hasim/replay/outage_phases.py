@@ -9,11 +9,11 @@ from itertools import pairwise
 from operator import attrgetter
 from typing import Final
 
-from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import find_running
-from hasim.engine import EventRecord
 from hasim.replay.effects import Effect
 from hasim.replay.episodes import KILLS, QUIET_MS, Episode
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.cluster_status import find_running
 
 PHASES: Final = ("detection", "fencing", "recovery", "waiting")
 """The phases of an outage. Where they overlap, the time counts for the first."""

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple, TypeAlias
 
-from hasim.cluster import World
 from hasim.replay.inputs import PATH_FAULTS, FaultAction
 from hasim.replay.steps import Step
+from hasim.simulator.stack import World
 
 Sides: TypeAlias = tuple[tuple[str, ...], ...]
 """The nodes on each side of a partition. An intact network has one side."""

@@ -10,10 +10,6 @@ from typing import TYPE_CHECKING, Any, Self
 
 from hasim._version import __version__
 from hasim.cib import Cib
-from hasim.cluster import Simulation, World
-from hasim.cluster.status import cluster_status
-from hasim.cluster.status.cluster_status import ClusterStatus
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.errors import check_name
 from hasim.i18n.display import display_text
 from hasim.replay.autosave_journal import has_same_start
@@ -42,14 +38,18 @@ from hasim.replay.steps import (
     run_setup_steps,
     run_step,
 )
-from hasim.tools.equivalents.verbs import CRM
-from hasim.tools.runtime.shell_runner import CommandResult
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.status import cluster_status
+from hasim.simulator.stack.status.cluster_status import ClusterStatus
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.runtime.shell_runner import CommandResult
 
 if TYPE_CHECKING:
-    from hasim.engine import EventRecord
     from hasim.replay.episodes import Episode
     from hasim.replay.state_sampling import StateSampler
     from hasim.replay.timeline import Timeline, TimelineBuilder
+    from hasim.simulator.engine import EventRecord
 
 
 @dataclass(frozen=True, slots=True)

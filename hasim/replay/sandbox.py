@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
-from hasim.cluster import Simulation, World
 from hasim.replay.board_actions import INPUT_KEYS, find_board_action, resolve_input
 from hasim.replay.inputs import RunAction, SessionInput, SettleAction, parse_input
 from hasim.replay.serialization import ReplayT
 from hasim.replay.steps import Step, run_step
-from hasim.tools.runtime.shell_runner import CommandResult
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.tools.runtime.shell_runner import CommandResult
 
 Observer = Callable[[Simulation], bool]
 """A callback that runs before each event and returns True to end the input early. Observed machines do not log."""

@@ -17,10 +17,6 @@ from hasim.cib.edits.nvpairs import find_pairs, set_pair
 from hasim.cib.ids import ElementIdIndex
 from hasim.cib.rule import RuleContext
 from hasim.cib.score import format_score, parse_score
-from hasim.cluster import World
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.support.settings import NEWER_NAMES
 from hasim.core import configuration
 from hasim.core.errors import SessionError, check_name
 from hasim.core.resource import Resource
@@ -28,6 +24,10 @@ from hasim.core.scheduler.unpack.options import read_options
 from hasim.data import load_toml
 from hasim.i18n import translate
 from hasim.replay.admin_node import read_resources
+from hasim.simulator.stack import World
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.support.settings import NEWER_NAMES
 
 PREFERENCE_SCORE: Final = 100
 """The score of a preferred node, unless the resource already prefers a node by another score."""

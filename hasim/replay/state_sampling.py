@@ -11,18 +11,25 @@ from dataclasses import dataclass, field, replace
 from operator import is_
 
 from hasim.cib import Cib, Element
-from hasim.cluster import Simulation, World
-from hasim.cluster.daemons.daemon_state import list_internal_resources
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.status.cluster_status import (
+from hasim.core.resource import Bundle, Clone
+from hasim.core.roles import Role
+from hasim.replay.inputs import RunAction, SessionInput
+from hasim.replay.node_states import NodeStateReader
+from hasim.replay.steps import Step, apply_within_budget
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.status.cluster_status import (
     get_current_cib,
     read_fail_counts,
     read_thresholds,
     read_unique_instances,
     unpack_cached,
 )
-from hasim.cluster.status.http_client import DOUBLE, OK, ClientResponse, find_last_response, probe_website
-from hasim.cluster.status.service_availability import (
+from hasim.simulator.stack.status.http_client import DOUBLE, OK, ClientResponse, find_last_response, probe_website
+from hasim.simulator.stack.status.service_availability import (
     IGNORED_DIRECTORIES,
     Service,
     ServicePart,
@@ -36,13 +43,6 @@ from hasim.cluster.status.service_availability import (
     read_part,
     select_required_parts,
 )
-from hasim.core.resource import Bundle, Clone
-from hasim.core.roles import Role
-from hasim.linux.machine import Machine
-from hasim.linux.storage.device_paths import can_reach, get_volume_key
-from hasim.replay.inputs import RunAction, SessionInput
-from hasim.replay.node_states import NodeStateReader
-from hasim.replay.steps import Step, apply_within_budget
 from hasim.util.execution_budget import BudgetPause
 
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")

@@ -7,18 +7,18 @@ from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Final
 
-from hasim.cluster import Simulation, World, apply_fault, settle
-from hasim.cluster.status.cluster_status import ClusterStatus, find_running, read_statuses
 from hasim.core.errors import SessionError
 from hasim.i18n.display import truncate
-from hasim.linux.shell.tty import Tty
 from hasim.replay.board_actions import resolve_input
 from hasim.replay.inputs import FaultAction, RunAction, SessionInput, SettleAction, WaitAction, WriteAction, parse_input
-from hasim.tools.runtime.shell_runner import CommandResult, run_line, write_file
+from hasim.simulator.linux.shell.tty import Tty
+from hasim.simulator.stack import Simulation, World, apply_fault, settle
+from hasim.simulator.stack.status.cluster_status import ClusterStatus, find_running, read_statuses
+from hasim.simulator.tools.runtime.shell_runner import CommandResult, run_line, write_file
 from hasim.util.execution_budget import BudgetExceeded, limit_input, spend
 
 if TYPE_CHECKING:
-    from hasim.engine import EventRecord
+    from hasim.simulator.engine import EventRecord
 
 
 _EMPTY_RESULT = CommandResult("", "", 0)

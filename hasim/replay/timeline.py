@@ -11,15 +11,15 @@ from dataclasses import dataclass, field, replace
 from itertools import accumulate, groupby
 from typing import Final, NamedTuple, TypeVar
 
-from hasim.cluster import World
-from hasim.cluster.status.http_client import OK
-from hasim.cluster.status.records import FailCountRecord, FenceSuccessRecord
-from hasim.cluster.status.service_availability import Service, ServicePartKind
 from hasim.replay.actions import Action, describe_action, find_action_steps
 from hasim.replay.episodes import Episode, list_episodes
 from hasim.replay.outage_phases import PHASES, OutagePhases, split_outage
 from hasim.replay.state_sampling import SampledConfiguration, StateSample, StateSampler
 from hasim.replay.steps import Step
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.http_client import OK
+from hasim.simulator.stack.status.records import FailCountRecord, FenceSuccessRecord
+from hasim.simulator.stack.status.service_availability import Service, ServicePartKind
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")

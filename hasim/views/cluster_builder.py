@@ -9,16 +9,16 @@ from typing import Final, TypeAlias, TypeVar
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster import Simulation, World
-from hasim.cluster.sbd.state import list_sbd_storage
-from hasim.cluster.status import cluster_status
-from hasim.cluster.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
-from hasim.cluster.status.service_availability import find_website
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.linux.time_formats import to_local_time
+from hasim.simulator.linux.time_formats import to_local_time
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.sbd.state import list_sbd_storage
+from hasim.simulator.stack.status import cluster_status
+from hasim.simulator.stack.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
+from hasim.simulator.stack.status.service_availability import find_website
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.views.cluster import (
     FENCE,
     MEMBER_STATES,

@@ -16,7 +16,7 @@ from hasim.core.scheduler.ordering.configured import OrderKind, read_order_kind
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind
-from hasim.tools.crm.language.formatter.clauses import FormatContext, format_rule
+from hasim.simulator.tools.crm.language.formatter.clauses import FormatContext, format_rule
 from hasim.views.session_protocol import SchedulerSource, find_scheduler_input
 
 if TYPE_CHECKING:

@@ -9,12 +9,12 @@ from math import inf
 from typing import Any, Final, Literal, NamedTuple
 
 from hasim.cib import INFINITY
-from hasim.cluster.status.cluster_status import unpack_cached
-from hasim.cluster.status.records import MonitorFailureRecord
-from hasim.engine import EventRecord
 from hasim.replay.alternative import AlternativeBuilder
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import OutageInterval, Timeline
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.simulator.stack.status.records import MonitorFailureRecord
 from hasim.views.timeline_series import PlacementSegment, StepSeries, build_placement_series
 
 TOLERANCE_SECONDS: Final = 1.0

@@ -12,22 +12,22 @@ from typing import Final
 
 from hasim.cib import INFINITY
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster import Simulation, World
-from hasim.cluster.corosync.totem import can_communicate, count_links
-from hasim.cluster.corosync.votequorum import count_device_votes
-from hasim.cluster.daemons import events
-from hasim.cluster.daemons.controller import get_cluster_option
-from hasim.cluster.daemons.daemon_state import list_peers
-from hasim.cluster.fencing.devices import find_device, plan_next_level
-from hasim.cluster.fencing.operation import HUMAN, can_self_fence
-from hasim.cluster.fencing.state import FenceOperation, FencePhase
-from hasim.cluster.sbd.inquisitor import predict_reset
-from hasim.cluster.sbd.watchdog_checks import get_watchdog_timeout
-from hasim.cluster.status.cluster_status import ClusterStatus, get_current_cib
-from hasim.linux.storage import drbd
-from hasim.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
-from hasim.linux.storage.mounting import CLUSTER_TYPES
 from hasim.replay.settings import has_fence_device
+from hasim.simulator.linux.storage import drbd
+from hasim.simulator.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
+from hasim.simulator.linux.storage.mounting import CLUSTER_TYPES
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.corosync.totem import can_communicate, count_links
+from hasim.simulator.stack.corosync.votequorum import count_device_votes
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.controller import get_cluster_option
+from hasim.simulator.stack.daemons.daemon_state import list_peers
+from hasim.simulator.stack.fencing.devices import find_device, plan_next_level
+from hasim.simulator.stack.fencing.operation import HUMAN, can_self_fence
+from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase
+from hasim.simulator.stack.sbd.inquisitor import predict_reset
+from hasim.simulator.stack.sbd.watchdog_checks import get_watchdog_timeout
+from hasim.simulator.stack.status.cluster_status import ClusterStatus, get_current_cib
 
 _MIN_FENCE_DELAY_MS: Final = 500
 """The minimum wait in milliseconds that counts as a fencing delay. Shorter waits are caused by a busy device."""

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cib import INFINITY, CibError, Unsupported
 from hasim.cib.score import add as add_scores
-from hasim.cluster.status.cluster_status import read_cib_status
+from hasim.simulator.stack.status.cluster_status import read_cib_status
 from hasim.views.cluster import ClusterView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
 from hasim.views.constraints import iter_constraints

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.cib import Cib, Element
-from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.core.scheduler.remote import is_connection
+from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 
 CONTAINERS: Final = ("group", "clone", "master", "bundle")

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.cluster import World
 from hasim.replay.state_sampling import StateSampler
 from hasim.replay.steps import Step
 from hasim.replay.timeline import find_service_spans
+from hasim.simulator.stack import World
 
 
 def measure_step_downtime(before: World, steps: Sequence[Step]) -> float:

@@ -6,11 +6,11 @@ from typing import Protocol, TypeAlias
 
 from hasim.cib import Cib
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster import World
-from hasim.cluster.status.cluster_status import read_status
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.scheduler import Decision, schedule
-from hasim.linux.time_formats import get_timezone
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import read_status
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 
 class SessionLike(Protocol):

@@ -10,13 +10,13 @@ from math import inf
 from operator import itemgetter
 from typing import Final, Generic, NamedTuple, Self, TypeVar
 
-from hasim.cluster.status.records import FailCountRecord
-from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.actions import Action
 from hasim.replay.episodes import Episode
 from hasim.replay.timeline import WEBSITE, PlacementInterval, Timeline
+from hasim.simulator.stack.status.records import FailCountRecord
+from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView
 
 RECENT_ACTIONS: Final = 12

@@ -7,20 +7,20 @@ from itertools import product
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cib import Cib
-from hasim.cluster import World
-from hasim.cluster.status.records import (
+from hasim.core.scheduler import Decision, Transition
+from hasim.core.scheduler.transition import GraphAction
+from hasim.i18n import translate
+from hasim.replay.replay import Replay
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.records import (
     FenceResultRecord,
     FenceSuccessRecord,
     OperationResultRecord,
     TransitionEndRecord,
     TransitionRecord,
 )
-from hasim.cluster.status.viewpoint import is_outside_partition
-from hasim.core.scheduler import Decision, Transition
-from hasim.core.scheduler.transition import GraphAction
-from hasim.engine import EventRecord
-from hasim.i18n import translate
-from hasim.replay.replay import Replay
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.labels import abbreviate_list
 from hasim.views.session_protocol import SchedulerInput, SchedulerSource, find_scheduler_input, get_language
 

@@ -11,10 +11,10 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
-from hasim.cluster import World
 from hasim.replay.inputs import parse_input
 from hasim.replay.steps import run_step
 from hasim.session import Session
+from hasim.simulator.stack import World
 from scripts.real_nodes.cluster_state import read_cluster_state, read_configuration
 from scripts.real_nodes.validation import UnplayableSessionError, check_playable
 

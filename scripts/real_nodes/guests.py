@@ -20,11 +20,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from hasim.cluster import World
-from hasim.cluster.sbd.disk import STORAGE_HOSTS
-from hasim.linux.storage.disks import DEFAULT_SIZE_MIB, DISKS, INITIAL_TABLES, SHARED_DISKS, SYSTEM
-from hasim.linux.storage.layout import BY_ID
 from hasim.replay.inputs import DISK_FAULTS
+from hasim.simulator.linux.storage.disks import DEFAULT_SIZE_MIB, DISKS, INITIAL_TABLES, SHARED_DISKS, SYSTEM
+from hasim.simulator.linux.storage.layout import BY_ID
+from hasim.simulator.stack import World
+from hasim.simulator.stack.sbd.disk import STORAGE_HOSTS
 from scripts import ROOT
 from scripts.real_nodes.hosts import (
     ANSI_COLORS,

@@ -22,8 +22,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from hasim.cluster import World
-from hasim.linux.power import BOOT_MS
+from hasim.simulator.linux.power import BOOT_MS
+from hasim.simulator.stack import World
 from scripts.real_nodes.provisioning import (
     ARBITER_SCRIPT,
     format_common_script,

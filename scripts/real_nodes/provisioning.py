@@ -6,8 +6,8 @@ import os
 import shlex
 from pathlib import Path
 
-from hasim.cluster import World
-from hasim.linux.machine import Machine
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.stack import World
 
 HERE = Path(__file__).parent
 PCSD_PASSWORD = "hacluster"

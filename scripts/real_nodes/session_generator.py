@@ -5,8 +5,8 @@ from __future__ import annotations
 import random
 from typing import Any
 
-from hasim.linux.network.state import GATEWAY
 from hasim.replay.scenarios.config_files import TUTORIAL_CONFIG
+from hasim.simulator.linux.network.state import GATEWAY
 from scripts.real_nodes.hosts import ADDRESSES
 
 Line = dict[str, Any]

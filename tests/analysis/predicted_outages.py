@@ -16,8 +16,8 @@ from typing import Any, Final
 
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance
-from hasim.cluster.status.service_availability import find_services
 from hasim.session import Session
+from hasim.simulator.stack.status.service_availability import find_services
 
 GATEWAY, SWITCH = "192.168.0.1", "192.168.0.250"
 VIP: Final = "primitive vip IPaddr2 params ip=192.168.0.203 nic=ens33 op monitor interval=10s\n"
@@ -129,7 +129,7 @@ def build_session_file(configured: str, events: tuple[Disturbance, ...]) -> str:
 
 
 def _list_running(world: Any) -> dict[str, list[str]]:
-    from hasim.cluster.status.cluster_status import find_running
+    from hasim.simulator.stack.status.cluster_status import find_running
 
     return {name: nodes for name, nodes in find_running(world).items() if name in ("vip", "httpd")}
 

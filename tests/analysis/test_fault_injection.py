@@ -21,14 +21,14 @@ from hasim.analysis.fault_injection import (
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults, iter_minor_faults, list_daemons
 from hasim.analysis.state_key import compute_state_key
 from hasim.cib import Cib
-from hasim.cluster.daemons import events
-from hasim.cluster.settle import SETTLE_TIMEOUT_MS
-from hasim.cluster.status.records import TransitionRecord
-from hasim.cluster.status.service_availability import ServiceMonitor, ServicePartKind, find_services
-from hasim.cluster.world import Simulation, World
 from hasim.importers import parse_config
 from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import run_step
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.settle import SETTLE_TIMEOUT_MS
+from hasim.simulator.stack.status.records import TransitionRecord
+from hasim.simulator.stack.status.service_availability import ServiceMonitor, ServicePartKind, find_services
+from hasim.simulator.stack.world import Simulation, World
 from tests.analysis.configurations import SHARED_DISK_CONFIG
 
 FENCED_WITHOUT_QUORUM = """\

@@ -12,7 +12,7 @@ from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import iter_major_faults
 from hasim.analysis.fence_race import find_fence_race
 from hasim.cli import main
-from hasim.cluster.status.service_availability import find_services
+from hasim.simulator.stack.status.service_availability import find_services
 from tests.support.corosync_conf import DEVICE, format_conf
 
 pytestmark = pytest.mark.slow

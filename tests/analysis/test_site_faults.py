@@ -11,11 +11,11 @@ from hasim.analysis.fault_injection import ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, find_sites, iter_major_faults
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.world import World
 from hasim.importers import parse_config
 from hasim.replay.inputs import FaultAction, SettleAction
 from hasim.session import Session
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.world import World
 
 NODES = ["t1", "t2", "o1", "o2"]
 TWO_SITES = """\

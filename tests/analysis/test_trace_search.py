@@ -15,9 +15,9 @@ from hasim.analysis.outage_search import OutageSearch
 from hasim.analysis.state_key import group_symmetric_nodes, normalize_world, swap_nodes
 from hasim.analysis.state_space import InjectionRunner
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
-from hasim.cluster.status.service_availability import ServicePartKind
-from hasim.cluster.world import World
 from hasim.importers import parse_config
+from hasim.simulator.stack.status.service_availability import ServicePartKind
+from hasim.simulator.stack.world import World
 
 pytestmark = pytest.mark.slow
 

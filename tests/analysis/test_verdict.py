@@ -21,9 +21,9 @@ from hasim.analysis.faults import iter_major_faults
 from hasim.analysis.outage_report import build_report
 from hasim.analysis.state_space import StateSpace
 from hasim.cli import main
-from hasim.cluster import World
 from hasim.importers import parse_config
 from hasim.importers.forecast_comparison import DifferenceReason, ForecastComparison, ForecastDifference
+from hasim.simulator.stack import World
 
 pytestmark = pytest.mark.slow
 

@@ -10,9 +10,9 @@ import pytest
 
 from hasim.cib import Cib
 from hasim.cib.schema.enumerations import ENUMERATIONS, list_allowed_values, parse_schema_version
-from hasim.tools.crm.language.schema import SCHEMAS
+from hasim.simulator.tools.crm.language.schema import SCHEMAS
+from tests.simulator.tools.pacemaker.harness import run_tool
 from tests.support import require_program
-from tests.tools.pacemaker.harness import run_tool
 
 FOLDER = Path("/usr/share/pacemaker")
 RNG = "{http://relaxng.org/ns/structure/1.0}"

@@ -16,7 +16,7 @@ from hasim.cib import Cib, Element
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision, GraphAction, schedule
-from hasim.tools.pacemaker.crm_simulate.graph_output import render_transition_xml
+from hasim.simulator.tools.pacemaker.crm_simulate.graph_output import render_transition_xml
 from tests.support import ROOT
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
 from tests.support.scheduler_oracle import run_simulated

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from hasim.cluster import World
 from hasim.replay import replay
 from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import Step
+from hasim.simulator.stack import World
 
 _world_cache: dict[str, World] = {}
 _setup_cache: dict[str, tuple[Step, ...]] = {}

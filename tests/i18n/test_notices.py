@@ -24,7 +24,7 @@ def test_every_notice_is_recognized() -> None:
 
 
 def test_programs_take_their_notices_from_the_catalog() -> None:
-    for path in (path for layer in ("linux", "cluster", "tools") for path in (PACKAGE / layer).rglob("*.py")):
+    for path in (PACKAGE / "simulator").rglob("*.py"):
         source = path.read_text(encoding="utf-8")
         assert not re.search(r'("|\\n)hasim: (?!(warning: )?\{)', source), path
         for node in ast.walk(ast.parse(source)) if "_notice(" in source else ():

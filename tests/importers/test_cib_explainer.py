@@ -9,11 +9,11 @@ import pytest
 
 from hasim import Session
 from hasim.cli import main
-from hasim.cluster.status.records import TransitionRecord
 from hasim.i18n import LANGUAGES
 from hasim.importers import parse_config
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.scheduler_forecast import forecast_transition
+from hasim.simulator.stack.status.records import TransitionRecord
 
 pytestmark = pytest.mark.slow
 

@@ -9,9 +9,9 @@ import pytest
 
 from hasim import Session
 from hasim.cib import CibError
-from hasim.cluster.corosync.conf import CorosyncConf
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.import_notes import INCOMPLETE_KEYS
+from hasim.simulator.stack.corosync.conf import CorosyncConf
 from tests.support.corosync_conf import DEVICE, format_conf
 
 pytestmark = pytest.mark.slow

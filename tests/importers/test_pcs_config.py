@@ -13,7 +13,7 @@ from hasim.cib import Cib, Element
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.pcs_config import parse_pcs_config
 from hasim.session import Session
-from hasim.tools.common.cib_file import MemoryFiles
+from hasim.simulator.tools.common.cib_file import MemoryFiles
 from tests.support import generate_seeds
 from tests.support.pcs_extra_sequences import SECTIONS
 from tests.support.pcs_fuzzer import INITIAL_CIB, generate_sequence

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from hasim.cib import Cib
-from hasim.cluster import World
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n import translate
@@ -17,6 +16,7 @@ from hasim.importers.forecast_comparison import ForecastComparison, format_diffe
 from hasim.importers.scheduler_forecast import has_status, read_roles, simulate_until_idle
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 from hasim.session import Session
+from hasim.simulator.stack import World
 from scripts.fetch_suite import list_known_cases
 from tests.support.conformance import SUITE, list_cases
 from tests.support.scheduler_oracle import run_simulated

@@ -10,7 +10,6 @@ from matplotlib import pyplot as plt
 from matplotlib.axes import Axes
 
 from hasim import Cluster, Session
-from hasim.cluster.faults.injection import FAULTS
 from hasim.i18n import has_message, translate
 from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.history import plot_history
@@ -18,6 +17,7 @@ from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure, render_moments
 from hasim.replay.actions import Action
 from hasim.replay.timeline import Timeline
+from hasim.simulator.stack.faults.injection import FAULTS
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
 from hasim.views.timeline_series import RECENT_ACTIONS, Moment

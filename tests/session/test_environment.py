@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from hasim import Session
-from hasim.linux.os_profile import PROFILES
+from hasim.simulator.linux.os_profile import PROFILES
 
 ADDRESSES = ["10.4.2.1/20", "10.4.3.9/20"]
 

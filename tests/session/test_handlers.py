@@ -12,7 +12,7 @@ from tests.support import ROOT
 pytestmark = pytest.mark.slow
 
 PRINT_HANDLERS = """
-from hasim.engine.event_loop import _handlers
+from hasim.simulator.engine.event_loop import _handlers
 from hasim.replay.handlers import register_subsystems
 register_subsystems()
 print(sorted((kind.__name__, [(f.__module__, f.__name__) for f in handlers]) for kind, handlers in _handlers.items()))

@@ -8,9 +8,9 @@ from collections.abc import Sequence
 import pytest
 
 from hasim.cib import Cib
-from hasim.cluster.agents.stub import get_pid_file
 from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.session import Session
+from hasim.simulator.stack.agents.stub import get_pid_file
 from tests.support.cib_xml import cib, nvpairs, primitive, promotable
 
 

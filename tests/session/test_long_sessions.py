@@ -8,8 +8,8 @@ from math import inf
 import pytest
 
 from hasim import Cluster, Session
-from hasim.cluster.daemons import transition_engine
 from hasim.replay.state_sampling import StateSampler
+from hasim.simulator.stack.daemons import transition_engine
 
 HOUR_SECONDS = 3600
 DAY_SECONDS = 24 * HOUR_SECONDS

@@ -16,9 +16,9 @@ from hasim.cib.secrets import MASK, find_secrets
 from hasim.cli import main
 from hasim.importers import parse_config
 from hasim.importers.scheduler_forecast import forecast_transition, simulate_startup
-from hasim.linux.accounts import mask_password
 from hasim.replay.masking import LIST_PARAMETERS, WORD_PARAMETERS, strip_cib
 from hasim.replay.share_link import decode_link
+from hasim.simulator.linux.accounts import mask_password
 from tests.support import list_recordings
 from tests.support.cib_xml import cib, primitive
 

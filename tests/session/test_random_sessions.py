@@ -25,10 +25,10 @@ import pytest
 
 from hasim import Session
 from hasim.course.lessons import checkpoints
-from hasim.linux.services.unitfile import list_units
 from hasim.plotting.accessor import PlotAccessor
 from hasim.replay.admin_node import read_resources
 from hasim.session import SessionError
+from hasim.simulator.linux.services.unitfile import list_units
 from tests import support
 from tests.support.guides import GUIDES, list_inputs, read_guide
 from tests.support.input_strategies import COMMANDS, CONFIGURED, DAEMONS, GATEWAY

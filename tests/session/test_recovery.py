@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.lessons.registry import load_step
-from hasim.linux.kernel_modules import has_watchdog
+from hasim.simulator.linux.kernel_modules import has_watchdog
 
 SWITCH = "crm --force configure primitive sw stonith:fence_apc params ip=192.168.0.250 "
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from hasim.cib import CibError, Dialect, Unsupported
-from hasim.cluster import find_running, read_statuses
 from hasim.replay.scenarios import build_initial_world
+from hasim.simulator.stack import find_running, read_statuses
 from tests.support.clusters import servers, tutorial
 
 OWN = """<cib validate-with="pacemaker-3.9" epoch="7" num_updates="0" admin_epoch="0"><configuration><crm_config>

@@ -4,12 +4,12 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from hasim.cluster import World
 from hasim.i18n import LANGUAGES
 from hasim.i18n.display import measure_width
 from hasim.lab import kernel
 from hasim.replay.steps import Step
 from hasim.session import Session
+from hasim.simulator.stack import World
 from hasim.views.animation import ClusterAnimation, build_animation
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative

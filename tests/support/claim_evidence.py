@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any
 import networkx as nx
 
 from hasim.cib import Cib, Element
-from hasim.cluster import Simulation, World
-from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_statuses
-from hasim.cluster.status.http_client import OK, probe_website
 from hasim.data import load_toml
 from hasim.replay.steps import Step
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.status.cluster_status import find_running, get_node_cib, read_statuses
+from hasim.simulator.stack.status.http_client import OK, probe_website
 
 if TYPE_CHECKING:
     from hasim.views.animation import ClusterAnimation

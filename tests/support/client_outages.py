@@ -3,9 +3,9 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.cluster.status.http_client import OK
-from hasim.cluster.status.records import ClientRecord
-from hasim.engine import EventRecord
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status.http_client import OK
+from hasim.simulator.stack.status.records import ClientRecord
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from hasim.cib import Dialect
-from hasim.cluster import Simulation, World, apply_fault, settle
-from hasim.cluster.live_cluster import LiveCluster
-from hasim.linux.process import find_pids, kill
 from hasim.replay.scenarios import build_initial_world
-from hasim.tools.crm.language.draft_cib import DraftCib
-from hasim.tools.crm.language.load import load
-from hasim.tools.runtime import shell_runner
+from hasim.simulator.linux.process import find_pids, kill
+from hasim.simulator.stack import Simulation, World, apply_fault, settle
+from hasim.simulator.stack.live_cluster import LiveCluster
+from hasim.simulator.tools.crm.language.draft_cib import DraftCib
+from hasim.simulator.tools.crm.language.load import load
+from hasim.simulator.tools.runtime import shell_runner
 
 Intervention = Callable[[Simulation], object]
 PID_FILE = "/etc/httpd/run/httpd.pid"

@@ -1,8 +1,8 @@
 """Helpers that run a command line on a simulated node and check its exit status."""
 
 from hasim import Session
-from hasim.cluster import Simulation, World
-from hasim.tools.runtime.shell_runner import CommandResult, run_line
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.tools.runtime.shell_runner import CommandResult, run_line
 
 
 def _run_checked(session: Session, line: str, node: str | None, status: int = 0) -> CommandResult:

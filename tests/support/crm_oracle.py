@@ -13,9 +13,9 @@ from functools import cache, cached_property
 from pathlib import Path, PurePath
 
 from hasim.cib import Cib, Unsupported
-from hasim.linux.programs.context import ProgramContext
-from hasim.tools.common.cib_file import CibFile, MemoryFiles
-from hasim.tools.crm.main import crm
+from hasim.simulator.linux.programs.context import ProgramContext
+from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles
+from hasim.simulator.tools.crm.main import crm
 from tests.support import require_program
 from tests.support.oracle_cache import get_or_compute
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cache
 
-from hasim.cluster import Simulation, World
 from hasim.replay.scenarios import build_initial_world
-from hasim.tools.runtime.shell_runner import CommandResult, run_line
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.tools.runtime.shell_runner import CommandResult, run_line
 
 
 @cache

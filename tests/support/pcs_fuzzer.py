@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 
 from hasim.cib import Cib
-from hasim.tools.pcs.lookup import RESOURCE_TAGS
+from hasim.simulator.tools.pcs.lookup import RESOURCE_TAGS
 from tests.support.pcs_sequences import BASE
 
 __all__ = ["INITIAL_CIB", "generate_sequence"]

@@ -15,9 +15,9 @@ from typing import Any
 import pytest
 
 from hasim.cib import Cib, Element
-from hasim.linux.programs.context import ProgramContext
-from hasim.linux.programs.registry import run_program
-from hasim.tools.common.cib_file import MemoryFiles, NoClusterConnection
+from hasim.simulator.linux.programs.context import ProgramContext
+from hasim.simulator.linux.programs.registry import run_program
+from hasim.simulator.tools.common.cib_file import MemoryFiles, NoClusterConnection
 from tests.support import require_program
 from tests.support.oracle_cache import get_or_compute
 

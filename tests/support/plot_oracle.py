@@ -11,9 +11,9 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim import Session
-from hasim.cluster import Simulation
 from hasim.lab import kernel
-from hasim.tools.runtime.shell_runner import run_line
+from hasim.simulator.stack import Simulation
+from hasim.simulator.tools.runtime.shell_runner import run_line
 
 
 def read_current(ax: Axes, kind: str) -> dict[str, str]:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cluster import Simulation
-from hasim.linux.programs.storage.filesystems import format_device
+from hasim.simulator.linux.programs.storage.filesystems import format_device
+from hasim.simulator.stack import Simulation
 
 BASE = "property stonith-enabled=false no-quorum-policy=ignore\n"
 FS = "primitive fs ocf:heartbeat:Filesystem params device=/dev/sdb1 directory=/mnt fstype=xfs op monitor interval=20s"

@@ -12,10 +12,10 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from hasim.cib import INFINITY
-from hasim.cluster.status.cluster_status import ClusterStatus
 from hasim.course.questions.question import ClusterQuestion
 from hasim.i18n import split_sentences
 from hasim.session import Session
+from hasim.simulator.stack.status.cluster_status import ClusterStatus
 
 PLACEHOLDERS = {
     "<name>": r"\b([\w-]+)",

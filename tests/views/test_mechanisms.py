@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from hasim.cluster.status import records
 from hasim.session import Session
+from hasim.simulator.stack.status import records
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.score_overlay import build_score_overlay
 from hasim.views.diagram.serialize import serialize_view

@@ -9,9 +9,9 @@ from typing import Final
 from hasim.analysis.failover_table import FailoverRow, FailoverRowGroup, group_rows
 from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.formatters.terminal import format_columns, wrap_text
-from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
+from hasim.simulator.stack.status.service_availability import ServicePartKind
 
 MAX_ROWS: Final = 10
 """The maximum number of rows in the short report."""

@@ -12,7 +12,6 @@ from functools import cached_property
 from typing import Final, NamedTuple
 
 from hasim.cib.duration import read_duration
-from hasim.cluster.primitive_lookup import list_primitives, read_parameters
 from hasim.course.activities.task import Task
 from hasim.course.goals.conditions import FaultTrial
 from hasim.i18n import translate
@@ -23,6 +22,7 @@ from hasim.replay.sandbox import hide_history, simulate
 from hasim.replay.settings import FENCE_DELAY_SECONDS
 from hasim.replay.state_sampling import StateSampler
 from hasim.session import Session, SessionError
+from hasim.simulator.stack.primitive_lookup import list_primitives, read_parameters
 
 SHORT_MONITOR_SECONDS: Final = 5
 """The monitor interval that is tried as an improvement."""

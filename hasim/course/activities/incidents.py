@@ -13,9 +13,9 @@ from hasim.course.goals.log_answers import LogAnswer, find_answer
 from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
 from hasim.course.variants import Table, Text, select_variant
 from hasim.i18n import translate
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.session import Session
+from hasim.simulator.linux.time_formats import get_timezone
 
 INCIDENT_PREFIX: Final = "incidents/"
 """The prefix that turns the name of a built-in incident into its activity id."""

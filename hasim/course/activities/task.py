@@ -8,7 +8,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
-from hasim.cluster.world import World
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.revisions import GOAL_TEXT_KEYS
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
@@ -20,6 +19,7 @@ from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import hide_history
 from hasim.session import Session, SessionError
+from hasim.simulator.stack.world import World
 
 if TYPE_CHECKING:
     from hasim.course.harm.rules import Harm

@@ -37,7 +37,7 @@ from hasim.course.errors import describe_unknown
 from hasim.course.lessons.compiled import CELL_FUNCTIONS, COMPILED_FORMAT, Edition, Lesson
 from hasim.course.lessons.registry import expand_id, get_table, list_tables
 from hasim.course.variants import TOOLS, resolve_tools
-from hasim.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.equivalents.verbs import CRM
 
 NAME_PATTERN: Final = re.compile(r"[\w-]+", re.ASCII)
 NAME_RULE: Final = "the name of a lesson consists of ASCII letters, digits, hyphens, and underscores, and ends in .md"

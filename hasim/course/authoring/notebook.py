@@ -16,7 +16,7 @@ from hasim.course.lessons.notebooks import INDEX_CALL
 from hasim.course.variants import select_variant
 from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.i18n import translate
-from hasim.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.equivalents.verbs import CRM
 
 LANGUAGE_KEY: Final = "hasim_language"
 """The metadata key for the language of an instructor's notebook, which has no folder that names it."""

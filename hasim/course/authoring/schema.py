@@ -14,7 +14,6 @@ from typing import Any, Final
 from jsonschema import Draft202012Validator, ValidationError, validators
 
 from hasim.analysis import failover_trial
-from hasim.cluster.support.settings import SettingScope
 from hasim.course.activities.factory import classify_table
 from hasim.course.activities.incidents import HINT_STAGES, INCIDENT_PREFIX, KINDS, LEVELS, TOPICS
 from hasim.course.errors import TableError, describe_unknown
@@ -25,9 +24,10 @@ from hasim.course.questions.quiz import parse_question
 from hasim.course.solutions import list_items
 from hasim.course.variants import TOOLS, Table, build_variant
 from hasim.data import load_toml
-from hasim.engine import EventRecord
 from hasim.i18n import LANGUAGES
 from hasim.replay import inputs
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.support.settings import SettingScope
 
 Schema = dict[str, Any]
 """A JSON Schema with two more keywords.

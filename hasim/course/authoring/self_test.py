@@ -8,9 +8,6 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 from hasim.cib import CibError
-from hasim.cluster.status.cluster_status import find_running
-from hasim.cluster.support.settings import SETTINGS
-from hasim.cluster.world import World
 from hasim.course.activities.factory import Activity, build_activity
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.task import Task
@@ -28,6 +25,9 @@ from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.steps import Step
 from hasim.session import Session
+from hasim.simulator.stack.status.cluster_status import find_running
+from hasim.simulator.stack.support.settings import SETTINGS
+from hasim.simulator.stack.world import World
 
 
 def verify_activity(

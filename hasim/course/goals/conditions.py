@@ -18,9 +18,6 @@ from hasim.cib.duration import read_duration
 from hasim.cib.nvset import unpack_nvpairs
 from hasim.cib.score import add, format_score, parse_score
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster.status import http_client
-from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, OperationStartRecord
-from hasim.cluster.world import World
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -41,11 +38,14 @@ from hasim.data import load_toml
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, OperationStartRecord
+from hasim.simulator.stack.world import World
 
 Nodes = str | list[str]
 """A node name, a list of names, or "all"."""

@@ -9,12 +9,12 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 from unicodedata import normalize
 
-from hasim.cluster.world import World
 from hasim.course.errors import ExerciseError
-from hasim.linux.programs.system.timespec import parse_log_time
-from hasim.linux.time_formats import find_time_of_day
 from hasim.replay.inputs import RunAction
 from hasim.replay.steps import Step
+from hasim.simulator.linux.programs.system.timespec import parse_log_time
+from hasim.simulator.linux.time_formats import find_time_of_day
+from hasim.simulator.stack.world import World
 
 _TOLERANCE_SECONDS: Final = 1
 """Several daemons log the same event, and the clock can tick between their messages."""

@@ -12,11 +12,16 @@ from typing import Final
 from hasim.cib import Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.fencing.devices import read_devices
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.http_client import OK
-from hasim.cluster.status.records import (
+from hasim.course.goals.queries import find_element, get_cib, get_serving_node, get_site_node, has_event
+from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
+from hasim.replay.sandbox import simulate
+from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
+from hasim.session import Session
+from hasim.simulator.stack.fencing.devices import read_devices
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.http_client import OK
+from hasim.simulator.stack.status.records import (
     BanRecord,
     ClientRecord,
     FaultRecord,
@@ -25,11 +30,6 @@ from hasim.cluster.status.records import (
     OperationRecord,
     OperationStartRecord,
 )
-from hasim.course.goals.queries import find_element, get_cib, get_serving_node, get_site_node, has_event
-from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
-from hasim.replay.sandbox import simulate
-from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
-from hasim.session import Session
 
 AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
 PID_FILE: Final = "/run/worker.pid"

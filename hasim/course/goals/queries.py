@@ -8,15 +8,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.cib import Cib, Element
-from hasim.cluster.status.cluster_status import ClusterStatus, find_running
-from hasim.cluster.status.http_client import ADDRESS, OK, request_page
-from hasim.cluster.world import Simulation, World
 from hasim.course.exercise import NoClusterError
-from hasim.engine import EventRecord
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.cluster_status import ClusterStatus, find_running
+from hasim.simulator.stack.status.http_client import ADDRESS, OK, request_page
+from hasim.simulator.stack.world import Simulation, World
 
 if TYPE_CHECKING:
     from hasim.analysis.failover_trial import TrialOutcome

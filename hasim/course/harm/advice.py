@@ -9,10 +9,6 @@ from itertools import islice, pairwise
 from typing import Final, NamedTuple
 
 from hasim.cib import Unsupported
-from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
-from hasim.cluster.status.http_client import OK, probe_website
-from hasim.cluster.status.records import FaultRecord, FenceSuccessRecord, KillRecord, OperationRecord
-from hasim.cluster.world import Simulation, World
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import has_event
 from hasim.course.harm.reversals import iter_reversals
@@ -24,6 +20,10 @@ from hasim.i18n.display import format_seconds
 from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
+from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.status.http_client import OK, probe_website
+from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, KillRecord, OperationRecord
+from hasim.simulator.stack.world import Simulation, World
 from hasim.views.service import measure_step_downtime
 
 _SELF_EXPLAINING_KINDS: Final = ("configuration", "deleted", "resource", "two_node", "volume")

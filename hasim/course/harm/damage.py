@@ -8,12 +8,12 @@ from itertools import product
 from posixpath import basename, dirname
 from typing import Final
 
-from hasim.cluster.status import http_client
-from hasim.cluster.world import World
 from hasim.course.harm.survey import Aspect
 from hasim.explain.mistakes.machine_hazards import OUTSIDE_ADDRESS, VOLATILE_FOLDERS, list_settings
-from hasim.linux.filesystem import FileEntry, FileType
-from hasim.linux.machine import Machine
+from hasim.simulator.linux.filesystem import FileEntry, FileType
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.world import World
 
 _CLIENTS: Final = (http_client.ADDRESS, "192.168.0.77")
 _STRANGERS: Final = (OUTSIDE_ADDRESS, "192.168.200.1", "10.200.0.1")

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from shlex import quote
 
 from hasim.cib import Cib
-from hasim.cluster.status.cluster_status import get_current_cib, read_statuses
-from hasim.cluster.world import World
-from hasim.linux.machine import Machine
-from hasim.linux.services.unitfile import list_boot_units
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.services.unitfile import list_boot_units
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses
+from hasim.simulator.stack.world import World
 
 
 def iter_reversals(before: World, after: World, tools: str) -> Iterator[tuple[str, str]]:

@@ -7,10 +7,6 @@ from contextlib import suppress
 from posixpath import basename
 from typing import Any, Final, NamedTuple
 
-from hasim.cluster.corosync.conf import PATH, ConfError, CorosyncConf, read_conf
-from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import read_statuses
-from hasim.cluster.world import World
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import can_be_fenced
 from hasim.course.harm.comparison import Comparison
@@ -19,7 +15,11 @@ from hasim.course.harm.survey import Aspect, Survey, apply_inputs, list_reboot_i
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.machine_hazards import find_corosync_hazards
 from hasim.i18n import join_sentences
-from hasim.linux.services.unitfile import list_boot_units, normalize_unit_name
+from hasim.simulator.linux.services.unitfile import list_boot_units, normalize_unit_name
+from hasim.simulator.stack.corosync.conf import PATH, ConfError, CorosyncConf, read_conf
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import read_statuses
+from hasim.simulator.stack.world import World
 
 _OWN_AGENTS: Final = "/usr/lib/ocf/resource.d/local/"
 _CIB_PATH: Final = "/var/lib/pacemaker/cib/cib.xml"

@@ -12,14 +12,6 @@ from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import add
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster.agents.pgsql import DEFAULT_PGDATA
-from hasim.cluster.corosync.conf import CorosyncConf
-from hasim.cluster.sbd.state import parse_devices, read_sysconfig
-from hasim.cluster.settle import is_busy
-from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import find_running, get_current_cib, read_statuses
-from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
-from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
@@ -35,14 +27,22 @@ from hasim.explain.mistakes.hazards import find_hazards
 from hasim.explain.mistakes.machine_hazards import KEY_FILES, read_apache
 from hasim.explain.mistakes.options import check_options
 from hasim.i18n import translate
-from hasim.linux.filesystem import FileType
-from hasim.linux.machine import Machine, SELinuxMode
-from hasim.linux.services import postgres
-from hasim.linux.services.unitfile import list_boot_units
-from hasim.linux.storage import drbd
-from hasim.linux.storage.mount_table import list_mounts
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.sandbox import Sandbox
+from hasim.simulator.linux.filesystem import FileType
+from hasim.simulator.linux.machine import Machine, SELinuxMode
+from hasim.simulator.linux.services import postgres
+from hasim.simulator.linux.services.unitfile import list_boot_units
+from hasim.simulator.linux.storage import drbd
+from hasim.simulator.linux.storage.mount_table import list_mounts
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.agents.pgsql import DEFAULT_PGDATA
+from hasim.simulator.stack.corosync.conf import CorosyncConf
+from hasim.simulator.stack.sbd.state import parse_devices, read_sysconfig
+from hasim.simulator.stack.settle import is_busy
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_statuses
+from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
+from hasim.simulator.stack.world import Simulation, World
 
 RUNTIME_SUFFIXES: Final = (".pid", ".sock", ".lock")
 """The files that a server creates again whenever it starts."""

@@ -14,13 +14,13 @@ from pathlib import Path
 from typing import Any, Final
 
 from hasim.cib import Element
-from hasim.cluster import World
-from hasim.cluster.status.cluster_status import find_running, get_node_cib, read_statuses
 from hasim.course.lessons.cell_kinds import CellKind, classify_cell
 from hasim.replay.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import find_running, get_node_cib, read_statuses
 
 FOLDER: Final = Path(__file__).parents[1] / "recordings"
 """The checkpoint files of the built-in lessons, which ``hasim build`` writes."""

@@ -17,7 +17,7 @@ from hasim.course.lessons.checkpoints import get_builtin_path
 from hasim.course.variants import Text
 from hasim.host_files import read_text
 from hasim.session import Session
-from hasim.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.equivalents.verbs import CRM
 
 COMPILED_FOLDER: Final = Path(__file__).parents[1] / "compiled"
 COMPILED_SUFFIX: Final = ".lesson.json"

@@ -14,7 +14,7 @@ from hasim.course.learner.record import METADATA_KEY
 from hasim.course.lessons.compiled import LESSONS, Edition
 from hasim.host_files import write_bytes, write_text
 from hasim.i18n import LANGUAGES
-from hasim.tools.equivalents.verbs import CRM, PCS
+from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 INDEX_CALL = "; show_progress()"
 """The end of the cell that shows the course index. Its output is built with the notebook, and holds no work."""

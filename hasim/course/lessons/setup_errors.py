@@ -9,11 +9,11 @@ from difflib import get_close_matches
 from typing import Any, Final
 
 from hasim.cib import CibError
-from hasim.cluster.status.records import OperationResultRecord
 from hasim.core.errors import VerbError
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.exercise import ExerciseSetup
 from hasim.session import Session
+from hasim.simulator.stack.status.records import OperationResultRecord
 
 MAX_CAUSES: Final = 3
 

@@ -6,10 +6,10 @@ from math import inf
 from typing import Final
 
 from hasim.cib import INFINITY
-from hasim.cluster.status.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
-from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.replay.timeline import PlacementInterval
 from hasim.session import Session
+from hasim.simulator.stack.status.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
+from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import FENCE
 from hasim.views.resource_hierarchy import list_primitives
 from hasim.views.scores import build_score_matrix

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import re
 
-from hasim.cluster.agents.systemd import resolve_unit
-from hasim.cluster.observation import summarize_errors
-from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.working_set import FailedOperation
 from hasim.explain.context import Context
 from hasim.explain.evidence import find_agent_error
 from hasim.explain.statement import AGENT_ERROR, Statement
+from hasim.simulator.stack.agents.systemd import resolve_unit
+from hasim.simulator.stack.observation import summarize_errors
+from hasim.simulator.stack.world import World
 
 
 def state_agent_error(context: Context, failure: FailedOperation) -> Statement | None:

@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable, Iterator
 
 from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
-from hasim.cluster.agents.stub import can_promote
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Group, Primitive, Resource
@@ -22,6 +21,7 @@ from hasim.explain.causes.lost_node import LostNodeCauseBuilder
 from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.simulator.stack.agents.stub import can_promote
 
 
 class BlockerSearch:

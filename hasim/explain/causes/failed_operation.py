@@ -10,7 +10,6 @@ from hasim.cib import INFINITY, Cib, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.score import format_score, parse_score
 from hasim.cib.status import HistoryEntry
-from hasim.cluster.agents.storage_prerequisites import read_prerequisites
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.placement.node_criteria import count_failures
@@ -20,6 +19,7 @@ from hasim.explain.cause import Cause, Setting
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
+from hasim.simulator.stack.agents.storage_prerequisites import read_prerequisites
 
 _ENDPOINT_ATTRIBUTES = {"rsc_colocation": ("rsc", "with-rsc"), "rsc_order": ("then", "first")}
 """The attributes that name the dependent resource and its prerequisite, by constraint tag."""

@@ -6,17 +6,17 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from hasim.cib import Cib
-from hasim.cluster.fencing.devices import build_call, read_devices
-from hasim.cluster.fencing.hardware import find_server_by_bmc
-from hasim.cluster.status.records import FenceRequestRecord
-from hasim.cluster.support.agent_notices import find_missing_hardware
-from hasim.cluster.world import Simulation, World
-from hasim.engine import EventRecord
 from hasim.explain.categories import DEVICE_FAILURE, LOST_CONTACT, OFFLINE
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
-from hasim.linux.network.reachability import resolve
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.network.reachability import resolve
+from hasim.simulator.stack.fencing.devices import build_call, read_devices
+from hasim.simulator.stack.fencing.hardware import find_server_by_bmc
+from hasim.simulator.stack.status.records import FenceRequestRecord
+from hasim.simulator.stack.support.agent_notices import find_missing_hardware
+from hasim.simulator.stack.world import Simulation, World
 
 
 def add_device_fault(

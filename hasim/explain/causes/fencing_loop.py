@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord
-from hasim.cluster.world import World
-from hasim.engine import EventRecord
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.remedies import Remedy, changes
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
-from hasim.linux.services.unitfile import get_enablement, read_unit
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
+from hasim.simulator.stack.status.records import FenceSuccessRecord, OperationRecord
+from hasim.simulator.stack.world import World
 
 CONTROLLERS = ("pacemaker-controld", "crmd")
 LOOP_MS = 600_000

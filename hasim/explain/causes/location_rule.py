@@ -9,12 +9,6 @@ from functools import partial
 from hasim.cib import Element
 from hasim.cib.rule import evaluate_rule
 from hasim.cib.score import parse_score
-from hasim.cluster.agents.node_attributes import (
-    BUILT_IN_ATTRIBUTES,
-    PING_AGENTS,
-    iter_published_attributes,
-    iter_tested_attributes,
-)
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
@@ -24,6 +18,12 @@ from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scheduling.what_if import CibEdit
+from hasim.simulator.stack.agents.node_attributes import (
+    BUILT_IN_ATTRIBUTES,
+    PING_AGENTS,
+    iter_published_attributes,
+    iter_tested_attributes,
+)
 
 
 def blame_attribute(

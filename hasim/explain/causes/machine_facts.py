@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.cluster.status.records import FatalErrorRecord, OperationRecord, WatchdogRecord
-from hasim.cluster.world import World
-from hasim.engine import EventRecord
 from hasim.explain.cause import format_names
 from hasim.explain.causes.membership import has_idle_sbd
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status.records import FatalErrorRecord, OperationRecord, WatchdogRecord
+from hasim.simulator.stack.world import World
 
 
 def add_machine_facts(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:

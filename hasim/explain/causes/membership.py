@@ -8,25 +8,25 @@ from dataclasses import replace
 from itertools import permutations
 from operator import attrgetter
 
-from hasim.cluster.corosync.conf import PATH, ConfError, is_loopback
-from hasim.cluster.corosync.qdevice import can_reach_qnetd, is_registered
-from hasim.cluster.corosync.startup import StartupError, read_files
-from hasim.cluster.corosync.totem import can_communicate, find_mismatch, is_entry_for, is_listed
-from hasim.cluster.daemons import cibstore
-from hasim.cluster.daemons.daemon_state import CorosyncState
-from hasim.cluster.sbd.disk import find_initialized_disk, find_readable_disk
-from hasim.cluster.sbd.state import NO_WATCHDOG, read_settings, read_sysconfig
-from hasim.cluster.status.viewpoint import Viewpoint
-from hasim.cluster.world import Simulation, World
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
-from hasim.linux.accounts import check_password
-from hasim.linux.kernel_modules import has_watchdog
-from hasim.linux.machine import COROSYNC_PORT
-from hasim.linux.network.reachability import lookup_hosts_file, passes_firewalls
-from hasim.linux.services import systemd
-from hasim.linux.services.unitfile import get_enablement, read_unit
-from hasim.tools.pcs.cluster import pcsd_client
+from hasim.simulator.linux.accounts import check_password
+from hasim.simulator.linux.kernel_modules import has_watchdog
+from hasim.simulator.linux.machine import COROSYNC_PORT
+from hasim.simulator.linux.network.reachability import lookup_hosts_file, passes_firewalls
+from hasim.simulator.linux.services import systemd
+from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
+from hasim.simulator.stack.corosync.conf import PATH, ConfError, is_loopback
+from hasim.simulator.stack.corosync.qdevice import can_reach_qnetd, is_registered
+from hasim.simulator.stack.corosync.startup import StartupError, read_files
+from hasim.simulator.stack.corosync.totem import can_communicate, find_mismatch, is_entry_for, is_listed
+from hasim.simulator.stack.daemons import cibstore
+from hasim.simulator.stack.daemons.daemon_state import CorosyncState
+from hasim.simulator.stack.sbd.disk import find_initialized_disk, find_readable_disk
+from hasim.simulator.stack.sbd.state import NO_WATCHDOG, read_settings, read_sysconfig
+from hasim.simulator.stack.status.viewpoint import Viewpoint
+from hasim.simulator.stack.world import Simulation, World
+from hasim.simulator.tools.pcs.cluster import pcsd_client
 
 CLUSTER_UNITS = ("corosync.service", "pacemaker.service")
 PROGRAMS = {"Pacemaker": "/usr/sbin/pacemakerd", "Corosync": "/usr/sbin/corosync"}

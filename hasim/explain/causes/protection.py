@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cluster.fencing.devices import build_call, list_capable_devices, read_topology
-from hasim.cluster.fencing.state import list_fencers
-from hasim.cluster.world import Simulation
 from hasim.explain.cause import merge_causes
 from hasim.explain.causes.membership import diagnose_quorum_device
 from hasim.explain.context import Context
 from hasim.explain.mistakes.resources import check_fence_targets
 from hasim.explain.runtime_facts import FencingProblem, find_fencing_obstacle
 from hasim.explain.statement import MISTAKE, Statement
+from hasim.simulator.stack.fencing.devices import build_call, list_capable_devices, read_topology
+from hasim.simulator.stack.fencing.state import list_fencers
+from hasim.simulator.stack.world import Simulation
 
 
 def find_missing_protection(context: Context) -> Iterator[tuple[str, Statement]]:

@@ -5,23 +5,23 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from hasim.cluster.agents.filesystem import CLUSTER_AWARE
-from hasim.cluster.world import Simulation
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
-from hasim.linux.storage import drbd
-from hasim.linux.storage.device_paths import (
+from hasim.simulator.linux.storage import drbd
+from hasim.simulator.linux.storage.device_paths import (
     can_reach,
     get_mapper_path,
     get_volume_key,
     list_reachable_groups,
     read_volume,
 )
-from hasim.linux.storage.mount_table import is_block_device, is_local, list_mounts
-from hasim.linux.storage.mounting import is_mountable_as
+from hasim.simulator.linux.storage.mount_table import is_block_device, is_local, list_mounts
+from hasim.simulator.linux.storage.mounting import is_mountable_as
+from hasim.simulator.stack.agents.filesystem import CLUSTER_AWARE
+from hasim.simulator.stack.world import Simulation
 
 
 def add_storage_fault(explanation: Explanation, context: Context) -> Explanation:

@@ -3,11 +3,6 @@
 from __future__ import annotations
 
 from hasim.cib import Cib
-from hasim.cluster.agents.node_attributes import PING_AGENTS
-from hasim.cluster.agents.systemd import resolve_unit
-from hasim.cluster.status.cluster_status import find_running
-from hasim.cluster.status.service_availability import WEB_AGENT_PREFIXES, find_blocked_port
-from hasim.cluster.world import World
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
@@ -20,8 +15,13 @@ from hasim.explain.mistakes.resources import list_recurring_monitors
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import format_list
-from hasim.linux.services.unitfile import get_enablement, read_unit
-from hasim.linux.time_formats import get_timezone
+from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.agents.node_attributes import PING_AGENTS
+from hasim.simulator.stack.agents.systemd import resolve_unit
+from hasim.simulator.stack.status.cluster_status import find_running
+from hasim.simulator.stack.status.service_availability import WEB_AGENT_PREFIXES, find_blocked_port
+from hasim.simulator.stack.world import World
 
 
 def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Explanation | None:

@@ -9,13 +9,7 @@ from functools import partial
 from typing import NamedTuple
 
 from hasim.cib.score import parse_score
-from hasim.cluster.fencing.devices import read_devices
-from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import find_running
-from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
-from hasim.cluster.world import Simulation, World
 from hasim.core.scheduler import schedule
-from hasim.engine import EventRecord
 from hasim.explain import categories
 from hasim.explain.causes.fencing_loop import find_fencing_loop
 from hasim.explain.causes.membership import is_starting
@@ -37,8 +31,14 @@ from hasim.explain.mistakes.options import find_unknown_parameters
 from hasim.explain.mistakes.resources import check_node_addresses
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, NOTE, SYMPTOM, Statement
-from hasim.linux.services.unitfile import get_enablement, read_unit
-from hasim.linux.time_formats import get_timezone
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.fencing.devices import read_devices
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import find_running
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.simulator.stack.world import Simulation, World
 
 _TYPOS = ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned", "hosts", "confined")
 TYPO_ERRORS = tuple(f"check.error.{kind}" for kind in _TYPOS)

@@ -6,8 +6,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
-from hasim.cluster.status.cluster_status import read_cib_status
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.actions.action import Action
 from hasim.explain.cause import ResourceDependency
@@ -17,6 +15,8 @@ from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.live.trial import Trial, run_trial
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import translate
+from hasim.simulator.stack.status.cluster_status import read_cib_status
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 PLANS: Final = {
     **dict.fromkeys(("stopping", "stopping.unknown", "instance.stops", "instance.leaves", "moves.instance"), "stop"),

@@ -6,17 +6,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, tzinfo
 
-from hasim.cluster.status.cluster_status import unpack_cached
-from hasim.cluster.status.records import (
-    OperationRecord,
-    OperationStartRecord,
-    TransitionRecord,
-)
-from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.colocation import list_this_with
-from hasim.engine import EventRecord
 from hasim.explain.causes.node import explain_fencing
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_enabled_unit
@@ -25,8 +17,16 @@ from hasim.explain.explanation import Explanation, add_statements, select_statem
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import translate
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.episodes import Fencing, Outcome
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.simulator.stack.status.records import (
+    OperationRecord,
+    OperationStartRecord,
+    TransitionRecord,
+)
+from hasim.simulator.stack.world import World
 
 
 def find_last_placement(outcomes: Iterable[Outcome], resource: str, nodes: Sequence[str] = ()) -> Outcome | None:

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import find_running, unpack_cached
-from hasim.cluster.status.service_availability import WEB_AGENT_PREFIXES, find_website
-from hasim.cluster.status.viewpoint import Viewpoint
-from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
 from hasim.explain.live.subject import explain_in_context
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, SYMPTOM, Statement
 from hasim.i18n import format_list
-from hasim.linux.network.reachability import accept_connection
-from hasim.linux.services.httpd import HttpRequest, find_listeners
+from hasim.simulator.linux.network.reachability import accept_connection
+from hasim.simulator.linux.services.httpd import HttpRequest, find_listeners
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import find_running, unpack_cached
+from hasim.simulator.stack.status.service_availability import WEB_AGENT_PREFIXES, find_website
+from hasim.simulator.stack.status.viewpoint import Viewpoint
+from hasim.simulator.stack.world import Simulation, World
 
 
 def find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitive, http_client.ClientResponse] | None:

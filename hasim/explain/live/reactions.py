@@ -12,10 +12,6 @@ from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
 from hasim.cib.score import INFINITY
-from hasim.cluster.status import records
-from hasim.cluster.status.cluster_status import find_running, get_current_cib, unpack_cached
-from hasim.cluster.status.viewpoint import is_outside_partition
-from hasim.cluster.world import World
 from hasim.core.roles import OnFail
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
@@ -26,9 +22,13 @@ from hasim.explain.explanation import Explanation, Reaction, describe_links
 from hasim.explain.live.history import describe_fencing_reason, format_time, to_epoch
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.i18n import has_message, translate
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.effects import Effect
 from hasim.replay.episodes import NODE_LOSSES, Episode, Fencing, Outcome
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, unpack_cached
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
+from hasim.simulator.stack.world import World
 
 MAX_TRIGGERS: Final = 2
 MAX_CLAUSES: Final = 2

@@ -10,9 +10,6 @@ from itertools import product
 
 from hasim.cib import Cib, write_xml_line
 from hasim.cib.secrets import MASK, find_secrets, mask_text, replace_spans
-from hasim.cluster.status.cluster_status import unpack_cached
-from hasim.cluster.status.viewpoint import find_viewpoint
-from hasim.cluster.world import Simulation, World
 from hasim.data import load_toml
 from hasim.explain import categories
 from hasim.explain.cause import Cause
@@ -23,9 +20,12 @@ from hasim.explain.remedies import Remedy, changes
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n.display import truncate
 from hasim.i18n.notices import translate_notices
-from hasim.linux.programs.real_names import is_within_one_edit
-from hasim.linux.shell.inspection import list_pipelines, split_line
-from hasim.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
+from hasim.simulator.linux.programs.real_names import is_within_one_edit
+from hasim.simulator.linux.shell.inspection import list_pipelines, split_line
+from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.world import Simulation, World
+from hasim.simulator.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
 
 MAX_REFUSALS = 5
 """The number of refused commands to examine, counted from the newest."""

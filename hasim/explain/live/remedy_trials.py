@@ -12,15 +12,9 @@ from dataclasses import replace
 from functools import cached_property, partial
 from itertools import chain, groupby, takewhile
 
-from hasim.cluster.status import http_client
-from hasim.cluster.status.cluster_status import find_running, unpack_cached
-from hasim.cluster.status.records import OperationResultRecord
-from hasim.cluster.status.viewpoint import find_viewpoint
-from hasim.cluster.world import Simulation, World
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
-from hasim.engine import EventRecord
 from hasim.explain import categories
 from hasim.explain.cause import format_names
 from hasim.explain.causes.resource import list_single_remedies
@@ -36,8 +30,14 @@ from hasim.explain.remedies import Remedy, RemedyChange, changes
 from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
-from hasim.linux.network.reachability import can_ping, resolve
-from hasim.linux.time_formats import get_timezone
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.network.reachability import can_ping, resolve
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import find_running, unpack_cached
+from hasim.simulator.stack.status.records import OperationResultRecord
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.world import Simulation, World
 
 MAX_RETESTS = 4
 """The number of failures of one explanation that are tested before it is worded."""

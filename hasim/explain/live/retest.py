@@ -7,13 +7,6 @@ from dataclasses import dataclass, replace
 from shlex import quote
 
 from hasim.cib.duration import parse_duration
-from hasim.cluster.agents import ocf
-from hasim.cluster.observation import Observation
-from hasim.cluster.status.cluster_status import unpack_cached
-from hasim.cluster.status.records import OperationResultRecord
-from hasim.cluster.status.service_availability import FLOATING_IPV4_AGENTS
-from hasim.cluster.status.viewpoint import Viewpoint
-from hasim.cluster.world import World
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -24,6 +17,13 @@ from hasim.explain.mistakes.dependencies import find_later_storage
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, TIMED_OUT, describe_result
+from hasim.simulator.stack.agents import ocf
+from hasim.simulator.stack.observation import Observation
+from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.simulator.stack.status.records import OperationResultRecord
+from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
+from hasim.simulator.stack.status.viewpoint import Viewpoint
+from hasim.simulator.stack.world import World
 
 GENEROUS_TIMEOUT_S = 120
 """The least timeout with which an operation that timed out is tried again."""

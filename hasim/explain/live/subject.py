@@ -5,10 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from hasim.cluster.status.records import TransitionRecord
-from hasim.cluster.status.viewpoint import Viewpoint, find_viewpoint
-from hasim.cluster.world import World
-from hasim.engine import EventRecord
 from hasim.explain import categories
 from hasim.explain.cause import Cause, Setting, merge_causes
 from hasim.explain.causes import unnoticed_failure as unnoticed
@@ -36,7 +32,11 @@ from hasim.explain.live import history
 from hasim.explain.remedies import Remedy
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
-from hasim.linux.time_formats import get_timezone
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.records import TransitionRecord
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.simulator.stack.world import World
 
 
 def explain_subject(

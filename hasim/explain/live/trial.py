@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from hasim.cluster import Simulation, World, apply_fault, settle
-from hasim.cluster.agents import ocf
-from hasim.cluster.status.records import OperationResultRecord
-from hasim.cluster.status.viewpoint import find_viewpoint
-from hasim.tools.runtime.shell_runner import run_line
+from hasim.simulator.stack import Simulation, World, apply_fault, settle
+from hasim.simulator.stack.agents import ocf
+from hasim.simulator.stack.status.records import OperationResultRecord
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.tools.runtime.shell_runner import run_line
 from hasim.util.execution_budget import BudgetExceeded, limit_execution
 
 MAX_FAILURES = 4

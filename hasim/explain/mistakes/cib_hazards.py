@@ -12,9 +12,6 @@ from hasim.cib import INFINITY
 from hasim.cib.duration import parse_duration, read_duration
 from hasim.cib.score import parse_score
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster.fencing.devices import read_devices
-from hasim.cluster.status.cluster_status import get_current_cib, unpack_cached
-from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.roles import MultipleActive, OnFail, Requires
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
@@ -22,6 +19,9 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import load_toml
 from hasim.explain.mistakes.checks import Mistake
+from hasim.simulator.stack.fencing.devices import read_devices
+from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.world import World
 
 TEST_FENCE_AGENTS: Final = ("fence_dummy", "null", "ssh", "external/ssh", "suicide", "meatware")
 """The agents that cannot power off a node that has stopped responding."""

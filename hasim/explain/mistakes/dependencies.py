@@ -9,8 +9,6 @@ from typing import Final
 
 from hasim.cib import INFINITY, Element
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster.agents.storage_prerequisites import read_prerequisites
-from hasim.cluster.status.service_availability import ADDRESS_AGENTS, MONITORING_AGENTS, is_server
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
@@ -20,6 +18,8 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.mistakes.resources import is_exclusive_mount, list_enabled
 from hasim.explain.remedies import RemedyChange, changes
+from hasim.simulator.stack.agents.storage_prerequisites import read_prerequisites
+from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, MONITORING_AGENTS, is_server
 
 LOCAL_STORAGE_AGENTS: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "drbd"})
 """Agent types that provide storage only to their own node."""

@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
-from hasim.cluster.world import World
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.mistakes import dependencies, resources
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.cib_hazards import find_cib_hazards
 from hasim.explain.mistakes.machine_hazards import find_machine_hazards
 from hasim.i18n import format_list, translate
+from hasim.simulator.stack.world import World
 
 __all__ = ["find_hazards", "merge_hazards"]
 

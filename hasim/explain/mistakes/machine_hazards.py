@@ -9,21 +9,21 @@ from itertools import product
 from typing import Final
 
 from hasim.cib.secrets import find_secrets, is_secret
-from hasim.cluster.corosync.conf import CorosyncConf
-from hasim.cluster.world import World
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import load_toml
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.cib_hazards import build_hazard, list_configured
-from hasim.linux.filesystem import FileEntry, FileType
-from hasim.linux.machine import Machine
-from hasim.linux.services import httpd
-from hasim.linux.services.apache_config import ApacheConfig, ApacheConfigError, find_denying_module
-from hasim.linux.services.unitfile import LOCAL, list_boot_units, normalize_unit_name
-from hasim.linux.storage import drbd
-from hasim.linux.storage.mounting import read_fstab
+from hasim.simulator.linux.filesystem import FileEntry, FileType
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.services import httpd
+from hasim.simulator.linux.services.apache_config import ApacheConfig, ApacheConfigError, find_denying_module
+from hasim.simulator.linux.services.unitfile import LOCAL, list_boot_units, normalize_unit_name
+from hasim.simulator.linux.storage import drbd
+from hasim.simulator.linux.storage.mounting import read_fstab
+from hasim.simulator.stack.corosync.conf import CorosyncConf
+from hasim.simulator.stack.world import World
 
 OUTSIDE_ADDRESS: Final = "203.0.113.1"
 KEY_FILES: Final = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")

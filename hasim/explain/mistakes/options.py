@@ -14,16 +14,16 @@ from hasim.cib.schema.enumerations import has_legacy_schema
 from hasim.cib.score import parse_score
 from hasim.cib.secrets import is_secret
 from hasim.cib.value_parsing import parse_boolean
-from hasim.cluster.support.settings import SETTINGS, SettingScope, SettingSupport, SettingUse
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import load_table, load_toml, split_toml
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.remedies import RemedyChange, changes, cib_edits
-from hasim.linux.programs.real_names import is_within_one_edit
-from hasim.tools.crm.language.agents import FENCING_PARAMETERS
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
+from hasim.simulator.linux.programs.real_names import is_within_one_edit
+from hasim.simulator.stack.support.settings import SETTINGS, SettingScope, SettingSupport, SettingUse
+from hasim.simulator.tools.crm.language.agents import FENCING_PARAMETERS
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 MIN_SIMILARITY: Final = 0.85
 """The minimum `difflib` ratio at which an unknown name counts as a misspelling of a known one."""

@@ -9,17 +9,6 @@ from itertools import product
 from typing import Final
 
 from hasim.cib.value_parsing import is_true, parse_boolean
-from hasim.cluster.agents.filesystem import CLUSTER_AWARE, SINGLE_NODE_TYPES
-from hasim.cluster.agents.ipaddr2 import split_nic
-from hasim.cluster.agents.node_attributes import (
-    PING_AGENTS,
-    find_external_attributes,
-    iter_published_attributes,
-    iter_tested_attributes,
-)
-from hasim.cluster.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
-from hasim.cluster.fencing.devices import read_devices
-from hasim.cluster.status.service_availability import MONITORING_AGENTS
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import resolve
@@ -27,7 +16,18 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.remedies import changes
-from hasim.tools.equivalents.diff import is_cli_constraint
+from hasim.simulator.stack.agents.filesystem import CLUSTER_AWARE, SINGLE_NODE_TYPES
+from hasim.simulator.stack.agents.ipaddr2 import split_nic
+from hasim.simulator.stack.agents.node_attributes import (
+    PING_AGENTS,
+    find_external_attributes,
+    iter_published_attributes,
+    iter_tested_attributes,
+)
+from hasim.simulator.stack.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
+from hasim.simulator.stack.fencing.devices import read_devices
+from hasim.simulator.stack.status.service_availability import MONITORING_AGENTS
+from hasim.simulator.tools.equivalents.diff import is_cli_constraint
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
 """The file system types that the Filesystem agent of resource-agents 4.12 allows in a clone."""

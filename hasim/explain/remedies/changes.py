@@ -10,13 +10,13 @@ from shlex import quote
 from hasim.cib import Cib, Element, write_xml_line
 from hasim.cib.dialect import infer_dialect
 from hasim.cib.score import INFINITY, parse_score
-from hasim.cluster.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.explain.remedies import cib_edits
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits
 from hasim.i18n import has_message, translate
-from hasim.tools.equivalents.diff import is_cli_constraint
-from hasim.tools.equivalents.pcs_limits import adapt_pcs_line
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
+from hasim.simulator.stack.agents.node_attributes import BUILT_IN_ATTRIBUTES
+from hasim.simulator.tools.equivalents.diff import is_cli_constraint
+from hasim.simulator.tools.equivalents.pcs_limits import adapt_pcs_line
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
 RANKS = (
     "option",

@@ -7,8 +7,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from itertools import chain, count
 
 from hasim.cib import Cib, Element
-from hasim.cluster.agents.node_attributes import iter_published_attributes
 from hasim.core.failcount import FAILURE_PREFIXES
+from hasim.simulator.stack.agents.node_attributes import iter_published_attributes
 
 _UP = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
 _NODE_SPECIFIC_PREFIXES = ("shutdown", "standby", "maintenance", "terminate", *FAILURE_PREFIXES)

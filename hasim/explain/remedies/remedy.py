@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.cluster.status.viewpoint import append_viewpoint
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import display_text
-from hasim.tools.equivalents.verbs import CRM, PCS
+from hasim.simulator.stack.status.viewpoint import append_viewpoint
+from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 
 @dataclass(frozen=True, slots=True)

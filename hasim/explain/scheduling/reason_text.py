@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.cluster.agents.ocf import find_result_text
 from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.i18n import has_message, translate
+from hasim.simulator.stack.agents.ocf import find_result_text
 
 NOT_INSTALLED = 5
 TIMED_OUT = 2

@@ -12,8 +12,8 @@ from hasim.cib.secrets import find_secrets, is_secret
 from hasim.core.scheduler import schedule
 from hasim.explain.remedies.cib_edits import mark_online, set_property
 from hasim.export.script.writer import ScriptWriter, refer_to
-from hasim.linux.network.hosts_file import is_address
-from hasim.tools.equivalents import CommandLanguage, translate_change
+from hasim.simulator.linux.network.hosts_file import is_address
+from hasim.simulator.tools.equivalents import CommandLanguage, translate_change
 
 _SITE_PARAMETERS: Final = ("cidr_netmask", "ip", "ipaddr", "login", "nic", "username")
 """The parameters that depend on the learner's network or hardware, whatever their values."""

@@ -8,12 +8,12 @@ from typing import Final
 
 from hasim.cib.secrets import find_secrets
 from hasim.export.script.writer import ScriptWriter, indent, refer_to, replace_word
-from hasim.linux.filesystem import FileEntry, FileType
-from hasim.linux.machine import Machine
-from hasim.linux.network.firewall import get_default_zone, read_permanent_settings
-from hasim.linux.packages.catalog import get_catalog
-from hasim.linux.packages.fence_programs import COMMON_PACKAGE, get_fence_package, lacks_fence_agent
-from hasim.linux.packages.manager import Package, add_package
+from hasim.simulator.linux.filesystem import FileEntry, FileType
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.network.firewall import get_default_zone, read_permanent_settings
+from hasim.simulator.linux.packages.catalog import get_catalog
+from hasim.simulator.linux.packages.fence_programs import COMMON_PACKAGE, get_fence_package, lacks_fence_agent
+from hasim.simulator.linux.packages.manager import Package, add_package
 
 INSTALL_COMMANDS: Final = {
     "apt": "apt-get install -y",

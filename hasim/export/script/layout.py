@@ -12,18 +12,18 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from hasim.cluster.corosync.conf import ConfError, ConfSection, parse
-from hasim.cluster.status.viewpoint import find_viewpoint
-from hasim.cluster.world import World
 from hasim.export.script.configuration import ConfigurationChanges, ConfigurationPart, find_idle_primitives
 from hasim.export.script.hosts import INSTALL_COMMANDS, HostChanges
 from hasim.export.script.writer import APPEND_FUNCTION, BREAK, ScriptWriter, indent, join_commands, refer_to
 from hasim.i18n import translate
 from hasim.replay.scenarios import build_initial_world
-from hasim.tools.equivalents.verbs import CRM
-from hasim.tools.pcs.cluster.config import list_setup_options
-from hasim.tools.pcs.cluster.corosync_conf import PATH as COROSYNC_CONF
-from hasim.tools.pcs.cluster.corosync_conf import format_conf
+from hasim.simulator.stack.corosync.conf import ConfError, ConfSection, parse
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.world import World
+from hasim.simulator.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.pcs.cluster.config import list_setup_options
+from hasim.simulator.tools.pcs.cluster.corosync_conf import PATH as COROSYNC_CONF
+from hasim.simulator.tools.pcs.cluster.corosync_conf import format_conf
 
 FILE_NAME: Final = "cluster.sh"
 _PACKAGES: Final = {"crm": ("pacemaker", "corosync", "crmsh"), "pcs": ("pacemaker", "pcs")}

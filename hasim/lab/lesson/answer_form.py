@@ -11,10 +11,10 @@ from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
 from hasim.lab.model.user_actions import UserAction
 from hasim.lab.widgets.card import Card, CardField, CardForm
-from hasim.linux.time_formats import find_time_of_day
 from hasim.replay.inputs import RunAction
 from hasim.replay.sandbox import hide_history
 from hasim.replay.steps import Step
+from hasim.simulator.linux.time_formats import find_time_of_day
 
 
 class AnswerForm:

@@ -16,9 +16,9 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
-from hasim.linux.os_profile import PROFILES
 from hasim.replay.scenarios.config_files import TUTORIAL_RESOURCES
 from hasim.session import Session
+from hasim.simulator.linux.os_profile import PROFILES
 
 SCENARIOS: Final = {"web": "tutorial", "empty": "two-servers", "bare": "bare"}
 """The scenario of each starting point."""

@@ -26,7 +26,7 @@ from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
 
-PRELOADED: Final = "hasim.tools.completion"
+PRELOADED: Final = "hasim.simulator.tools.completion"
 """The module to preload, which the first steps need but the first view does not."""
 PRELOAD_DELAY_SECONDS: Final = 1.0
 STYLE: Final = "margin:4px 0;font-size:13px;line-height:1.4"

@@ -1,4 +1,4 @@
-"""Tab completion and Shift-Tab help in ``%%on`` cells. `hasim.tools.completion` is imported on first use."""
+"""Tab completion and Shift-Tab help in ``%%on`` cells. `hasim.simulator.tools.completion` is imported on first use."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from hasim.lab.private_api import wrap_inspection
 from hasim.session import Session
 
 if TYPE_CHECKING:
-    from hasim.tools.completion import NodeCompletionSource
+    from hasim.simulator.tools.completion import NodeCompletionSource
 
 MAGIC = "%%on"
 _COMPLETION_TYPES = {"command": "function", "option": "param", "node": "instance", "name": "instance", "path": "path"}
@@ -30,7 +30,7 @@ def locate_cursor(text: str, cursor: int) -> tuple[list[str], str, int] | None:
 
 
 def _create_context(session: Session, nodes: list[str]) -> NodeCompletionSource | None:
-    from hasim.tools.completion import NodeCompletionSource
+    from hasim.simulator.tools.completion import NodeCompletionSource
 
     node = next((name for name in nodes if name in session.machines), session.nodes[0] if nodes == ["all"] else None)
     return NodeCompletionSource(session.world, node) if node is not None else None
@@ -48,7 +48,7 @@ def match_completions(context: CompletionContext) -> Any:
         word = text[:cursor].rpartition(" ")[2]
         nodes = [SimpleCompletion(name, type="instance") for name in session.machines if name.startswith(word)]
         return {"completions": nodes, "matched_fragment": word, "suppress": True}
-    from hasim.tools.completion import complete
+    from hasim.simulator.tools.completion import complete
 
     names, line, column = location
     scene = _create_context(session, names)
@@ -65,7 +65,7 @@ matcher: Any = context_matcher()(match_completions)
 
 def get_help(code: str, cursor: int) -> str:
     """Return help for the word at the cursor of an ``%%on`` cell, or ""."""
-    from hasim.tools.completion import get_help_at
+    from hasim.simulator.tools.completion import get_help_at
 
     location, session = locate_cursor(code, cursor), kernel.CURRENT.session
     scene = _create_context(session, location[0]) if location is not None and session is not None else None

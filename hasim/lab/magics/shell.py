@@ -14,10 +14,10 @@ from hasim.lab.magics import cell_output, completion
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import CELL, display_output
 from hasim.lab.widgets.card import render_credit
-from hasim.linux.programs.registry import lookup
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.terminal.shell_input import format_prompt, split_commands
 from hasim.session import Session
+from hasim.simulator.linux.programs.registry import lookup
 
 ON_USAGE = "%%on NODE ..."
 WRITE_USAGE = "%%write NODE ... /PATH"

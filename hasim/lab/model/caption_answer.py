@@ -9,10 +9,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cluster import Simulation
-from hasim.cluster.settle import is_only_monitoring
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.records import FenceRequestRecord, OperationResultRecord, OperationStartRecord
 from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.reactions import Clause, ReactionExplainer, describe_trigger
 from hasim.explain.summary import summarize_explanation
@@ -20,6 +16,10 @@ from hasim.i18n import has_message, join_sentences, translate
 from hasim.replay.effects import Effect
 from hasim.replay.episodes import NODE_LOSSES
 from hasim.session import Session, SessionError
+from hasim.simulator.stack import Simulation
+from hasim.simulator.stack.settle import is_only_monitoring
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.records import FenceRequestRecord, OperationResultRecord, OperationStartRecord
 from hasim.views.captions.claims import MINOR, START_KEYS, Claim
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative

@@ -7,13 +7,13 @@ from itertools import groupby
 from typing import Final
 
 from hasim.cib import Cib
-from hasim.cluster.daemons.freezing import can_freeze_corosync
 from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import find_web_server, list_killable, list_movable
 from hasim.lab.model.partition_choices import MAX_ENUMERATED_NODES, list_partitions
-from hasim.linux.storage.disks import SHARED_DISKS, get_parent_disk
 from hasim.replay.partitions import Sides, read_sides
+from hasim.simulator.linux.storage.disks import SHARED_DISKS, get_parent_disk
+from hasim.simulator.stack.daemons.freezing import can_freeze_corosync
 from hasim.views.cluster import Selection
 from hasim.views.labels import format_sides
 from hasim.views.resource_hierarchy import list_primitives

@@ -7,9 +7,6 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from hasim.cluster import Simulation
-from hasim.cluster.settle import is_busy
-from hasim.cluster.status.event_text import describe_record
 from hasim.core.configuration import MONITOR_SECONDS
 from hasim.course.lessons.notebooks import detect_command_language
 from hasim.course.questions.predictions import PredictionLog
@@ -27,7 +24,10 @@ from hasim.replay.config_editor import pause_before_kill
 from hasim.replay.inputs import CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
 from hasim.replay.partitions import find_partition_changes
 from hasim.session import CommandResult, Session, SessionError, Step
-from hasim.tools.equivalents.verbs import CRM, LOW, get_verb
+from hasim.simulator.stack import Simulation
+from hasim.simulator.stack.settle import is_busy
+from hasim.simulator.stack.status.event_text import describe_record
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, get_verb
 from hasim.views.labels import format_sides
 
 if TYPE_CHECKING:

@@ -1,11 +1,11 @@
 """Describe the inputs in a session's history."""
 
-from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, format_duration
 from hasim.replay.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.replay.terminal.shell_input import format_prompt
 from hasim.session import Step
+from hasim.simulator.stack import World
 
 
 def describe_wait(seconds: float, lang: str) -> str:

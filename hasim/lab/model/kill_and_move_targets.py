@@ -1,11 +1,11 @@
 """Queries for the resources of a session that can be killed or moved."""
 
-from hasim.cluster.faults.kill_commands import find_kill_targets
-from hasim.cluster.faults.targets import find_fault_target
 from hasim.core.resource import Primitive
-from hasim.linux.process import Process
 from hasim.replay.admin_node import read_resources
 from hasim.session import Session
+from hasim.simulator.linux.process import Process
+from hasim.simulator.stack.faults.kill_commands import find_kill_targets
+from hasim.simulator.stack.faults.targets import find_fault_target
 from hasim.views import timeline_series
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives

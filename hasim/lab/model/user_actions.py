@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.replay.terminal.shell_input import format_prompt
+from hasim.simulator.stack import World
 
 
 @dataclass(frozen=True, slots=True)

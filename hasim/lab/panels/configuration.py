@@ -13,7 +13,6 @@ from hasim.analysis.dry_run import (
     find_error_lines,
     read_configuration,
 )
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.i18n.notices import translate_notices
@@ -23,7 +22,8 @@ from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, cr
 from hasim.lab.widgets.cluster_builder import ClusterBuilder
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
-from hasim.tools.equivalents.verbs import CRM, LOW
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW
 from hasim.views.palette import THEME
 
 OUTPUT_STYLE = (

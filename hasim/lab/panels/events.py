@@ -6,13 +6,13 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.cluster.status.event_text import describe_kind, describe_record
-from hasim.engine import EventRecord
 from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options
 from hasim.session import Session
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status.event_text import describe_kind, describe_record
 from hasim.views.palette import THEME
 
 MAX_EVENTS = 200

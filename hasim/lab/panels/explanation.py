@@ -7,7 +7,6 @@ from html import escape
 import ipywidgets as widgets
 
 from hasim.cib.score import INFINITY, format_score
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.scores import ScoreCause
 from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
@@ -21,10 +20,11 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.state import CAPTION
 from hasim.lab.widgets.base import PANEL_STYLE, render_more
 from hasim.lab.widgets.remedy_picker import RemedyPicker
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.settings import get_settings
 from hasim.session import Session
-from hasim.tools.equivalents.verbs import CRM, PCS
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 from hasim.views import resource_hierarchy
 from hasim.views.palette import THEME
 

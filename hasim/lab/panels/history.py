@@ -5,13 +5,13 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, format_duration
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import describe_input
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_disabled, set_options
 from hasim.session import Session, Step
+from hasim.simulator.stack import World
 from hasim.views.palette import THEME
 
 CONTEXT_INPUTS = 8

@@ -5,14 +5,14 @@ from itertools import islice
 
 import ipywidgets as widgets
 
-from hasim.cluster import World
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options
-from hasim.linux.filesystem import FileType
-from hasim.linux.machine import Machine
 from hasim.replay.steps import find_last_group
 from hasim.session import Session
+from hasim.simulator.linux.filesystem import FileType
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.stack import World
 from hasim.views.palette import THEME
 
 MAX_LINES = 300

@@ -7,7 +7,6 @@ from typing import Final
 
 import ipywidgets as widgets
 
-from hasim.cluster.status.records import TransitionRecord
 from hasim.i18n import translate
 from hasim.lab.libraries import call_when_loaded, get_plot_status
 from hasim.lab.model.controller import BoardController
@@ -15,6 +14,7 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.widgets.base import set_options
 from hasim.plotting.rendering import RenderedPlot, render_overview, render_plot
 from hasim.session import Session
+from hasim.simulator.stack.status.records import TransitionRecord
 
 KINDS: Final = ("history", "scores", "constraints", "transition", "overview", "placement", "failcounts")
 OVERVIEW_SIZE_PIXELS: Final = (620, 280)

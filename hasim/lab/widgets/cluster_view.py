@@ -9,12 +9,12 @@ from itertools import count, pairwise
 
 import traitlets
 
-from hasim.cluster import World
 from hasim.lab.notebook import CELL, wait_for_delivery
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
-from hasim.linux.time_formats import to_local_time
 from hasim.replay.steps import Step, find_last_group
 from hasim.session import Session
+from hasim.simulator.linux.time_formats import to_local_time
+from hasim.simulator.stack import World
 from hasim.views.animation import AnimationFrame, ClusterAnimation, build_animation, build_headline, build_still
 from hasim.views.animation.frames import build_first_frame
 from hasim.views.cluster import ClusterView

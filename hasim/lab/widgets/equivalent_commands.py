@@ -8,18 +8,18 @@ from typing import Any, TypedDict
 import ipywidgets as widgets
 
 from hasim.cib import Cib, Dialect
-from hasim.cluster import World
-from hasim.cluster.status.cluster_status import get_node_cib
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import find_variable_name
 from hasim.lab.widgets.base import create_label
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
-from hasim.linux.shell.quoting import quote_command
 from hasim.replay.inputs import FaultAction, RunAction, WriteAction
 from hasim.session import Session, Step
-from hasim.tools.equivalents import CommandLanguage, ShellCommand, translate_change, translate_runtime_command
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS
+from hasim.simulator.linux.shell.quoting import quote_command
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import get_node_cib
+from hasim.simulator.tools.equivalents import CommandLanguage, ShellCommand, translate_change, translate_runtime_command
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS
 
 SHELL, PYTHON = "shell", "python"
 TOOLS = {CommandLanguage.CRM: CRM, CommandLanguage.PCS: PCS, CommandLanguage.LOW_LEVEL: LOW}

@@ -20,7 +20,7 @@ from hasim.i18n import translate
 from hasim.lab.model.background_search import BackgroundSearch
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import create_button, dispose, set_disabled
-from hasim.linux.time_formats import to_local_time
+from hasim.simulator.linux.time_formats import to_local_time
 
 
 def render_search_status(search: BackgroundSearch, lang: str, *more: str) -> str:

@@ -3,13 +3,13 @@
 from collections.abc import Mapping
 from typing import Any
 
-from hasim.cluster.status.http_client import start_client
-from hasim.cluster.world import World
 from hasim.replay.handlers import register_subsystems
 from hasim.replay.scenarios.bare_servers import build_bare
 from hasim.replay.scenarios.header_validation import parse_header
 from hasim.replay.scenarios.imported import build_imported
 from hasim.replay.scenarios.running_cluster import build_tutorial, build_two_servers
+from hasim.simulator.stack.status.http_client import start_client
+from hasim.simulator.stack.world import World
 
 _BUILDERS = {"bare": build_bare, "own": build_imported, "tutorial": build_tutorial, "two-servers": build_two_servers}
 

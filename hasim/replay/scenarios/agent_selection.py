@@ -6,9 +6,6 @@ from collections import Counter
 
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.agents import ResourceAgent, find_agent, format_agent_name
-from hasim.cluster.agents.simple import DelayAgent
-from hasim.cluster.agents.validation import iter_failed_rules, merge_values
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.graph import format_meta_attributes
@@ -17,6 +14,9 @@ from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS, m
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.recorded_status import RecordedInstance, list_recorded_instances
+from hasim.simulator.stack.agents import ResourceAgent, find_agent, format_agent_name
+from hasim.simulator.stack.agents.simple import DelayAgent
+from hasim.simulator.stack.agents.validation import iter_failed_rules, merge_values
 
 
 def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cluster.daemons.daemon_state import NodeDaemonStates
-from hasim.cluster.sbd.disk import STORAGE_HOSTS, create_shared_disks
-from hasim.cluster.world import World
-from hasim.linux.machine import Machine
-from hasim.linux.network.state import POWER_SWITCH
-from hasim.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
-from hasim.linux.storage.layout import create_storage, prepare_disks, with_stable_names
-from hasim.linux.storage.mount_table import with_device
 from hasim.replay.scenarios.header_validation import ScenarioOptions
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.network.state import POWER_SWITCH
+from hasim.simulator.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
+from hasim.simulator.linux.storage.layout import create_storage, prepare_disks, with_stable_names
+from hasim.simulator.linux.storage.mount_table import with_device
+from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates
+from hasim.simulator.stack.sbd.disk import STORAGE_HOSTS, create_shared_disks
+from hasim.simulator.stack.world import World
 
 
 def build_machines(options: ScenarioOptions) -> dict[str, Machine]:

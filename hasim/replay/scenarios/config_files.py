@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from ipaddress import IPv4Network
 
 from hasim.cib import Dialect
-from hasim.cluster.corosync.conf import derive_node_id
 from hasim.data import load_table
 from hasim.replay.scenarios.sbd import SbdSetup
+from hasim.simulator.stack.corosync.conf import derive_node_id
 
 SERVER_STATUS = """\
 ExtendedStatus On

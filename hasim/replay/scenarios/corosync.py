@@ -9,8 +9,20 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
 from hasim.cib import Cib, Dialect
-from hasim.cluster.corosync.conf import ConfError, ConfSection, CorosyncConf, get_default_token, parse, read_conf
-from hasim.tools.pcs.cluster.corosync_conf import format_conf, list_node_sections, set_options, set_section_options
+from hasim.simulator.stack.corosync.conf import (
+    ConfError,
+    ConfSection,
+    CorosyncConf,
+    get_default_token,
+    parse,
+    read_conf,
+)
+from hasim.simulator.tools.pcs.cluster.corosync_conf import (
+    format_conf,
+    list_node_sections,
+    set_options,
+    set_section_options,
+)
 
 _MERGED_SECTIONS = ("totem", "nodelist", "logging", "quorum")
 

@@ -10,20 +10,20 @@ from typing import Any
 
 from hasim.cib import Cib, CibError, Dialect
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster.corosync.conf import ConfError, CorosyncConf
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.remote.router_node import is_remote
 from hasim.core.errors import check_name
 from hasim.core.scheduler.remote import is_connection
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.i18n import LANGUAGES, translate
-from hasim.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.scenarios.config_files import CLUSTER_NAME, format_default_conf
 from hasim.replay.scenarios.corosync import adapt_conf, read_imported_conf
 from hasim.replay.scenarios.host_requirements import find_addresses, read_cluster_name
 from hasim.replay.scenarios.sbd import SbdSetup, infer_sbd_setup, validate_sbd_variables
 from hasim.replay.scenarios.site_network import SiteNetwork, is_host_name, parse_site_network
+from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.corosync.conf import ConfError, CorosyncConf
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.remote.router_node import is_remote
 
 DEFAULT_START = "2026-05-03T09:00:00"
 DEFAULT_ZONE = "UTC"

@@ -11,12 +11,12 @@ from typing import Final
 
 from hasim.cib import Cib, Element
 from hasim.cib.timestamp import read_timestamp
-from hasim.cluster.agents import format_agent_name, list_agents
-from hasim.cluster.primitive_lookup import list_primitives
 from hasim.core.scheduler.unpack.bundle_config import build_address, read_bundle
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.agent_selection import find_unsuitable_agents
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
+from hasim.simulator.stack.agents import format_agent_name, list_agents
+from hasim.simulator.stack.primitive_lookup import list_primitives
 
 SOFTWARE_FENCE_AGENTS: Final = frozenset({"stonith:null", "stonith:fence_dummy", "stonith:ssh", "stonith:external/ssh"})
 """Fence agents that need no hardware."""

@@ -14,22 +14,22 @@ from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
 
 from hasim.cib import Cib
-from hasim.cluster.daemons.daemon_state import NodeDaemonStates
-from hasim.cluster.support.unsupported import get_agent_path
-from hasim.cluster.world import World
-from hasim.linux.filesystem import get_parent, normalize_path
-from hasim.linux.machine import InterfaceAddress, Machine, NetworkInterface
-from hasim.linux.network.hosts_file import is_address
-from hasim.linux.packages.agent_files import render_program
-from hasim.linux.packages.base_image import install
-from hasim.linux.packages.catalog import get_catalog
-from hasim.linux.packages.spellings import add_stub_unit
-from hasim.linux.services.systemd import reload_unit_files
 from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.replay.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 from hasim.replay.scenarios.restore_status import find_recorded_dc, restore_status
 from hasim.replay.scenarios.running_cluster import apply_initial_config, start_cluster
+from hasim.simulator.linux.filesystem import get_parent, normalize_path
+from hasim.simulator.linux.machine import InterfaceAddress, Machine, NetworkInterface
+from hasim.simulator.linux.network.hosts_file import is_address
+from hasim.simulator.linux.packages.agent_files import render_program
+from hasim.simulator.linux.packages.base_image import install
+from hasim.simulator.linux.packages.catalog import get_catalog
+from hasim.simulator.linux.packages.spellings import add_stub_unit
+from hasim.simulator.linux.services.systemd import reload_unit_files
+from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates
+from hasim.simulator.stack.support.unsupported import get_agent_path
+from hasim.simulator.stack.world import World
 
 SCRIPT_TEXT = "#!/bin/sh\n# a stand-in: starts, stops and watches a daemon that does nothing\n"
 

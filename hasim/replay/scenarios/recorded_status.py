@@ -7,9 +7,6 @@ from dataclasses import dataclass
 
 from hasim.cib import Cib, Element
 from hasim.cib.status import HistoryEntry
-from hasim.cluster.agents import NOT_RUNNING
-from hasim.cluster.daemons.daemon_state import OperationRequest
-from hasim.cluster.daemons.executor import MISSING
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -17,6 +14,9 @@ from hasim.core.scheduler.history.parameter_changes import merge_operation_param
 from hasim.core.scheduler.history.sorting import PENDING
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
+from hasim.simulator.stack.agents import NOT_RUNNING
+from hasim.simulator.stack.daemons.daemon_state import OperationRequest
+from hasim.simulator.stack.daemons.executor import MISSING
 
 DAEMON_ATTRIBUTES = ("#feature-set",)
 """Transient attributes that the daemons of the simulated cluster set themselves."""

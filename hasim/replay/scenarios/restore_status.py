@@ -11,27 +11,9 @@ from dataclasses import replace
 
 from hasim.cib import Cib, Element
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.agents import ActionPending, AgentCall, find_agent
-from hasim.cluster.agents.ocf import OK, PROMOTED
-from hasim.cluster.corosync.totem import set_expected_votes
-from hasim.cluster.daemons import executor, status_edits
-from hasim.cluster.daemons.cibstore import get_cib
-from hasim.cluster.daemons.controller import find_dc
-from hasim.cluster.daemons.daemon_state import (
-    TransientAttribute,
-    get_controller,
-    set_controller,
-    set_corosync,
-    update_stack,
-)
-from hasim.cluster.remote.router_node import find_router_node, is_remote
-from hasim.cluster.settle import settle
-from hasim.cluster.world import ImportedFailure, ImportedStatus, Simulation, World
 from hasim.core.node import Node
 from hasim.core.scheduler.history.sorting import PENDING, find_active_recurring
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.linux.power import power_off, shut_down
-from hasim.linux.services import systemd
 from hasim.replay.scenarios.recorded_status import (
     DAEMON_ATTRIBUTES,
     RecordedInstance,
@@ -40,6 +22,24 @@ from hasim.replay.scenarios.recorded_status import (
     read_transient_attributes,
 )
 from hasim.replay.scenarios.running_cluster import adopt_config, commit_config, find_first_online
+from hasim.simulator.linux.power import power_off, shut_down
+from hasim.simulator.linux.services import systemd
+from hasim.simulator.stack.agents import ActionPending, AgentCall, find_agent
+from hasim.simulator.stack.agents.ocf import OK, PROMOTED
+from hasim.simulator.stack.corosync.totem import set_expected_votes
+from hasim.simulator.stack.daemons import executor, status_edits
+from hasim.simulator.stack.daemons.cibstore import get_cib
+from hasim.simulator.stack.daemons.controller import find_dc
+from hasim.simulator.stack.daemons.daemon_state import (
+    TransientAttribute,
+    get_controller,
+    set_controller,
+    set_corosync,
+    update_stack,
+)
+from hasim.simulator.stack.remote.router_node import find_router_node, is_remote
+from hasim.simulator.stack.settle import settle
+from hasim.simulator.stack.world import ImportedFailure, ImportedStatus, Simulation, World
 
 START_DEADLINE_MS = -60_000
 """The simulation time in milliseconds after which unfinished start operations are abandoned."""

@@ -10,31 +10,31 @@ from hasim.cib import Cib, CibError, Element
 from hasim.cib.ids import find_invalid_ids
 from hasim.cib.schema.enumerations import has_legacy_schema
 from hasim.cib.schema.structure import has_removed_options
-from hasim.cluster.agents import import_all as every_agent
-from hasim.cluster.corosync.conf import AUTHKEY, read_conf
-from hasim.cluster.corosync.qdevice import QDEVICE
-from hasim.cluster.daemons.cibstore import get_cib, update_configuration
-from hasim.cluster.daemons.controller import announce_action_limit, find_dc, list_controllers
-from hasim.cluster.daemons.election import put_property
-from hasim.cluster.settle import settle
-from hasim.cluster.status.records import OperationResultRecord, TransitionEndRecord, TransitionRecord
-from hasim.cluster.support.unsupported import reject_unsupported
-from hasim.cluster.world import Simulation, World
-from hasim.linux.machine import Machine
-from hasim.linux.network.state import GATEWAY
-from hasim.linux.os_profile import DEFAULT_PROFILE
-from hasim.linux.packages.base_image import boot_machine, install
-from hasim.linux.packages.catalog import PCS, REPOSITORY_PACKAGE
-from hasim.linux.packages.fence_programs import COMMON_PACKAGE
-from hasim.linux.power import without_power
-from hasim.linux.services.systemd import finish_jobs, reload_unit_files, start
 from hasim.replay.scenarios.bare_servers import build_machines, build_world
 from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
 from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.replay.scenarios.sbd import SbdSetup, enable_sbd, set_start_delay
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
-from hasim.tools.crm.language.draft_cib import DraftCib
-from hasim.tools.crm.language.load import load
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.network.state import GATEWAY
+from hasim.simulator.linux.os_profile import DEFAULT_PROFILE
+from hasim.simulator.linux.packages.base_image import boot_machine, install
+from hasim.simulator.linux.packages.catalog import PCS, REPOSITORY_PACKAGE
+from hasim.simulator.linux.packages.fence_programs import COMMON_PACKAGE
+from hasim.simulator.linux.power import without_power
+from hasim.simulator.linux.services.systemd import finish_jobs, reload_unit_files, start
+from hasim.simulator.stack.agents import import_all as every_agent
+from hasim.simulator.stack.corosync.conf import AUTHKEY, read_conf
+from hasim.simulator.stack.corosync.qdevice import QDEVICE
+from hasim.simulator.stack.daemons.cibstore import get_cib, update_configuration
+from hasim.simulator.stack.daemons.controller import announce_action_limit, find_dc, list_controllers
+from hasim.simulator.stack.daemons.election import put_property
+from hasim.simulator.stack.settle import settle
+from hasim.simulator.stack.status.records import OperationResultRecord, TransitionEndRecord, TransitionRecord
+from hasim.simulator.stack.support.unsupported import reject_unsupported
+from hasim.simulator.stack.world import Simulation, World
+from hasim.simulator.tools.crm.language.draft_cib import DraftCib
+from hasim.simulator.tools.crm.language.load import load
 from hasim.util.execution_budget import limit_work
 
 assert every_agent

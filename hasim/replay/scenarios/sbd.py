@@ -9,15 +9,15 @@ from dataclasses import dataclass, replace
 from hasim.cib import Cib, Element
 from hasim.cib.duration import parse_duration
 from hasim.cib.value_parsing import is_true
-from hasim.cluster.corosync.conf import DeviceConf
-from hasim.cluster.primitive_lookup import list_primitives
-from hasim.cluster.sbd.disk import STORAGE_HOSTS, SbdDisk, SbdTimeouts
-from hasim.cluster.sbd.state import DEFAULT_WATCHDOG_SECONDS, PATH, parse_devices
-from hasim.cluster.sbd.watchdog_checks import read_configured_timeout
-from hasim.linux.kernel_modules import AT_BOOT, with_modules
-from hasim.linux.machine import Machine
-from hasim.linux.services.unitfile import list_enablement_links, read_unit
-from hasim.linux.storage.mount_table import with_device
+from hasim.simulator.linux.kernel_modules import AT_BOOT, with_modules
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.services.unitfile import list_enablement_links, read_unit
+from hasim.simulator.linux.storage.mount_table import with_device
+from hasim.simulator.stack.corosync.conf import DeviceConf
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.sbd.disk import STORAGE_HOSTS, SbdDisk, SbdTimeouts
+from hasim.simulator.stack.sbd.state import DEFAULT_WATCHDOG_SECONDS, PATH, parse_devices
+from hasim.simulator.stack.sbd.watchdog_checks import read_configured_timeout
 
 SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""

@@ -9,12 +9,12 @@ from ipaddress import IPv4Address, IPv4Interface, IPv4Network
 from itertools import chain
 from typing import Any, Final
 
-from hasim.cluster.fencing.hardware import get_bmc_address
-from hasim.cluster.sbd.disk import STORAGE_HOSTS
 from hasim.i18n import translate
-from hasim.linux.network.hosts_file import is_address
-from hasim.linux.network.state import GATEWAY, HYPERVISOR, POWER_SWITCH, Network
-from hasim.linux.packages.base_image import SECOND_INTERFACE
+from hasim.simulator.linux.network.hosts_file import is_address
+from hasim.simulator.linux.network.state import GATEWAY, HYPERVISOR, POWER_SWITCH, Network
+from hasim.simulator.linux.packages.base_image import SECOND_INTERFACE
+from hasim.simulator.stack.fencing.hardware import get_bmc_address
+from hasim.simulator.stack.sbd.disk import STORAGE_HOSTS
 
 FIRST_HOST: Final = 201
 VIRTUAL_ADDRESS: Final = "192.168.0.203"

@@ -4,11 +4,11 @@ import re
 from dataclasses import dataclass
 from itertools import takewhile
 
-from hasim.cluster import World
-from hasim.linux.shell.parser import parse
-from hasim.linux.shell.tty import ReplCheckpoint
-from hasim.linux.shell.typed_lines import is_commented_command
-from hasim.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
+from hasim.simulator.linux.shell.parser import parse
+from hasim.simulator.linux.shell.tty import ReplCheckpoint
+from hasim.simulator.linux.shell.typed_lines import is_commented_command
+from hasim.simulator.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
+from hasim.simulator.stack import World
 from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, isolate_execution
 
 HEREDOC = re.compile(r"(?<!<)<<-?\s*\\?(['\"]?)([A-Za-z_][\w.-]*|!)\1")
@@ -70,7 +70,7 @@ def complete_line(
     world: World, node: str, line: str, cursor: int, checkpoint: ReplCheckpoint | None = None
 ) -> LineCompletion:
     """Complete the word that ends at the cursor, at a shell prompt or a program's prompt."""
-    from hasim.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
+    from hasim.simulator.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
 
     before, after = line[:cursor], line[cursor:]
     program, draft = (checkpoint.prefix, checkpoint.cib) if checkpoint else ("", None)

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, replace
 
-from hasim.cluster import Simulation, World
-from hasim.linux.network.reachability import find_machine
-from hasim.linux.shell.tty import FollowRequest, LineRequest, ReplCheckpoint, Reply, TerminalWait
+from hasim.simulator.linux.network.reachability import find_machine
+from hasim.simulator.linux.shell.tty import FollowRequest, LineRequest, ReplCheckpoint, Reply, TerminalWait
+from hasim.simulator.stack import Simulation, World
 
 SCROLLBACK_LENGTH = 50_000
 """The number of characters at which the older half of the scrollback is dropped."""

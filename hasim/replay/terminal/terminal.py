@@ -12,22 +12,8 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import TYPE_CHECKING
 
-from hasim.cluster import Simulation, World
 from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
-from hasim.linux.accounts import mask_password
-from hasim.linux.shell.tty import (
-    CTRL_C,
-    CTRL_D,
-    EditRequest,
-    FollowRequest,
-    LineRequest,
-    LoginRequest,
-    Reply,
-    TerminalWait,
-    Tty,
-    format_echo,
-)
 from hasim.replay.inputs import ECHO_KEY, InputAction, RunAction, WriteAction
 from hasim.replay.terminal.modes import ClosedMode, EditorMode, PromptMode, RunningMode, TerminalMode
 from hasim.replay.terminal.shell_input import (
@@ -45,8 +31,22 @@ from hasim.replay.terminal.state import (
     is_up,
     to_plain_text,
 )
-from hasim.tools.crm.message_writer import format_columns
-from hasim.tools.runtime.shell_runner import format_connection_lost, render_live_output, run_line
+from hasim.simulator.linux.accounts import mask_password
+from hasim.simulator.linux.shell.tty import (
+    CTRL_C,
+    CTRL_D,
+    EditRequest,
+    FollowRequest,
+    LineRequest,
+    LoginRequest,
+    Reply,
+    TerminalWait,
+    Tty,
+    format_echo,
+)
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.tools.crm.message_writer import format_columns
+from hasim.simulator.tools.runtime.shell_runner import format_connection_lost, render_live_output, run_line
 
 if TYPE_CHECKING:
     from hasim.replay.replay import Replay

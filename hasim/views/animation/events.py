@@ -8,9 +8,9 @@ from itertools import groupby
 from math import ceil
 from typing import Final
 
-from hasim.cluster import Simulation, World
-from hasim.cluster.status.records import ClientRecord
 from hasim.i18n import translate
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.status.records import ClientRecord
 from hasim.views.captions.claims import HINT, START_KEYS, STEP, Claim
 from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster import ClusterView, InstanceView

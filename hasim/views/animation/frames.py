@@ -8,11 +8,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from hasim.cluster import World
-from hasim.cluster.status.records import MembershipRecord
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration, measure_width
 from hasim.replay.steps import Step, replay_snapshots
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.records import MembershipRecord
 from hasim.views.animation.events import (
     AnimationEvent,
     DrawnMessage,

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from hasim.cluster import World
-from hasim.linux.time_formats import to_local_time
+from hasim.simulator.linux.time_formats import to_local_time
+from hasim.simulator.stack import World
 from hasim.views.captions.claims import START_KEYS, Claim
 
 _RESULT: Final = r"Result of \w+ operation for {resource} on {node}: "

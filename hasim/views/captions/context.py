@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from hasim.cib import Cib
-from hasim.cluster import World
-from hasim.cluster.status.cluster_status import get_current_cib
 from hasim.i18n import format_list, translate
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.views.cluster import CLONE, FENCE
 from hasim.views.resource_hierarchy import list_primitives
 

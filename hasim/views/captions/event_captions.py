@@ -7,12 +7,12 @@ from dataclasses import replace
 from typing import Any, Final
 
 from hasim.cib import INFINITY
-from hasim.cluster import World
-from hasim.cluster.status import records
-from hasim.cluster.status.http_client import OK
-from hasim.engine import EventRecord
-from hasim.linux.storage.drbd import SplitBrainRecord
 from hasim.replay.effects import classify_reset
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.storage.drbd import SplitBrainRecord
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.http_client import OK
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, STEP, Claim
 from hasim.views.captions.context import CaptionContext
 from hasim.views.cluster import ClusterView

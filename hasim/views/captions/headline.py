@@ -13,11 +13,11 @@ from functools import partial
 from itertools import product
 from typing import Final
 
-from hasim.cluster import Simulation, World
-from hasim.cluster.settle import is_only_monitoring
 from hasim.i18n import join_sentences
 from hasim.i18n.display import measure_width
 from hasim.replay.steps import Step
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.context import MAX_NAMES, CaptionContext
 from hasim.views.captions.event_captions import drop_outdated_count

@@ -7,11 +7,11 @@ from dataclasses import dataclass, replace
 from itertools import dropwhile
 from typing import Final
 
-from hasim.cluster import World
-from hasim.cluster.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord
 from hasim.replay.effects import list_effects
 from hasim.replay.episodes import Episode, list_episodes
 from hasim.replay.steps import Step, replay_snapshots
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord
 from hasim.views.captions.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
 from hasim.views.captions.context import CaptionContext, build_caption_context
 from hasim.views.captions.event_captions import EventCaptioner

@@ -11,10 +11,10 @@ from functools import partial
 from itertools import combinations, takewhile
 from typing import Final
 
-from hasim.cluster import Simulation, World
-from hasim.cluster.corosync.totem import count_links, is_link_up
-from hasim.cluster.status.cluster_status import read_statuses
 from hasim.i18n.display import format_seconds
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.corosync.totem import count_links, is_link_up
+from hasim.simulator.stack.status.cluster_status import read_statuses
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.event_captions import caption_misplaced_server
 from hasim.views.captions.narrative import Narrative

@@ -7,14 +7,14 @@ from collections.abc import Iterable
 from typing import Final
 
 from hasim.cib import INFINITY
-from hasim.cluster import World
 from hasim.core.breakdown import describe_score_cause
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.i18n import translate
-from hasim.linux.time_formats import get_timezone
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack import World
 from hasim.views.diagram.data import ScoreData, ScoreOverlayData
 from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
 

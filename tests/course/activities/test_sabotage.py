@@ -7,12 +7,12 @@ import pytest
 
 from hasim import Session
 from hasim.cib import Element
-from hasim.cluster.primitive_lookup import list_primitives, read_parameters
-from hasim.cluster.status.cluster_status import get_current_cib
-from hasim.cluster.status.service_availability import Service, find_services
 from hasim.course import Task, get_exercise, load_exercises, load_incident
 from hasim.course.activities.factory import build_task
 from hasim.course.lessons.selections import list_incident_ids
+from hasim.simulator.stack.primitive_lookup import list_primitives, read_parameters
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.service_availability import Service, find_services
 from tests.support.exercise_cases import Inputs, is_met, list_other_solutions, list_solution
 
 TASKS = [name for name, exercise in load_exercises().items() if isinstance(exercise, Task)]

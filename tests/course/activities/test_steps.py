@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from hasim import Session
-from hasim.cluster.status import records
 from hasim.course.lessons.checkpoints import FOLDER, SUFFIX, RecordedCell, parse_cells
 from hasim.course.lessons.compiled import LESSONS, load_builtin
 from hasim.course.lessons.registry import list_ids, load_step
+from hasim.simulator.stack.status import records
 
 RECORDINGS = {
     path.name.removesuffix(SUFFIX): parse_cells(path.read_text("utf-8")) for path in FOLDER.glob(f"*{SUFFIX}")

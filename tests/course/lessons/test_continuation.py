@@ -17,7 +17,6 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, precondition, rule, run_state_machine_as_test
 
 from hasim import Session
-from hasim.cluster import World
 from hasim.course.lessons import checkpoints
 from hasim.course.lessons.checkpoints import RecordedCell
 from hasim.course.lessons.continuation import ClusterProgress, Credit, Entry, Keep, Reset
@@ -26,6 +25,7 @@ from hasim.course.questions.quiz import parse_question
 from hasim.replay.autosave_journal import ACCEPTED_KEY
 from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import Step, run_step
+from hasim.simulator.stack import World
 from tests.support.cib_strategies import make_settings
 
 pytestmark = pytest.mark.slow

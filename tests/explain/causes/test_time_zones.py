@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.cluster.status.cluster_status import unpack_cached
+from hasim.simulator.stack.status.cluster_status import unpack_cached
 from tests.explain.cib_builders import NOW, build_cluster, build_primitive
 
 pytestmark = pytest.mark.slow

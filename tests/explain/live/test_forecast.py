@@ -10,8 +10,8 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from hasim import Cluster, Session
-from hasim.cluster.status.records import FenceSuccessRecord, OperationRecord
 from hasim.explain.live.forecast import PLANS
+from hasim.simulator.stack.status.records import FenceSuccessRecord, OperationRecord
 from tests.support.cib_strategies import make_settings
 
 pytestmark = pytest.mark.slow

@@ -9,7 +9,7 @@ from hasim.analysis import OutageSearch
 from hasim.analysis.diagnosis import diagnose_inactive
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import Disturbance
-from hasim.cluster.status.service_availability import find_services
+from hasim.simulator.stack.status.service_availability import find_services
 
 pytestmark = pytest.mark.slow
 

@@ -7,11 +7,11 @@ import pytest
 from hasim import Session
 from hasim.analysis import Disturbance, OutageSearch, ServiceVerdict
 from hasim.analysis.fault_injection import inject_disturbance
-from hasim.cluster.status.service_availability import find_services
 from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.importers import parse_config
 from hasim.importers.scheduler_forecast import simulate_startup
+from hasim.simulator.stack.status.service_availability import find_services
 
 OP = "op monitor interval=10"
 BASE = "node 1: a\nnode 2: b\nproperty stonith-enabled=false\n"

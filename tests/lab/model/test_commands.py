@@ -4,8 +4,8 @@ import pytest
 
 from hasim.data import split_toml
 from hasim.session import Session
-from hasim.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
-from hasim.tools.equivalents.verbs import CRM, LOW, PCS, Verb, get_verb
+from hasim.simulator.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, Verb, get_verb
 
 CONFIGURATION = """
 primitive one ocf:pacemaker:Dummy op monitor interval=10s

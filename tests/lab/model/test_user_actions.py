@@ -8,15 +8,15 @@ from typing import Any
 import pytest
 
 from hasim.cib import Cib, Element
-from hasim.cluster.faults.targets import build_break_command, build_signal_command
-from hasim.cluster.primitive_lookup import list_primitives
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.user_actions import create_power_action, create_run_action
 from hasim.replay.inputs import RunAction
 from hasim.replay.terminal.shell_input import split_commands
 from hasim.session import Session
-from hasim.tools.equivalents.verbs import CRM, get_verb
+from hasim.simulator.stack.faults.targets import build_break_command, build_signal_command
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.tools.equivalents.verbs import CRM, get_verb
 
 
 @pytest.mark.parametrize(

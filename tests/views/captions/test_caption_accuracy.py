@@ -9,9 +9,9 @@ from typing import Final
 import pytest
 
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions, iter_major_faults, iter_minor_faults
-from hasim.cluster.status.cluster_status import find_running
 from hasim.i18n import get_template
 from hasim.session import Session
+from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.views.animation import ClusterAnimation
 from hasim.views.cluster import ClusterView
 from tests.support.input_strategies import Data, start_session

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
-from hasim.cluster import World
 from hasim.course.lessons import checkpoints
 from hasim.replay.steps import Step
 from hasim.session import Session
+from hasim.simulator.stack import World
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative
 from tests import support

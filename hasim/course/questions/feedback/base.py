@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from hasim.cluster.status.records import TransitionRecord
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.course.questions import measurements
@@ -16,9 +15,10 @@ from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.live.reactions import is_current
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
-from hasim.linux.time_formats import get_timezone
 from hasim.replay.episodes import Episode, Outcome
 from hasim.session import Session
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.records import TransitionRecord
 
 LASTING_PROBLEMS = ("stopped", "blocked", "waiting", "stop-blocked", "unmanaged", "unpromoted")
 """The situations that describe the present state of a resource, rather than a planned action."""

@@ -2,8 +2,6 @@
 
 from collections.abc import Iterator, Mapping
 
-from hasim.cluster.status import records
-from hasim.cluster.status.service_availability import ServicePartKind
 from hasim.course.questions import measurements
 from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import MANUAL
@@ -12,6 +10,8 @@ from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.scheduling.reason_text import TIMED_OUT
 from hasim.i18n.display import format_seconds
 from hasim.replay.outage_phases import OutagePhases, split_outage
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.service_availability import ServicePartKind
 
 _MIN_PHASE_SECONDS = 0.1
 

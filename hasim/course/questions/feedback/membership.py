@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from hasim.cluster.status import records
-from hasim.cluster.status.event_text import translate_record
 from hasim.course.questions.feedback.base import Explainer
 from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.explanation import Reaction
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.i18n import translate
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.event_text import translate_record
 
 
 class MembershipExplainer(Explainer):

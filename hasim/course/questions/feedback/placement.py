@@ -4,8 +4,6 @@ from collections.abc import Iterator, Sequence
 
 from hasim.cib import INFINITY
 from hasim.cib.score import format_score
-from hasim.cluster.status import records
-from hasim.cluster.status.viewpoint import find_viewpoint
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.unpack.colocation import GROUP_COLOCATION_ID
@@ -15,6 +13,8 @@ from hasim.course.questions.question import ClusterQuestion
 from hasim.explain import describe_score_cause
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.live.history import find_colocation_root, find_last_placement
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 POLICY_CAUSES = ("no-quorum", "maintenance", "unmanaged")
 """The prefixes of the keys of the causes that keep a resource from starting without lowering any score."""

@@ -1,8 +1,0 @@
-"""Pacemaker Remote nodes, which run operations for a cluster node's controller and do not run Corosync.
-
-* :mod:`~hasim.cluster.remote.router_node`: finds the cluster node that manages a remote node
-* :mod:`~hasim.cluster.remote.daemon`: pacemaker-remoted, the only cluster daemon on a remote node
-* :mod:`~hasim.cluster.remote.connection`: the life cycle of a controller's connection to a remote node
-* :mod:`~hasim.cluster.remote.agent`: the agent ``ocf:pacemaker:remote``, which manages the connection
-* :mod:`~hasim.cluster.remote.guest`: guest nodes and bundle containers, which run as processes on a host
-"""

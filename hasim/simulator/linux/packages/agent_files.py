@@ -1,0 +1,65 @@
+"""The files of OCF resource agents.
+
+A packaged agent is a short script that calls hasim's model of it. The cluster calls the model directly unless the file
+has been changed. Any other file is run as a shell script.
+"""
+
+from __future__ import annotations
+
+from functools import lru_cache
+
+from hasim.simulator.linux.filesystem import FileSystem, FileType
+
+OCF_ROOT = "/usr/lib/ocf"
+AGENT_DIRECTORY = f"{OCF_ROOT}/resource.d"
+MODEL_RUNNER = "/usr/libexec/hasim-agent"
+"""The program that runs hasim's Python model of an agent."""
+
+
+def format_model_call(provider: str, type_: str) -> str:
+    """Return the shell command that runs the model of an agent."""
+    return f'{MODEL_RUNNER} ocf:{provider}:{type_} "$@"'
+
+
+@lru_cache(maxsize=256)
+def render_agent_file(provider: str, type_: str) -> str:
+    """Return the text of a packaged agent's file."""
+    return (
+        "#!/bin/sh\n"
+        "# hasim simulates this agent in Python. Commands that you add above the last line run first.\n"
+        f"exec {format_model_call(provider, type_)}\n"
+    )
+
+
+def render_init_script(unit: str) -> str:
+    """Return a packaged init script, which passes its action on to systemd."""
+    return f'#!/bin/sh\nexec systemctl "$1" {unit}\n'
+
+
+def render_program(path: str) -> str:
+    """Return the text of a packaged program, which is empty unless it is an agent or an init script."""
+    if path.startswith("/usr/sbin/fence_"):
+        return f'#!/bin/sh\nexec {MODEL_RUNNER} stonith:{path.rpartition("/")[2]} "$@"\n'
+    if path.startswith("/etc/init.d/"):
+        return render_init_script(path.rpartition("/")[2])
+    directory, *names = path.rsplit("/", 2)
+    return render_agent_file(*names) if directory == AGENT_DIRECTORY else ""
+
+
+def read_agent_script(files: FileSystem, provider: str, type_: str) -> str:
+    """Return the text of an agent that a user has written or changed, or "" if it is missing or unmodified."""
+    entry = files.find(f"{AGENT_DIRECTORY}/{provider}/{type_}")
+    text = str(entry.content) if entry is not None and entry.kind is FileType.FILE else ""
+    return "" if text == render_agent_file(provider, type_) else text
+
+
+def list_agent_scripts(files: FileSystem) -> list[str]:
+    """Return the full names of the executable agents that a user has written or changed."""
+    names = []
+    for provider in files.listdir(AGENT_DIRECTORY) if files.is_dir(AGENT_DIRECTORY) else ():
+        directory = f"{AGENT_DIRECTORY}/{provider}"
+        for type_ in files.listdir(directory) if files.is_dir(directory) else ():
+            is_script = not type_.startswith(".") and read_agent_script(files, provider, type_)
+            if is_script and files.get_entry(f"{directory}/{type_}").mode & 0o111:
+                names.append(f"ocf:{provider}:{type_}")
+    return names

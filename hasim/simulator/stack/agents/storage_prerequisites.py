@@ -1,0 +1,207 @@
+"""Storage prerequisites of stub agents: files require a mount, and a mount requires a device.
+
+Only dependencies that are visible in the configuration count: a path below the directory of a Filesystem
+resource, and a DRBD device or volume group that is a resource. Anything the cluster does not manage is assumed to
+exist. The exit statuses match the real agents.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from hasim.cib import Element
+from hasim.cib.identity_cache import cache_by_identity
+from hasim.cib.ids import ElementIdIndex
+from hasim.cib.nvset import unpack_nvpairs
+from hasim.cib.rule import RuleContext
+from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.simulator.linux.process import Process
+from hasim.simulator.linux.storage.device_paths import get_mapper_path
+from hasim.simulator.stack.agents import ActionResult, AgentCall, find_agent, is_running
+from hasim.simulator.stack.agents.filesystem import fail_missing_device, fail_mount
+from hasim.simulator.stack.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED
+from hasim.simulator.stack.primitive_lookup import list_primitives_in, read_parameters
+
+PATH_PARAMETERS: Final = frozenset(
+    {
+        *("pgdata", "datadir", "config", "configfile", "conffile", "config_file", "config_dir", "confdir", "xmfile"),
+        *("directory", "binfile", "workdir", "catalina_home", "catalina_base", "java_home", "jboss_home"),
+    }
+)
+"""Path parameters that the agents check before starting. They create other paths themselves."""
+_MYSQL: Final = ("datadir", "/var/lib/mysql")
+DEFAULT_PATHS: Final = {
+    "pgsql": ("pgdata", "/var/lib/pgsql/data"),
+    "mysql": _MYSQL,
+    "mariadb": _MYSQL,
+    "galera": _MYSQL,
+}
+"""Default data directories of databases."""
+EMPTY_DIRECTORY_STATUS: Final = {"pgdata": NOT_INSTALLED, "datadir": ERROR}
+"""The exit status of a start when the data directory exists but is empty, by parameter name."""
+AGENTS_REQUIRING_PATHS: Final = frozenset({"exportfs", "redis", "dhcpd", "proftpd", "minio"})
+"""Agent types that treat a missing path as a configuration error, which prevents a start on any node."""
+
+
+@dataclass(frozen=True, slots=True)
+class Prerequisite:
+    """A storage dependency. A start returns ``missing`` unless a primitive in ``on`` runs on the machine."""
+
+    on: tuple[Element, ...]
+    missing: ActionResult
+    promoted: bool = False
+
+
+def check_prerequisites(call: AgentCall) -> ActionResult | None:
+    """Return the result of a start with an unmet prerequisite, or None if all are met."""
+    needed = _read_local_prerequisites(call).get(call.request.resource.partition(":")[0], ())
+    return next(
+        (
+            prerequisite.missing
+            for prerequisite in needed
+            if not any(_is_ready(call, provider, prerequisite.promoted) for provider in prerequisite.on)
+        ),
+        None,
+    )
+
+
+def find_dependent_processes(call: AgentCall) -> list[Process]:
+    """Return the machine's processes that depend on the resource and have no alternative provider."""
+    name, known = call.request.resource.partition(":")[0], _read_local_prerequisites(call)
+    dependents = []
+    for process in call.machine.processes.by_pid.values():
+        needed = known.get(str(process.data.get("resource", "")).partition(":")[0], ())
+        if any([provider.id for provider in prerequisite.on] == [name] for prerequisite in needed):
+            dependents.append(process)
+    return dependents
+
+
+def _is_ready(call: AgentCall, primitive: Element, promoted: bool) -> bool:
+    """Return whether a resource runs on the machine and has finished starting or being promoted."""
+    names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+    agent, parameters = find_agent(*names, call.sim.stub_agents), read_parameters(primitive)
+    if agent is None or not is_running(call.machine, agent, parameters):
+        return False
+    runs = call.sim.stacks[call.node].executor
+    in_flight = runs.in_flight.values() if runs is not None else ()
+    in_progress = {
+        operation.request.operation
+        for operation in in_flight
+        if operation.request.resource.partition(":")[0] == primitive.id
+    }
+    return not in_progress & {"start", "promote"} and (not promoted or agent.is_promoted(call.machine, parameters))
+
+
+def _read_local_prerequisites(call: AgentCall) -> Mapping[str, tuple[Prerequisite, ...]]:
+    """Read the prerequisites of all resources from the node's CIB."""
+    cib = call.sim.stacks[call.node].cib
+    return read_prerequisites(cib.configuration) if cib is not None else {}
+
+
+@cache_by_identity(16)
+def read_prerequisites(configuration: Element) -> Mapping[str, tuple[Prerequisite, ...]]:
+    """Map primitive ids to the prerequisites that the configuration implies."""
+    resources = configuration.first("resources") or Element("resources")
+    known = [primitive for primitive in list_primitives_in(resources) if primitive.get("class") == "ocf"]
+    others = _find_unmanaged(configuration, resources, known)
+    by_resource = {}
+    for primitive in known:
+        footings = (*_find_device_providers(primitive, known), *_find_mount_providers(primitive, known))
+        by_resource[primitive.id] = tuple(
+            prerequisite for prerequisite in footings if not any(giver.id in others for giver in prerequisite.on)
+        )
+    return {name: footings for name, footings in by_resource.items() if footings}
+
+
+def _find_unmanaged(configuration: Element, resources: Element, known: list[Element]) -> set[str]:
+    """Return the unmanaged primitives. A primitive's own meta-attributes take precedence over the defaults."""
+    context = RuleContext(0, ElementIdIndex(configuration))
+    holders = {
+        inner.id: element
+        for element in resources.walk()
+        if element is not resources
+        for inner in element.children
+        if inner.id
+    }
+    defaults = configuration.first("rsc_defaults") or Element("rsc_defaults")
+    unmanaged = set()
+    for primitive in known:
+        meta: dict[str, str] = {}
+        holder: Element | None = primitive
+        while holder is not None:
+            unpack_nvpairs(holder, "meta_attributes", context, into=meta)
+            holder = holders.get(holder.id)
+        unpack_nvpairs(defaults, "meta_attributes", context, into=meta)
+        if parse_boolean(meta.get("is-managed")) is False or is_true(meta.get("maintenance")):
+            unmanaged.add(primitive.id)
+    return unmanaged
+
+
+def _find_device_providers(primitive: Element, known: list[Element]) -> Iterator[Prerequisite]:
+    """Find the resources that provide the device of a mount."""
+    parameters = read_parameters(primitive)
+    device = parameters.get("device", "")
+    if primitive.get("type") != "Filesystem":
+        return
+    if volumes := tuple(candidate for candidate in known if _has_volume(candidate, device)):
+        yield Prerequisite(volumes, fail_missing_device(device))
+    if copies := _find_drbd_providers(device, [candidate for candidate in known if candidate.get("type") == "drbd"]):
+        yield Prerequisite(copies, fail_missing_device(device))
+        yield Prerequisite(copies, fail_mount(device, parameters.get("directory", "")), promoted=True)
+
+
+def _find_drbd_providers(device: str, known: list[Element]) -> tuple[Element, ...]:
+    """Find the DRBD resource of a device. The CIB has no minor numbers, so a match by number must be unambiguous."""
+    if named := re.match(r"/dev/drbd/by-res/([^/]+)", device):
+        return tuple(candidate for candidate in known if read_parameters(candidate).get("drbd_resource") == named[1])
+    return tuple(known) if len(known) == 1 and device.startswith("/dev/drbd") else ()
+
+
+def _has_volume(primitive: Element, device: str) -> bool:
+    """Return whether a resource activates the logical volume of a device, either alone or with its volume group."""
+    parameters = read_parameters(primitive)
+    group, volume = parameters.get("vgname") or parameters.get("volgrpname") or "", parameters.get("lvname") or ""
+    if not group or primitive.get("type") not in ("LVM", "LVM-activate"):
+        return False
+    if volume:
+        return device in (f"/dev/{group}/{volume}", get_mapper_path(group, volume))
+    mapped = get_mapper_path(group, "")
+    return device.startswith((f"/dev/{group}/", mapped)) and not device.startswith(f"{mapped}-")
+
+
+def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[Prerequisite]:
+    """Find the Filesystem resources that hold the files of a resource."""
+    type_ = primitive.get("type") or ""
+    paths = {**dict([DEFAULT_PATHS.get(type_, ("", ""))]), **read_parameters(primitive)}
+    mounts = {
+        candidate.id: read_parameters(candidate).get("directory", "").rstrip("/")
+        for candidate in known
+        if _is_filesystem(candidate)
+    }
+    for name, text in paths.items():
+        for path in text.split() if name in PATH_PARAMETERS and type_ != "Filesystem" else ():
+            own = path.rstrip("/")
+            around = [
+                mount
+                for mount in mounts.values()
+                if own.startswith(f"{mount}/") or (own == mount and name in EMPTY_DIRECTORY_STATUS)
+            ]
+            nearest = max(around, key=len, default="")
+            if nearest:
+                if own == nearest:
+                    rc = EMPTY_DIRECTORY_STATUS[name]
+                elif type_ in AGENTS_REQUIRING_PATHS:
+                    rc = NOT_CONFIGURED
+                else:
+                    rc = NOT_INSTALLED
+                on = tuple(candidate for candidate in known if mounts.get(candidate.id) == nearest)
+                yield Prerequisite(
+                    on, ActionResult(rc, f"{own} does not exist" if own != nearest else f"{own} is empty")
+                )
+
+
+def _is_filesystem(primitive: Element) -> bool:
+    return primitive.get("type") == "Filesystem"

@@ -1,0 +1,105 @@
+"""The systemd resource class. Starts and stops run as systemd jobs, and the unit state determines the status."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.services import systemd
+from hasim.simulator.linux.services.unitfile import VENDOR
+from hasim.simulator.stack.agents import (
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
+from hasim.simulator.stack.agents.ocf import ERROR, NOT_INSTALLED, NOT_RUNNING, OK, UNIMPLEMENTED
+from hasim.simulator.stack.observation import Observation
+
+QUERY_MS, POLL_INTERVAL_MS = 30, 500
+"""Duration in ms of a unit state query, and the interval in ms at which a job is polled."""
+_EXECUTOR_ERROR = 4
+"""The execution status of an action that systemd refuses."""
+_MISSING = 7
+"""The execution status of an action whose unit does not exist."""
+
+
+def resolve_unit(machine: Machine, name: str) -> str:
+    """Return the full name of a resource's unit, following a packaged alias such as ``mysql`` for ``mariadb``."""
+    unit = name if "." in name else f"{name}.service"
+    path = f"{VENDOR}/{unit}"
+    return machine.files.resolve(path).rpartition("/")[2] if machine.files.is_file(path) else unit
+
+
+@register_agent("systemd:*", "service:*")
+class SystemdUnit(ResourceAgent):
+    """A systemd unit, without parameters."""
+
+    def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the unit is active."""
+        return machine.is_active(resolve_unit(machine, parameters.get("#type", "")))
+
+    def reject_action(self, call: AgentCall) -> ActionResult:
+        """Refuse to execute an action that the executor cannot pass to systemd."""
+        reason = f"Action {call.request.operation} not implemented for systemd resources"
+        return ActionResult(UNIMPLEMENTED, reason, 0, _EXECUTOR_ERROR)
+
+    def _state(self, call: AgentCall) -> str:
+        return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).active
+
+    def _unknown(self, call: AgentCall) -> bool:
+        return systemd.get_unit_file(call.machine, resolve_unit(call.machine, call.request.type)) is None
+
+    def monitor(self, call: AgentCall) -> ActionOutcome:
+        """Return OK if the unit is active; waits while it is activating or reloading."""
+        if self._unknown(call):
+            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=QUERY_MS)
+        state = self._state(call)
+        if state in ("activating", "reloading") and not self._is_restarting(call):
+            return ActionPending("look", POLL_INTERVAL_MS)
+        if state == "active":
+            return ActionResult(OK, after=QUERY_MS)
+        has_reason = call.sim.dialect.explains_missing_agents and not call.probe
+        return ActionResult(NOT_RUNNING, state if has_reason else "", QUERY_MS)
+
+    def _is_restarting(self, call: AgentCall) -> bool:
+        """Return whether the unit is waiting for RestartSec to elapse before an automatic restart."""
+        return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).sub == "auto-restart"
+
+    def start(self, call: AgentCall) -> ActionOutcome:
+        """Start the unit and wait for the job to finish."""
+        if self._unknown(call) and call.sim.dialect.explains_missing_agents:
+            return ActionResult(NOT_INSTALLED, f"systemd unit {call.request.type} not found", QUERY_MS, _MISSING)
+        if self._unknown(call):
+            return ActionResult(
+                NOT_INSTALLED, f"Unit {resolve_unit(call.machine, call.request.type)} not found.", QUERY_MS
+            )
+        if self._state(call) == "active":
+            return ActionResult(OK, after=QUERY_MS)
+        if call.phase:
+            return self._wait_for_job(call, failed=("failed", "inactive"))
+        try:
+            systemd.start(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+        except systemd.MaskedUnitError:
+            reason = "Unable to invoke systemd DBus method" if call.sim.dialect.explains_missing_agents else ""
+            seen = Observation("error", f"Unit {resolve_unit(call.machine, call.request.type)} is masked")
+            return ActionResult(ERROR, reason, QUERY_MS, _EXECUTOR_ERROR, observation=seen)
+        return ActionPending("look", QUERY_MS)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the unit and wait for the job to finish. Succeeds if the unit does not exist."""
+        if self._unknown(call) or self._state(call) in ("inactive", "failed"):
+            return ActionResult(OK, after=QUERY_MS)
+        if call.phase:
+            return self._wait_for_job(call, failed=())
+        systemd.stop(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+        return ActionPending("look", QUERY_MS)
+
+    def _wait_for_job(self, call: AgentCall, failed: tuple[str, ...]) -> ActionOutcome:
+        return (
+            ActionResult(ERROR, after=QUERY_MS)
+            if self._state(call) in failed
+            else ActionPending("look", POLL_INTERVAL_MS)
+        )

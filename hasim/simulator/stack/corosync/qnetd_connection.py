@@ -1,0 +1,111 @@
+"""The corosync-qdevice and corosync-qnetd daemons and the connection between them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.linux.events import (
+    MachineOff,
+    NetworkChanged,
+    ProcessEnded,
+    ProcessReady,
+    ProcessStarted,
+)
+from hasim.simulator.linux.log import syslog
+from hasim.simulator.linux.process import find_pids, finish
+from hasim.simulator.stack.corosync.qdevice import (
+    QDEVICE,
+    QNETD,
+    can_reach_qnetd,
+    get_loss_delay,
+    get_reconnect_delay,
+    gives_vote,
+)
+from hasim.simulator.stack.corosync.totem import find_partitions
+from hasim.simulator.stack.corosync.votequorum import recalculate_quorum
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.daemon_state import update_stack
+from hasim.simulator.stack.world import Simulation
+from hasim.util.fast_replace import replace
+
+STARTUP_MS = 100
+"""Time in ms from the start of either daemon until it is ready."""
+
+
+@on(ProcessStarted)
+def start_daemon(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
+    """Start qnetd, or connect a new corosync-qdevice, which exits if Corosync has no quorum device."""
+    if event.data.name not in (QDEVICE, QNETD):
+        return
+    corosync = sim.stacks[event.node].corosync
+    if event.data.name == QDEVICE and (corosync is None or corosync.conf.device is None):
+        syslog(sim, event.node, QDEVICE, "Can't read quorum.device.model cmap key.", event.data.pid)
+        finish(sim, event.node, event.data.pid, 1)
+        return
+    sim.schedule(STARTUP_MS, ProcessReady(event.data.pid), event.node)
+    check_reachability(sim, is_immediate=event.data.name == QDEVICE)
+
+
+@on(ProcessEnded)
+def close_connections(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
+    """Drop the votes immediately when a daemon exits and closes its socket. corosync-qdevice exits with Corosync."""
+    if event.data.name in (QDEVICE, QNETD):
+        check_reachability(sim, is_immediate=True)
+    elif event.data.name == "corosync":
+        for pid in find_pids(sim, event.node, QDEVICE):
+            finish(sim, event.node, pid, 1)
+
+
+def check_heartbeats(sim: Simulation, event: ScheduledEvent[Any]) -> None:
+    """Check the connections after a change that the nodes can detect only through heartbeats."""
+    check_reachability(sim)
+
+
+on(NetworkChanged)(check_heartbeats)
+on(MachineOff)(check_heartbeats)
+
+
+def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
+    """Schedule the time at which each node detects that the arbiter has become reachable or unreachable."""
+    for node in sim.nodes:
+        corosync = sim.stacks[node].corosync
+        if corosync is None or corosync.conf.device is None:
+            continue
+        is_up = can_reach_qnetd(sim, node)
+        if is_up != corosync.device_connected:
+            update_stack(sim, node, corosync=replace(corosync, device_connected=is_up))
+            delay = get_reconnect_delay(corosync.conf.device) if is_up else get_loss_delay(corosync.conf.device)
+            sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, is_up=is_up), node)
+        elif is_up and not corosync.has_device_vote and gives_vote(sim, node, corosync.members, find_partitions(sim)):
+            # The partition that held the votes no longer exists.
+            delay = 0 if is_immediate else get_loss_delay(corosync.conf.device)
+            sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, is_up=True), node)
+
+
+@on(events.MembershipChanged)
+def connect(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
+    """Connect a node's quorum device to the arbiter, or disconnect it, when the membership changes."""
+    corosync = sim.stacks[event.node].corosync
+    if (
+        corosync is not None
+        and corosync.conf.device is not None
+        and corosync.device_connected != can_reach_qnetd(sim, event.node)
+    ):
+        update_stack(sim, event.node, corosync=replace(corosync, device_connected=can_reach_qnetd(sim, event.node)))
+
+
+@on(events.QnetdStatusDue)
+def update_votes(sim: Simulation, event: ScheduledEvent[events.QnetdStatusDue]) -> None:
+    """Add or remove the arbiter's votes, unless its reachability has changed again in the meantime."""
+    corosync = sim.stacks[event.node].corosync
+    if corosync is None or corosync.pid != event.data.pid or can_reach_qnetd(sim, event.node) != event.data.is_up:
+        return
+    has_vote = gives_vote(sim, event.node, corosync.members, find_partitions(sim))
+    if has_vote == corosync.has_device_vote:
+        return
+    ids = [corosync.seen[name].node_id for name in corosync.members]
+    new = recalculate_quorum(replace(corosync, has_device_vote=has_vote), corosync.members, ids)
+    update_stack(sim, event.node, corosync=new)
+    turned = new.quorate != corosync.quorate
+    sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=turned), event.node)

@@ -1,0 +1,332 @@
+"""Totem membership: which nodes can communicate, and when they form a new ring.
+
+Code that changes connectivity (a process, a cable, a firewall) must call :func:`update_membership`. The loss of a
+node is detected after the token and consensus timeouts; an orderly leave or a new node is detected immediately.
+All nodes of a partition install the new ring at the same time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.linux.machine import COROSYNC_PORT
+from hasim.simulator.linux.network.reachability import lookup_hosts_file, passes_firewalls
+from hasim.simulator.stack.corosync.conf import LOOPBACK, NodeEntry, is_loopback
+from hasim.simulator.stack.corosync.qdevice import gives_vote
+from hasim.simulator.stack.corosync.votequorum import adopt_expected_votes, can_lower_expected_votes, recalculate_quorum
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.backlog import is_frozen
+from hasim.simulator.stack.daemons.daemon_log import log_corosync
+from hasim.simulator.stack.daemons.daemon_state import CorosyncState, KnownPeer, update_stack
+from hasim.simulator.stack.status.records import MembershipRecord
+from hasim.simulator.stack.world import Simulation
+from hasim.util.execution_budget import charge_work
+from hasim.util.fast_replace import replace
+
+LEAVE_DELAY_MS = 60
+"""Time in ms from an announced leave to the new ring."""
+TOKEN_ROTATION_MS = 60
+"""Time in ms between the last token and a failure. It is subtracted from the detection time."""
+MERGE_DELAY_MS = 300
+"""Time in ms from a new node's first message until the merged ring forms."""
+RELINK_DELAY_MS = 1400
+"""Time in ms until the merged ring forms if the link between the nodes was down."""
+
+
+def can_communicate(sim: Simulation, node: str, other: str) -> bool:
+    """Return whether two Corosync daemons can reach each other and accept each other's messages."""
+    if node == other:
+        return True
+    charge_work(25)  # Forming a ring repeats this test for every pair of nodes.
+    a, b = sim.stacks[node].corosync, sim.stacks[other].corosync
+    if a is None or b is None or not (a.ring[1] and b.ring[1]):
+        return False
+    if is_frozen(sim, node, "corosync") or is_frozen(sim, other, "corosync"):
+        return False
+    if is_loopback(a.bind_address) or is_loopback(b.bind_address):
+        return False
+    return (
+        _has_working_link(sim, node, other)
+        and not find_mismatch(a, b)
+        and is_listed(sim, node, other)
+        and is_listed(sim, other, node)
+    )
+
+
+def _has_working_link(sim: Simulation, node: str, other: str) -> bool:
+    """Return whether at least one link shared by the two nodes is up."""
+    links = range(min(count_links(sim, node), count_links(sim, other)))
+    return any(is_link_up(sim, node, other, link) for link in links)
+
+
+def count_links(sim: Simulation, node: str) -> int:
+    """Return the number of rings or links of a node's Corosync."""
+    corosync = sim.stacks[node].corosync
+    return min(corosync.conf.links, len(sim.network.links)) if corosync else 0
+
+
+def is_link_up(sim: Simulation, node: str, other: str, link: int) -> bool:
+    """Return whether two machines can exchange packets over the given link."""
+    network = sim.network.links[link]
+    for name, peer in ((node, other), (other, node)):
+        machine = sim.machines[name]
+        if not machine.on or network.addresses[name] not in machine.addresses:
+            return False
+        if not passes_firewalls(sim, name, network.addresses[peer], "udp", COROSYNC_PORT):
+            return False
+    return network.is_connected(node, other)
+
+
+def find_mismatch(a: CorosyncState, b: CorosyncState) -> str:
+    """Return the first setting on which two daemons must agree but do not, or "" if there is none."""
+    pairs = {
+        "transport": (a.conf.transport, b.conf.transport),
+        "crypto_cipher": (a.conf.cipher, b.conf.cipher),
+        "crypto_hash": (a.conf.hash, b.conf.hash),
+        "authkey": (a.key, b.key),
+        "mcastaddr/mcastport": (a.conf.group, b.conf.group) if a.conf.transport == "udp" else ("", ""),
+    }
+    return next((name for name, (first, second) in pairs.items() if first != second), "")
+
+
+def is_listed(sim: Simulation, node: str, other: str) -> bool:
+    """Return whether `node` accepts `other`, which requires multicast or an entry in the nodelist."""
+    corosync = sim.stacks[node].corosync
+    if corosync is None or corosync.conf.transport == "udp":
+        return True
+    return any(is_entry_for(sim, node, entry, other) for entry in corosync.conf.peers)
+
+
+def is_entry_for(sim: Simulation, reader: str, entry: NodeEntry, node: str) -> bool:
+    """Return whether an entry of `reader`'s nodelist refers to `node`, by address or by name.
+
+    A machine resolves its own name regardless of /etc/hosts. Names missing from /etc/hosts are assumed to resolve.
+    """
+    if entry.address == LOOPBACK:
+        return reader == node
+    address = lookup_hosts_file(sim, reader, entry.address)
+    if entry.address == node and (address is None or reader == node):
+        return True
+    return (address or entry.address) == sim.network.addresses[node]
+
+
+def find_partitions(sim: Simulation) -> list[tuple[str, ...]]:
+    """Return the groups of nodes that can all communicate, each sorted by node id.
+
+    If connectivity is not transitive (one of three connections is cut), the node with the lowest id forms its
+    group first.
+    """
+    running = [n for n in sim.nodes if (c := sim.stacks[n].corosync) is not None and c.ring[1]]
+    running = [name for name in running if not is_frozen(sim, name, "corosync")]
+    rest = sorted(running, key=lambda n: _get_node_id(sim, n))
+    groups = []
+    while rest:
+        group: list[str] = []
+        for name in rest:
+            if all(can_communicate(sim, name, member) for member in group):
+                group.append(name)
+        groups.append(tuple(group))
+        rest = [name for name in rest if name not in group]
+    return groups
+
+
+def _get_node_id(sim: Simulation, node: str) -> int:
+    corosync = sim.stacks[node].corosync
+    return corosync.node_id if corosync else 0
+
+
+def update_membership(sim: Simulation, orderly: str = "") -> None:
+    """Compare the connectivity with the current rings, and schedule new rings where they differ."""
+    for group in find_partitions(sim):
+        rings = {name: set(_get_members(sim, name)) for name in group}
+        if all(members == set(group) for members in rings.values()):
+            continue
+        lost = set().union(*rings.values()) - set(group)
+        delay = _get_ring_delay(sim, group, lost - {orderly})
+        if lost and delay > LEAVE_DELAY_MS:
+            for name in group:
+                _log_token_loss(sim, name)
+        sim.schedule(delay, events.RingFormationDue(group=group, announced=orderly), group[0])
+
+
+def get_delivery_delay(sim: Simulation, node: str) -> int:
+    """Return the time in ms until a node's messages are delivered again after its ring has lost the token."""
+    members = set(_get_members(sim, node))
+    rings = [event for event in sim.list_pending(events.RingFormationDue) if node in event.data.group]
+    ends = [event.time for event in rings if members - set(event.data.group)]
+    return max(ends) - sim.time + 1 if ends else 0
+
+
+def _get_members(sim: Simulation, node: str) -> tuple[str, ...]:
+    corosync = sim.stacks[node].corosync
+    return corosync.members if corosync else ()
+
+
+def _get_ring_delay(sim: Simulation, group: tuple[str, ...], lost: set[str]) -> int:
+    confs = [c.conf for n in group if (c := sim.stacks[n].corosync)]
+    if lost:
+        return max(conf.token + conf.consensus for conf in confs) - TOKEN_ROTATION_MS
+    if set(_get_members(sim, group[0])) - set(group):
+        return LEAVE_DELAY_MS
+    return RELINK_DELAY_MS if _needs_relink(sim, group) else MERGE_DELAY_MS
+
+
+def _list_known_peers(sim: Simulation, node: str) -> list[KnownPeer]:
+    corosync = sim.stacks[node].corosync
+    return list(corosync.seen.values()) if corosync else []
+
+
+def _needs_relink(sim: Simulation, group: tuple[str, ...]) -> bool:
+    """Return whether the merge is delayed because knet must first detect that its links are up again."""
+    knet = any(c.conf.transport == "knet" for n in group if (c := sim.stacks[n].corosync))
+    return knet and all({seen.name for seen in _list_known_peers(sim, name)} >= set(group) for name in group)
+
+
+def _log_token_loss(sim: Simulation, node: str) -> None:
+    corosync = sim.stacks[node].corosync
+    if corosync is None:
+        return
+    conf = corosync.conf
+    if waited := conf.token * conf.warning // 100:
+        sim.schedule(waited, events.TokenWarning(pid=corosync.pid, waited=waited), node)
+    sim.schedule(conf.token, events.TokenLost(corosync.pid), node)
+
+
+@on(events.TokenWarning)
+def on_token_warning(sim: Simulation, event: ScheduledEvent[events.TokenWarning]) -> None:
+    """Log that the token is late, by default after three quarters of its timeout."""
+    if _is_token_still_lost(sim, event):
+        log_corosync(sim, event.node, "TOTEM", f"Token has not been received in {event.data.waited} ms ")
+
+
+@on(events.TokenLost)
+def on_token_loss(sim: Simulation, event: ScheduledEvent[events.TokenLost]) -> None:
+    """Log that the token has timed out; the remaining nodes then agree on the new membership."""
+    corosync = sim.stacks[event.node].corosync
+    if corosync is not None and _is_token_still_lost(sim, event):
+        conf = corosync.conf
+        text = f"token timed out ({conf.token}ms), waiting {conf.consensus}ms for consensus."
+        log_corosync(sim, event.node, "TOTEM", f"A processor failed, forming new configuration: {text}")
+
+
+def _is_token_still_lost(sim: Simulation, event: ScheduledEvent[events.TokenWarning | events.TokenLost]) -> bool:
+    corosync = sim.stacks[event.node].corosync
+    if corosync is None or corosync.pid != event.data.pid or is_frozen(sim, event.node, "corosync"):
+        return False
+    return not all(can_communicate(sim, event.node, member) for member in corosync.members)
+
+
+@on(events.RingFormationDue)
+def on_ring_due(sim: Simulation, event: ScheduledEvent[events.RingFormationDue]) -> None:
+    """Form the new ring that was scheduled, unless the partition has changed again."""
+    group = event.data.group
+    if group in find_partitions(sim) and any(set(_get_members(sim, name)) != set(group) for name in group):
+        form_ring(sim, group, event.data.announced)
+
+
+def form_ring(sim: Simulation, group: tuple[str, ...], announced: str = "") -> None:
+    """Give all nodes of a partition the same new ring, then notify the daemons on each of them.
+
+    ``announced`` names the node that left in an orderly way, if any.
+    """
+    sequence = max(sim.stacks[name].ring_sequence for name in group) + 4
+    ids = [_get_node_id(sim, name) for name in group]
+    changes = []
+    leader = next((c for n in group if (c := sim.stacks[n].corosync) is not None and c.quorate), None)
+    for name in group:
+        old = sim.stacks[name].corosync
+        assert old is not None
+        if leader is not None:
+            old = adopt_expected_votes(old, leader)
+        left = [m for m in old.members if m not in group]
+        joined = [m for m in group if m not in old.members]
+        old = replace(old, has_device_vote=gives_vote(sim, name, group, find_partitions(sim)))
+        orderly = bool(left) and left == [announced]
+        votes = recalculate_quorum(old, group, ids, orderly=orderly)
+        new = replace(votes, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids, sim.time))
+        update_stack(sim, name, corosync=new, ring_sequence=sequence)
+        _log_ring(sim, name, old, joined, left, announced)
+        _schedule_last_man_standing(sim, name, new)
+        changes.append((name, tuple(joined), tuple(left), old.quorate != new.quorate))
+    for name, joined_now, left_now, turned in changes:
+        _record_membership(sim, name, group, joined_now, left_now)
+        sim.emit(events.MembershipChanged(joined=joined_now, left=left_now, quorum_changed=turned), name)
+
+
+def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[int], time: int) -> dict[str, KnownPeer]:
+    seen = {name: replace(peer, joined=name in group) for name, peer in old.seen.items()}
+    for name, number in zip(group, ids, strict=True):
+        before = old.seen.get(name)
+        if before is None:
+            seen[name] = KnownPeer(name, number, True, joined_at=time)
+        elif not before.joined:
+            seen[name] = KnownPeer(name, number, True, before.join_count + 1, time)
+    return seen
+
+
+def _schedule_last_man_standing(sim: Simulation, node: str, corosync: CorosyncState) -> None:
+    sim.cancel(corosync.last_man_standing_timer)
+    if can_lower_expected_votes(corosync):
+        number = sim.schedule(corosync.conf.last_man_standing_window, events.LastManStandingDue(), node)
+        update_stack(sim, node, corosync=replace(corosync, last_man_standing_timer=number))
+
+
+def _record_membership(
+    sim: Simulation, node: str, group: tuple[str, ...], joined: tuple[str, ...], left: tuple[str, ...]
+) -> None:
+    if joined == (node,):
+        return
+    verb = f"{', '.join(left)} left" if left else f"{', '.join(joined)} joined"
+    text = f"new membership on {node}: {', '.join(group)} ({verb})"
+    sim.record(MembershipRecord(sim.time, node, text, members=list(group), joined=list(joined), left=list(left)))
+
+
+def _log_ring(
+    sim: Simulation, node: str, old: CorosyncState, joined: list[str], left: list[str], announced: str
+) -> None:
+    new = sim.stacks[node].corosync
+    assert new is not None
+    ids = {name: str(seen.node_id) for name, seen in new.seen.items()}
+    gone, come = " ".join(ids[m] for m in left), " ".join(ids[m] for m in joined)
+    changes = (f" Members joined: {come}" if come else "") + (f" Members left: {gone}" if gone else "")
+    ring_id = f"{new.ring[0]:x}.{new.ring[1]:x}"
+    members = " ".join(ids[m] for m in new.members)
+    if not sim.dialect.has_corosync_2:
+        for word, listed in (("members", members), ("joined", come), ("left", gone)):
+            if listed:
+                log_corosync(sim, node, "QUORUM", f"Sync {word}[{len(listed.split())}]: {listed}")
+    log_corosync(sim, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
+    if gone and left != [announced]:
+        log_corosync(sim, node, "TOTEM", f"Failed to receive the leave message. failed: {gone}")
+    if new.waiting:
+        text = f"Waiting for all cluster members. Current votes: {new.total} expected_votes: {new.expected}"
+        log_corosync(sim, node, "VOTEQ", text)
+    if old.quorate and not new.quorate:
+        text = "This node is within the non-primary component and will NOT provide any services."
+        log_corosync(sim, node, "QUORUM", text)
+    if new.quorate and not old.quorate:
+        log_corosync(sim, node, "QUORUM", "This node is within the primary component and will provide service.")
+    log_corosync(sim, node, "QUORUM", f"Members[{len(new.members)}]: {members}")
+    log_corosync(sim, node, "MAIN", "Completed service synchronization, ready to provide service.")
+
+
+def set_expected_votes(sim: Simulation, members: Sequence[str], votes: int) -> None:
+    """Set the expected votes on all members of a partition and publish the resulting quorum state."""
+    for name in members:
+        if (corosync := sim.stacks[name].corosync) is not None:
+            _publish_quorum(sim, name, replace(corosync, expected=votes))
+
+
+def cancel_wait_for_all(sim: Simulation, node: str) -> None:
+    """Make the members of a node's partition stop waiting for all nodes, and publish the resulting quorum state."""
+    own = sim.stacks[node].corosync
+    for name in own.members if own is not None else ():
+        if (corosync := sim.stacks[name].corosync) is not None:
+            _publish_quorum(sim, name, replace(corosync, waiting=False))
+
+
+def _publish_quorum(sim: Simulation, node: str, changed: CorosyncState) -> None:
+    new = recalculate_quorum(changed, changed.members, [changed.seen[name].node_id for name in changed.members])
+    update_stack(sim, node, corosync=new)
+    sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != changed.quorate), node)

@@ -1,0 +1,296 @@
+"""Dispatch of transition graph actions to the executors and controllers."""
+
+from __future__ import annotations
+
+from hasim.core.failcount import parse_name
+from hasim.core.scheduler.transition import GraphAction
+from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.stack.corosync.totem import get_delivery_delay
+from hasim.simulator.stack.daemons import attributes, events, executor, operation_history
+from hasim.simulator.stack.daemons.backlog import is_frozen, requires
+from hasim.simulator.stack.daemons.blocked_requests import wait_for_executor
+from hasim.simulator.stack.daemons.cibstore import update_status
+from hasim.simulator.stack.daemons.controller import list_controllers, log, schedule_exit
+from hasim.simulator.stack.daemons.daemon_state import (
+    ActiveTransition,
+    OperationRequest,
+    get_controller,
+    list_peers,
+    set_controller,
+)
+from hasim.simulator.stack.daemons.executor import COMPLETE, NOT_CONNECTED, OperationResult
+from hasim.simulator.stack.daemons.status_edits import put_operation, put_resource, put_state
+from hasim.simulator.stack.daemons.transition_engine import abort, confirm
+from hasim.simulator.stack.remote.router_node import find_router_node, is_linked
+from hasim.simulator.stack.status.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
+from hasim.simulator.stack.world import Simulation
+from hasim.util.fast_replace import replace
+
+MONITOR_CANCELING_OPERATIONS = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})
+"""Operations before which a resource's recurring operations are canceled."""
+
+RECORDED_OPERATIONS = MONITOR_CANCELING_OPERATIONS | {"start", "migrate_from"}
+"""Operations whose start is recorded as an event."""
+
+_STOP_PARAMETER_SOURCES = frozenset({"start", "reload", "reload-agent", "monitor"})
+"""Operations whose parameters are used for the next stop (`update_history_cache` in controld_execd.c)."""
+
+RESEND_DELAY_MS = 500
+"""Time in ms after which a result that could not be delivered from a Pacemaker Remote node is sent again."""
+
+
+def _list_involved_nodes(sim: Simulation, event: ScheduledEvent[events.ActionDispatched]) -> list[str]:
+    """Return the DC and the node that executes the action, without duplicates."""
+    dc, action = event.node, event.data.action
+    host = action.router_node or action.node
+    is_sent = action.operation != "stonith" and action.mode != "cib" and host in list_peers(sim, dc)
+    return [dc, host] if is_sent else [dc]
+
+
+@on(events.ActionDispatched)
+@requires("controld", "corosync", nodes=_list_involved_nodes)
+def dispatch(sim: Simulation, event: ScheduledEvent[events.ActionDispatched]) -> None:
+    """Execute an action of the transition graph that the DC has started."""
+    dc, action = event.node, event.data.action
+    controller = sim.stacks[dc].controller
+    run = controller.run if controller else None
+    if run is None or run.number != event.data.transition or action.id in run.confirmed:
+        return
+    if action.operation == "stonith":
+        sim.emit(events.FenceActionDispatched(transition=run.number, action=action), dc)
+    elif action.mode == "cib" and action.primitive is not None:
+        operation_history.drop_recorded_history(sim, dc, action.node, action.primitive.id)
+        confirm(sim, dc, run.number, action.id)
+        abort(sim, dc, "Resource state removal")
+    elif (action.router_node or action.node) not in list_controllers(sim, dc):
+        if action.operation != "do_shutdown":
+            confirm(sim, dc, run.number, action.id, failed=True)
+    elif action.operation in _BY_CONTROLLER:
+        _BY_CONTROLLER[action.operation](sim, dc, run, action)
+    elif action.kind == "rsc_op":
+        _submit_operation(sim, dc, run, action)
+    else:
+        confirm(sim, dc, run.number, action.id)
+
+
+def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
+    """Pass an operation to the executor of its node, through the controller that serves the node."""
+    node = action.node
+    host = action.router_node or node
+    request = build_request(sim, dc, run, action)
+    if request.operation == "stop":  # The configuration may have changed since the resource was started.
+        started_with = get_controller(sim, host).stop_parameters.get((node, request.resource), request.parameters)
+        request = replace(request, parameters=started_with)
+    if host != node and find_router_node(sim, node) != host:
+        text = f"Failing {request.name} because remote node {node} has no connection to cluster node {host}"
+        log(sim, host, "do_lrm_invoke", text, "error")
+        outcome = OperationResult(request, 1, NOT_CONNECTED, "Local node has no connection to remote", sim.time, 0)
+        operation_history.store_result(sim, node, outcome, host)
+        sim.emit(events.OperationResultRecorded(result=outcome, host=host), node)
+        return
+    canceled = executor.cancel(sim, node, request.resource) if request.operation in MONITOR_CANCELING_OPERATIONS else []
+    known = request.resource in operation_history.get_history(sim, node)
+    text = f"Requesting local execution of {_describe_operation(request)} operation for {request.resource} on {node}"
+    log(sim, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
+    if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
+        _record_pending(sim, node, request)
+    if request.operation in RECORDED_OPERATIONS:
+        message = f"{request.operation} of {request.resource} on {node} began"
+        sim.record(
+            OperationStartRecord(sim.time, node, message, resource=request.resource, operation=request.operation)
+        )
+    if is_frozen(sim, node, "execd"):
+        wait_for_executor(sim, node, request, known=known, canceled=bool(canceled))
+    elif executor.submit(sim, node, request, known=known) < 0:
+        confirm(sim, dc, run.number, action.id, failed=True)
+    elif executor.is_postponed(request):
+        confirm(sim, dc, run.number, action.id)
+
+
+def _describe_operation(request: OperationRequest) -> str:
+    return "probe" if request.operation == "monitor" and not request.interval else request.operation
+
+
+def build_request(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> OperationRequest:
+    """Return the executor's request for an action of the graph."""
+    primitive = action.primitive
+    assert primitive is not None, f"{action.operation_key} has no resource"
+    meta = {name: text for name, text in action.attributes.items() if name.startswith("CRM_meta_")}
+    parameters = {
+        name: text for name, text in action.attributes.items() if name not in meta and name != "crm_feature_set"
+    }
+    uuid = get_controller(sim, dc).uuid
+    return OperationRequest(
+        resource=primitive.id,
+        agent_class=primitive.agent_class,
+        provider=primitive.provider,
+        type=primitive.type,
+        operation=action.operation,
+        interval=action.interval_ms,
+        timeout=action.timeout_ms,
+        key=f"{action.id}:{run.number}:{action.target_rc}:{uuid}",
+        target=action.target_rc,
+        parameters=parameters,
+        meta=meta,
+        lock_time=action.shutdown_lock,
+    )
+
+
+def _record_pending(sim: Simulation, node: str, request: OperationRequest) -> None:
+    """Write an entry for a pending operation to the CIB (not in dialect 1.1).
+
+    The controller's in-memory history normally stores only the result. The pending entry of a recurring operation
+    remains if its first run fails, because the failure is stored in a separate entry.
+    """
+    host = find_router_node(sim, node)
+    if not sim.dialect.records_pending or not host or sim.stacks[host].cib is None or is_frozen(sim, host, "based"):
+        return
+    name = operation_history.get_entry_id(sim.dialect, request)
+    pending = OperationResult(request, operation_history.PENDING_RC, operation_history.PENDING, "", sim.time, 0)
+    element = operation_history.build_entry(sim, node, name, pending, -1)
+    node_id = operation_history.get_node_id(sim, node)
+    history = operation_history.get_history(sim, node).get(request.resource)
+    if history is None:
+        names = {"id": request.resource, "type": request.type, "class": request.agent_class}
+        history = replace(element, tag="lrm_resource", attributes=names | {"provider": request.provider})
+        history = history if request.provider else history.with_attributes({"provider": None})
+    shown = put_operation(history, element)
+    if request.interval and host == node:
+        kept = {**get_controller(sim, node).history, request.resource: shown}
+        set_controller(sim, node, history=kept)
+    update_status(sim, host, lambda section: put_resource(section, node_id, request.resource, shown))
+
+
+def _cancel(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
+    """Cancel a recurring operation and delete its history entry. A stop, by contrast, keeps the entry."""
+    if action.primitive is not None:
+        task = action.attributes.get("CRM_meta_operation", "monitor")
+        name = f"{action.primitive.id}_{task}_{action.interval_ms}"
+        executor.cancel(sim, action.node, action.primitive.id, name)
+        operation_history.drop_entries(sim, action.node, action.primitive.id, frozenset({name}))
+    confirm(sim, dc, run.number, action.id)
+
+
+def _delete(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
+    """Delete a resource's history on its node."""
+    if action.primitive is not None:
+        executor.unregister(sim, action.node, action.primitive.id)
+        operation_history.drop_history(sim, action.node, action.primitive.id)
+    confirm(sim, dc, run.number, action.id)
+
+
+def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
+    """Delete a resource's fail counts and its last failure from the history, after the failure has expired."""
+    if action.primitive is not None:
+        resource, daemon = action.primitive.id, sim.stacks[dc].attributes
+        clear_fail_counts(sim, dc, action.node, resource, cause="expired")
+        cib = sim.stacks[dc].cib
+        operation_history.drop_entries(sim, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
+        # A failed probe leaves no fail count, whose deletion would make the scheduler run again.
+        if sim.stacks[dc].attributes == daemon and sim.stacks[dc].cib is not cib:
+            abort(sim, dc, "Resource operation removal")
+    confirm(sim, dc, run.number, action.id)
+
+
+def clear_fail_counts(
+    sim: Simulation, node: str, host: str, resource: str | None, operation: str = "", *, cause: str = "cleanup"
+) -> None:
+    """Delete the fail counts and last failures of a resource on a host, or of all resources if it is None.
+
+    The attribute daemon on ``node`` performs the deletion. ``operation``, such as ``monitor_10000``, restricts it to
+    one operation.
+    """
+    daemon = sim.stacks[node].attributes
+    for name in list(daemon.attributes) if daemon else []:
+        failure = parse_name(name)
+        if failure and resource in (None, failure.resource):
+            if operation in ("", f"{failure.operation}_{failure.interval}"):
+                attributes.update(sim, node, host, name, None, cause=cause)
+
+
+def _shut_down(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
+    """Tell a node's controller to exit after all of its resources have stopped.
+
+    The action is confirmed when the controller has exited. The DC's controller exits at the end of the transition.
+    """
+    node_id = operation_history.get_node_id(sim, action.node)
+    update_status(sim, dc, lambda section: put_state(section, node_id, {"expected": "down"}))
+    if action.node == dc:
+        set_controller(sim, dc, run=replace(run, last=True))
+        confirm(sim, dc, run.number, action.id)
+    else:
+        schedule_exit(sim, action.node)
+
+
+_BY_CONTROLLER = {
+    "cancel": _cancel,
+    "delete": _delete,
+    "clear_failcount": _clear_failcount,
+    "do_shutdown": _shut_down,
+}
+
+
+@on(events.OperationCompleted)
+@requires("controld")
+def on_result(sim: Simulation, event: ScheduledEvent[events.OperationCompleted]) -> None:
+    """Log an operation result and send it to the CIB. Delivery is delayed while the ring has no token."""
+    node, outcome = event.node, event.data.result
+    host = find_router_node(sim, node)
+    controller = sim.stacks[host].controller if host else None
+    if controller is None:
+        return
+    if not is_linked(sim, host, node):
+        sim.schedule(RESEND_DELAY_MS, events.OperationCompleted(result=outcome), node)
+        return
+    updates = controller.updates + 2
+    set_controller(sim, host, updates=updates)
+    request = outcome.request
+    if request.operation in _STOP_PARAMETER_SOURCES and not operation_history.is_failure(outcome):
+        known = {**controller.stop_parameters, (node, request.resource): request.parameters}
+        set_controller(sim, host, stop_parameters=known)
+    _log_result(sim, host, node, outcome, updates)
+    if (wait := get_delivery_delay(sim, host)) or is_frozen(sim, host, "corosync", "based"):
+        sim.schedule(wait, events.ResultDelivered(result=outcome, host=host, controller=controller.pid), node)
+    else:
+        _store(sim, node, outcome)
+
+
+@on(events.ResultDelivered)
+@requires("corosync", "based")
+def on_result_delivered(sim: Simulation, event: ScheduledEvent[events.ResultDelivered]) -> None:
+    """Deliver a result that was delayed by token loss, if the sending controller is still running."""
+    controller = sim.stacks[event.data.host].controller
+    if controller is not None and controller.pid == event.data.controller:
+        _store(sim, event.node, event.data.result)
+
+
+def _store(sim: Simulation, node: str, outcome: OperationResult) -> None:
+    """Add a result to the history and let the DC evaluate it."""
+    operation_history.store_result(sim, node, outcome)
+    sim.emit(events.OperationResultRecorded(result=outcome), node)
+
+
+def _log_result(sim: Simulation, host: str, node: str, outcome: OperationResult, updates: int) -> None:
+    request = outcome.request
+    timed_out = outcome.status == executor.TIMED_OUT
+    summary = {
+        executor.TIMED_OUT: "Timed Out",
+        executor.MISSING: "Not installed",
+        NOT_CONNECTED: "Internal communication failure",
+    }.get(outcome.status, operation_history.describe_rc(outcome.rc))
+    after = f" after {request.timeout // 1000}s" if timed_out else ""
+    reason = f" ({outcome.reason})" if outcome.reason else ""
+    confirmed = "unconfirmed" if request.interval else "confirmed"
+    text = (
+        f"Result of {_describe_operation(request)} operation for {request.resource} on {node}: {summary}{after}{reason}"
+    )
+    end = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
+    end += "" if timed_out else f" rc={outcome.rc}"
+    log(sim, host, "log_executor_event", f"{text} | {end}", "notice" if outcome.status == COMPLETE else "error")
+    has_failed = operation_history.is_failure(outcome)
+    record_type = MonitorFailureRecord if has_failed and request.interval else OperationRecord
+    if outcome.status == COMPLETE or has_failed:
+        text = f"{_describe_operation(request)} of {request.resource} on {node}: {summary}"
+        operation = request.resource, request.operation, request.interval, outcome.rc, outcome.status, outcome.reason
+        seen = outcome.observation if has_failed else None
+        sim.record(record_type(sim.time, node, text, *operation, has_failed, summary, seen))

@@ -1,0 +1,208 @@
+"""Alerts: the agents in the CIB's ``alerts`` section, which receive events in ``CRM_alert_...`` variables.
+
+The controller of each node sends alerts about nodes and fencing and about the operations of its own executor; the
+attribute daemon that writes to the CIB sends attribute alerts. Without ``select``, an alert receives all but attribute
+events. See "Alerts" in Pacemaker Explained, and lib/lrmd/lrmd_alerts.c.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import partial
+
+from hasim.cib import Element
+from hasim.cib.value_parsing import is_true
+from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.linux.log import syslog
+from hasim.simulator.linux.services.exec_lines import run_command
+from hasim.simulator.linux.time_formats import to_local_time
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.daemon_log import log_pacemaker
+from hasim.simulator.stack.daemons.daemon_state import update_stack
+from hasim.simulator.stack.daemons.executor import (
+    CANCELED,
+    COMPLETE,
+    INSUFFICIENT_PRIVILEGES,
+    MISSING,
+    TIMED_OUT,
+    OperationResult,
+)
+from hasim.simulator.stack.daemons.operation_history import describe_rc
+from hasim.simulator.stack.daemons.pacemakerd import daemon_name
+from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase
+from hasim.simulator.stack.world import Simulation
+from hasim.util.fast_replace import replace
+
+ALERT_DELAY_MS = 10
+"""Time in ms from an event until its alert agent runs."""
+DEFAULT_TIMESTAMP_FORMAT = "%H:%M:%S.%06N"
+"""Default of the meta-attribute timestamp-format, for CRM_alert_timestamp."""
+DEFAULT_ALERT_KINDS = frozenset({"nodes", "fencing", "resources"})
+"""The kinds of events that an alert without ``select`` receives."""
+STATUSES = {CANCELED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not installed"}
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """An alert agent, the event types (``kinds``) that trigger it, and at most one recipient."""
+
+    id: str
+    path: str
+    recipient: str
+    kinds: frozenset[str]
+    attributes: frozenset[str]
+    environment: Mapping[str, str]
+    timestamp: str
+
+
+def read_alerts(sim: Simulation, node: str) -> Iterator[Alert]:
+    """Yield the enabled alerts in a node's CIB, once for each recipient."""
+    cib = sim.stacks[node].cib
+    section = cib.configuration.first("alerts") if cib is not None else None
+    for alert in section.all("alert") if section is not None else ():
+        meta, own = _read_nvpairs(alert, "meta_attributes"), _read_nvpairs(alert, "instance_attributes")
+        kinds, names = _read_selection(alert)
+        recipients: list[Element | None] = [*alert.all("recipient")]
+        for recipient in recipients or [None]:
+            inner = {**meta, **(_read_nvpairs(recipient, "meta_attributes") if recipient is not None else {})}
+            environment = {**own, **(_read_nvpairs(recipient, "instance_attributes") if recipient is not None else {})}
+            if is_true(inner.get("enabled", "true")):
+                value = (recipient.get("value") or "") if recipient is not None else ""
+                form = inner.get("timestamp-format", DEFAULT_TIMESTAMP_FORMAT)
+                yield Alert(alert.id, alert.get("path") or "", value, kinds, names, environment, form)
+
+
+def _read_nvpairs(element: Element, tag: str) -> dict[str, str]:
+    pairs = (pair for block in element.all(tag) for pair in block.all("nvpair"))
+    return {pair.get("name") or "": pair.get("value") or "" for pair in pairs}
+
+
+def _read_selection(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
+    """Return the event kinds that an alert selects, and the attribute names that it is limited to, if any."""
+    select = alert.first("select")
+    if select is None:
+        return DEFAULT_ALERT_KINDS, frozenset()
+    kinds = frozenset(child.tag.removeprefix("select_") for child in select.children)
+    chosen = select.first("select_attributes")
+    names = (child.get("name") or "" for child in chosen.all("attribute")) if chosen is not None else ()
+    return kinds or DEFAULT_ALERT_KINDS, frozenset(names)
+
+
+def send(sim: Simulation, node: str, kind: str, values: Mapping[str, object], attribute: str = "") -> None:
+    """Run every alert that selects this kind of event, using the node's executor."""
+    for alert in read_alerts(sim, node):
+        executor = sim.stacks[node].executor
+        if executor is None or kind not in alert.kinds:
+            continue
+        if attribute and alert.attributes and attribute not in alert.attributes:
+            continue
+        number = executor.alerts + 1
+        update_stack(sim, node, executor=replace(executor, alerts=number))
+        common = {
+            "kind": {"nodes": "node", "resources": "resource", "attributes": "attribute"}.get(kind, kind),
+            "version": sim.machines[node].packages.get("pacemaker", "2").partition("-")[0],
+            "node_sequence": number,
+            "timestamp": _format_time(sim, alert.timestamp),
+            "timestamp_epoch": int(sim.now),
+            "timestamp_usec": int(sim.now * 1000) % 1000 * 1000,
+            **({"recipient": alert.recipient} if alert.recipient else {}),
+            **values,
+        }
+        variables = {f"CRM_alert_{name}": str(value) for name, value in common.items()}
+        sim.schedule(
+            ALERT_DELAY_MS,
+            events.AlertDue(alert=alert.id, path=alert.path, variables={**alert.environment, **variables}),
+            node,
+        )
+
+
+def _format_time(sim: Simulation, form: str) -> str:
+    """Format the current time as date(1) does, with %N for nanoseconds and %06N for microseconds."""
+    moment = to_local_time(sim.now, sim.timezone)
+    micro = f"{moment.microsecond:06d}"
+    return moment.strftime(form.replace("%06N", micro).replace("%03N", micro[:3]).replace("%N", f"{micro}000"))
+
+
+@on(events.AlertDue)
+def run(sim: Simulation, event: ScheduledEvent[events.AlertDue]) -> None:
+    """Run an alert agent as hacluster. If it fails, the only effect is in the logs, as in Pacemaker 2.1.5."""
+    node, alert, path = event.node, event.data.alert, event.data.path
+    machine, executor = sim.machines[node], sim.stacks[node].executor
+    if not machine.on or executor is None:
+        return
+    daemon, pid = daemon_name(sim.dialect, "execd"), machine.processes.next_pid
+    log = partial(log_pacemaker, sim, node, daemon, executor.pid)
+    entry = machine.files.find(path)
+    if entry is None:
+        log("alert_complete", f"Could not send alert: Not installed ({path}: No such file or directory)")
+        return
+    if machine.files.is_file(path) and entry.mode & 0o111:
+        status, stderr = run_command(sim, node, (path,), {**event.data.variables, "USER": "hacluster"})
+    else:
+        # The child process reports this, and only to the system log.
+        syslog(sim, node, daemon, f" error: Unable to execute {alert}: Permission denied", pid)
+        status, stderr = INSUFFICIENT_PRIVILEGES, ""
+    for line in stderr.splitlines():
+        log("log_op_output", f"{alert}[{pid}] error output [ {line} ]", "info")
+    if status:
+        log("alert_complete", f"Alert [{pid}] completed but exited with status {status}")
+
+
+@on(events.MembershipChanged)
+def _alert_membership(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
+    """Send alerts about nodes that joined or were lost, on each node that sees the change."""
+    corosync = sim.stacks[event.node].corosync
+    if sim.stacks[event.node].controller is None or corosync is None:
+        return
+    for names, state in ((event.data.left, "lost"), (event.data.joined, "member")):
+        for name in names:
+            number = corosync.seen[name].node_id if name in corosync.seen else 0
+            send(sim, event.node, "nodes", {"node": name, "nodeid": number, "desc": state})
+
+
+@on(events.OperationCompleted)
+def _alert_operation(sim: Simulation, event: ScheduledEvent[events.OperationCompleted]) -> None:
+    """Send alerts about the result of an operation, except for probes with the expected result."""
+    result: OperationResult = event.data.result
+    request = result.request
+    if request.operation == "monitor" and not request.interval and result.rc == request.target:
+        return
+    description = describe_rc(result.rc) if result.status == COMPLETE else STATUSES.get(result.status, "Error")
+    values = {
+        "node": event.node,
+        "rsc": request.resource,
+        "task": request.operation,
+        "interval": request.interval,
+        "desc": description,
+        "status": result.status,
+        "rc": result.rc,
+        "target_rc": request.target,
+        "exec_time": result.exec_ms,
+    }
+    send(sim, event.node, "resources", values)
+
+
+@on(events.FencingEnded)
+def _alert_fencing(sim: Simulation, event: ScheduledEvent[events.FencingEnded]) -> None:
+    """Send alerts about a fencing result, on every node that receives it."""
+    done: FenceOperation = event.data.operation
+    corosync = sim.stacks[event.node].corosync
+    outcome = "OK" if done.phase is FencePhase.DONE else done.reason
+    by = f"{done.delegate or '<no-one>'} for {done.client}@{done.origin}"
+    text = f"Operation {done.action} of {done.target} by {by}: {outcome} (ref={done.id})"
+    values = {"node": done.target, "task": done.action, "desc": text, "rc": 0 if done.phase is FencePhase.DONE else 1}
+    for name in corosync.members if corosync else ():
+        if sim.stacks[name].controller is not None:
+            send(sim, name, "fencing", values)
+
+
+@on(events.AttributeWritten)
+def _alert_attribute(sim: Simulation, event: ScheduledEvent[events.AttributeWritten]) -> None:
+    """Send alerts about attributes that were written to the CIB."""
+    corosync = sim.stacks[event.node].corosync
+    name = event.data.name
+    for node, text in event.data.changes.items():
+        number = corosync.seen[node].node_id if corosync and node in corosync.seen else 0
+        values = {"node": node, "nodeid": number, "attribute_name": name, "attribute_value": text or ""}
+        send(sim, event.node, "attributes", values, name)

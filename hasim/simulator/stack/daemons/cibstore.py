@@ -1,0 +1,153 @@
+"""The CIB managers, which keep the copies of the CIB within a partition synchronized.
+
+Synchronized copies are the same object, so a change is made once and stored on every node that shares it. A partitioned
+node keeps a separate copy until it rejoins and receives the copy that the DC selects.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+
+from hasim.cib import Cib, Dialect, Element
+from hasim.simulator.linux.time_formats import to_local_time
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.daemon_state import list_peers, update_stack
+from hasim.simulator.stack.world import Simulation
+
+FEATURE_SETS = {Dialect.V1_1: "3.0.14", Dialect.V2_1: "3.16.1", Dialect.V3_0: "3.20.1"}
+PATH = "/var/lib/pacemaker/cib/cib.xml"
+SCHEMAS = {Dialect.V1_1: "pacemaker-2.10", Dialect.V2_1: "pacemaker-3.9", Dialect.V3_0: "pacemaker-4.0"}
+
+
+def create_empty_cib(dialect: Dialect, stickiness: int = 0) -> Cib:
+    """Return the initial CIB of a new node, with the default stickiness of its Pacemaker build."""
+    cib = Cib.empty(FEATURE_SETS[dialect], SCHEMAS[dialect])
+    if not stickiness:
+        return cib
+    pair = Element(
+        "nvpair", {"id": "build-resource-stickiness", "name": "resource-stickiness", "value": str(stickiness)}
+    )
+    defaults = Element("rsc_defaults", {}, (Element("meta_attributes", {"id": "build-resource-defaults"}, (pair,)),))
+    return cib.with_section(cib.configuration.with_children((*cib.configuration.children, defaults)))
+
+
+def get_cib(sim: Simulation, node: str) -> Cib:
+    """Return the node's copy of the CIB. A CIB manager must be running there."""
+    cib = sim.stacks[node].cib
+    assert cib is not None, f"no CIB manager on {node}"
+    return cib
+
+
+def start_manager(sim: Simulation, node: str) -> None:
+    """Start the CIB manager by loading the saved configuration, without its status and DC.
+
+    The saved configuration is ignored if its file is missing or was edited by hand, which invalidates the digest.
+    """
+    saved = sim.stacks[node].disk
+    file = sim.machines[node].find_file(PATH)
+    if saved is None or file is None or str(file.content) != _load_saved(saved):
+        saved = create_empty_cib(sim.dialect, sim.machines[node].os.default_stickiness)
+    root = saved.root.with_attributes({"dc-uuid": None, "have-quorum": None})
+    update_stack(sim, node, cib=Cib(root).with_section(Element("status")))
+
+
+def _load_saved(cib: Cib) -> str:
+    return cib.with_section(Element("status")).text()
+
+
+def _save(sim: Simulation, nodes: list[str], cib: Cib) -> None:
+    """Write the CIB to disk on the given nodes, as the CIB manager does after every configuration change."""
+    text = _load_saved(cib)
+    for name in nodes:
+        update_stack(sim, name, disk=cib)
+        with suppress(OSError):
+            sim.machines[name] = sim.machines[name].with_file(PATH, text, now=sim.now, mode=0o600)
+
+
+def list_synced_nodes(sim: Simulation, node: str) -> list[str]:
+    """Return the nodes of the partition that have the same copy of the CIB as this node, itself included."""
+    cib = sim.stacks[node].cib
+    return [name for name in list_peers(sim, node) or [node] if sim.stacks[name].cib is cib]
+
+
+def store(sim: Simulation, node: str, cib: Cib) -> None:
+    """Store a changed CIB on every node that shares this node's copy."""
+    save = cib.configuration is not get_cib(sim, node).configuration
+    nodes = list_synced_nodes(sim, node)
+    for name in nodes:
+        update_stack(sim, name, cib=cib)
+    if save:
+        _save(sim, nodes, cib)
+
+
+def update_status(sim: Simulation, node: str, edit: Callable[[Element], Element]) -> None:
+    """Replace the status section with the result of ``edit``, and increment `num_updates` if it changed."""
+    cib = get_cib(sim, node)
+    status = edit(cib.status)
+    if status is cib.status:
+        return
+    updates = str(cib.version[2] + 1)
+    store(sim, node, Cib(cib.root.with_attributes({"num_updates": updates})).with_section(status))
+
+
+def update_root(sim: Simulation, node: str, **values: str) -> None:
+    """Set attributes of the CIB's root element. Underscores in the keyword names become hyphens."""
+    cib = get_cib(sim, node)
+    changes: dict[str, str | None] = {name.replace("_", "-"): value for name, value in values.items()}
+    if any(cib.root.get(name) != value for name, value in changes.items()):
+        updates = str(cib.version[2] + 1)
+        store(sim, node, cib.with_root_attributes({**changes, "num_updates": updates}))
+
+
+def update_configuration(sim: Simulation, node: str, cib: Cib, client: str, user: str, *, rejoin: bool = True) -> bool:
+    """Store a changed CIB with a new version and its author; return whether anything changed.
+
+    Emits `ConfigurationChanged` if the configuration has changed, and `StatusChanged` otherwise. If the status
+    was replaced along with the configuration, the nodes join again unless `rejoin` is false.
+    """
+    old = get_cib(sim, node)
+    if cib.configuration == old.configuration:
+        if cib.status == old.status and _plain(cib) == _plain(old):
+            return False
+        update_status(sim, node, lambda _: cib.status)
+        sim.emit(events.StatusChanged(), node)
+        return True
+    admin, epoch, _ = old.version
+    wanted = cib.version
+    number = wanted[1] if wanted[0] > admin or wanted[1] > epoch else epoch + 1
+    versions = {"admin_epoch": str(max(admin, wanted[0])), "epoch": str(number), "num_updates": "0"}
+    noted = {
+        "cib-last-written": _format_last_written(sim),
+        "update-origin": node,
+        "update-client": client,
+        "update-user": user,
+    }
+    properties = cib.crm_config != old.crm_config
+    store(sim, node, cib.with_root_attributes({**versions, **noted}))
+    if rejoin and old.status.children and cib.status is not old.status and cib.status != old.status:
+        sim.emit(events.StatusReplaced(), node)
+    sim.emit(events.ConfigurationChanged(properties), node)
+    return True
+
+
+def _plain(cib: Cib) -> dict[str, str]:
+    return {k: v for k, v in cib.root.attributes.items() if k not in ("epoch", "num_updates", "admin_epoch")}
+
+
+def _format_last_written(sim: Simulation) -> str:
+    moment = to_local_time(sim.now, sim.timezone)
+    return f"{moment:%a %b} {moment.day:2d} {moment:%H:%M:%S %Y}"
+
+
+def find_newest(sim: Simulation, nodes: list[str], own: str) -> str:
+    """Return the node with the newest CIB. Ties favor ``own``, then the first node."""
+    return max(nodes, key=lambda name: (get_cib(sim, name).version, name == own))
+
+
+def synchronize(sim: Simulation, nodes: list[str], source: str) -> None:
+    """Copy the CIB of `source` to the given nodes."""
+    cib = get_cib(sim, source)
+    for name in nodes:
+        update_stack(sim, name, cib=cib)
+    _save(sim, nodes, cib)

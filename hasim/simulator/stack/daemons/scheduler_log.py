@@ -1,0 +1,197 @@
+"""Scheduler log messages about problems, actions, input files, and deadlocked transitions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from hasim.cib.duration import parse_duration
+from hasim.core.failcount import get_fail_count
+from hasim.core.roles import MultipleActive
+from hasim.core.scheduler.decision import Decision
+from hasim.core.scheduler.diagnostics import (
+    NO_FENCE_DEVICE,
+    FailureDiagnostic,
+    FailureEffect,
+    FencingDiagnostic,
+    TieDiagnostic,
+)
+from hasim.core.scheduler.summary_text import compute_column_widths, format_summary
+from hasim.core.scheduler.transition import Synapse
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.simulator.linux.time_formats import MONTHS, to_local_time
+from hasim.simulator.stack.agents.ocf import NOT_INSTALLED
+from hasim.simulator.stack.daemons.controller import log
+from hasim.simulator.stack.daemons.daemon_log import LogMessage, log_pacemaker
+from hasim.simulator.stack.daemons.daemon_state import ActiveTransition, update_stack
+from hasim.simulator.stack.daemons.operation_history import describe_rc
+from hasim.simulator.stack.daemons.pacemakerd import daemon_name, get_child_pid
+from hasim.simulator.stack.daemons.unclean_log import format_fencing_reason, format_unclean_nodes
+from hasim.simulator.stack.world import Simulation
+from hasim.util.fast_replace import replace
+
+if TYPE_CHECKING:
+    from hasim.simulator.stack.world import Simulation
+
+
+def choose_input_series(decision: Decision) -> str:
+    """Return the series in which the input of a decision is saved: ``pe-error``, ``pe-warn`` or ``pe-input``."""
+    cluster = decision.cluster
+    effects = (item.effect for item in cluster.diagnostics if isinstance(item, FailureDiagnostic))
+    if FailureEffect.UNRECOVERABLE in effects or any(_format_multiple_active(cluster)):
+        return "pe-error"
+    unclean = any(node.unclean and not node.is_guest for node in cluster.nodes)
+    return "pe-warn" if unclean else "pe-input"
+
+
+_SERIES = {
+    "pe-input": ("", "notice"),
+    "pe-warn": (" (with warnings)", "warning"),
+    "pe-error": (" (with errors)", "error"),
+}
+"""The text and severity of a decision's final log message, by input series."""
+
+
+def log_decision(sim: Simulation, dc: str, decision: Decision, number: int, source: str) -> None:
+    """Log transition ``number`` in the same order as Pacemaker. ``source`` is the path of its input file."""
+    if not sim.logs:
+        return
+    cluster, launcher = decision.cluster, sim.stacks[dc].launcher
+    careless = not (cluster.options.fencing_enabled and cluster.options.startup_fencing)
+    if careless and launcher and launcher.columns[0] != get_child_pid(sim, dc, "schedulerd"):
+        _write(sim, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")  # Logged once per process.
+    if cluster.options.no_quorum_policy == "ignore":
+        _write(sim, dc, "unpack_config", "On loss of quorum: Ignore")
+    elif not cluster.quorate:
+        text = "Fencing and resource management disabled due to lack of quorum"
+        _write(sim, dc, "cluster_status", text, "warning")
+    if cluster.options.fencing_enabled and not cluster.has_fence_device:
+        for text in NO_FENCE_DEVICE:
+            _write(sim, dc, "unpack_resources", text, "error")
+    for message in _format_diagnostics(sim, cluster):
+        _write(sim, dc, *message)
+    for text in _format_thresholds(cluster):
+        _write(sim, dc, "pcmk__threshold_reached", text, "warning")
+    for tie in dict.fromkeys(item for item in cluster.diagnostics if isinstance(item, TieDiagnostic)):
+        text = f"Chose {tie.node.name} for {tie.resource.id} from {tie.count} nodes with score INFINITY"
+        _write(sim, dc, "assign_best_node", text, "warning")
+    for text in _format_multiple_active(cluster):
+        _write(sim, dc, "pcmk__primitive_create_actions", text, "error")
+    for message in format_unclean_nodes(decision, sim.dialect):
+        _write(sim, dc, *message)
+    for line in format_summary(decision.summary, _update_column_widths(sim, dc, decision)):
+        _write(sim, dc, "log_list_item", f"Actions: {line}")
+    remark, severity = _SERIES[choose_input_series(decision)]
+    text = f"Calculated transition {number}{remark}, saving inputs in {source}"
+    _write(sim, dc, "pcmk__log_transition_summary", text, severity)
+
+
+def _format_diagnostics(sim: Simulation, cluster: WorkingSet) -> Iterator[LogMessage]:
+    """Yield the messages about failed operations and the reasons for fencing."""
+    for item in cluster.diagnostics:
+        if isinstance(item, FencingDiagnostic):
+            yield from format_fencing_reason(item, sim.dialect)
+        elif isinstance(item, FailureDiagnostic):
+            yield _format_failure(sim, item)
+
+
+def _update_column_widths(sim: Simulation, dc: str, decision: Decision) -> tuple[int, int]:
+    """Return the log column widths, which never shrink while the scheduler is running."""
+    launcher, pid = sim.stacks[dc].launcher, get_child_pid(sim, dc, "schedulerd")
+    known = launcher.columns[1:] if launcher and launcher.columns[0] == pid else (5, 5)
+    widths = compute_column_widths(decision.summary, known)
+    if launcher and (pid, *widths) != launcher.columns:
+        update_stack(sim, dc, launcher=replace(launcher, columns=(pid, *widths)))
+    return widths
+
+
+_LEGACY_FUNCTION_NAMES = {
+    "unpack_rsc_op_failure": "unpack_rsc_op_failure",
+    "pcmk__threshold_reached": "check_migration_threshold",
+    "assign_best_node": "native_choose_node",
+    "log_list_item": "LogAction",
+    "pcmk__log_transition_summary": "process_pe_message",
+}
+"""The dialect 1.1 names of functions that were later renamed."""
+
+
+def _write(sim: Simulation, dc: str, function: str, text: str, severity: str = "notice") -> None:
+    name, pid = daemon_name(sim.dialect, "schedulerd"), get_child_pid(sim, dc, "schedulerd")
+    if sim.dialect.uses_legacy_daemon_names:
+        function, text = _LEGACY_FUNCTION_NAMES.get(function, function), text.replace("Actions:", " *")
+    log_pacemaker(sim, dc, name, pid, function, text, severity)
+
+
+def _format_failure(sim: Simulation, failure: FailureDiagnostic) -> LogMessage:
+    """Return the message about one effect of a failed operation in the history."""
+    entry, resource, node = failure.operation, failure.resource, failure.node.name
+    moment = to_local_time(entry.last_rc_change, sim.timezone)
+    when = f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S %Y}"
+    outcome = describe_rc(entry.rc) + (f": {entry.exit_reason}" if entry.exit_reason else "")
+    operation = "probe" if entry.operation == "monitor" and not entry.interval_ms else entry.operation
+    banned = (resource if resource.unique else resource.top).id
+    end = f"| rc={entry.rc} id={entry.id}"
+    match failure.effect:
+        case FailureEffect.RECORDED:
+            text = f"Unexpected result ({outcome}) was recorded for {operation} of {resource.name} on {node} at {when}"
+            return LogMessage("unpack_rsc_op_failure", f"{text} {end}", "warning")
+        case FailureEffect.BANNED_FROM_NODE:
+            text = f"Preventing {banned} from restarting on {node} because of hard failure ({outcome})"
+            return LogMessage("unpack_rsc_op", text + end, "notice" if entry.rc == NOT_INSTALLED else "error")
+        case FailureEffect.BANNED_EVERYWHERE:
+            text = f"Preventing {banned} from restarting anywhere because of fatal failure ({outcome})"
+            return LogMessage("unpack_rsc_op", f"{text} {end}", "error")
+        case FailureEffect.UNRECOVERABLE:
+            text = f"No further recovery can be attempted for {resource.id} because {operation} on {node} failed"
+            return LogMessage("remap_operation", f"{text} ({outcome}) at {when} {end}", "error")
+
+
+def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
+    """Yield the log lines about resources that have reached their migration threshold on a node."""
+    for leaf in cluster.leaves():
+        for node in cluster.nodes if leaf.migration_threshold > 0 else ():
+            count = get_fail_count(leaf, node).count
+            if count >= leaf.migration_threshold:
+                why = "due to reaching migration threshold (clean up resource to allow again)"
+                end = f"failures={count} migration-threshold={leaf.migration_threshold}"
+                yield f"{leaf.name} cannot run on {node.name} {why}| {end}"
+
+
+def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:
+    """Yield the log lines about resources that are active on several nodes but may run on only one."""
+    for leaf in cluster.leaves():
+        places = [node for node in leaf.active_on if node.online and not node.unclean]
+        if len(places) > 1 and leaf.managed and leaf.multiple_active is MultipleActive.STOP_START:
+            if leaf.partial_source is None and leaf.partial_target is None:
+                text = f"{leaf.agent_class} resource {leaf.name} might be active on {len(places)} nodes"
+                yield f"{text} (attempting recovery)"
+
+
+_KINDS = {"rsc_op": "resource", "pseudo_event": "pseudo", "crm_event": "cluster"}
+
+
+def log_terminated(sim: Simulation, dc: str, run: ActiveTransition) -> None:
+    """Log that the transition has failed, and list its actions with their inputs.
+
+    Corresponds to `te_graph_trigger` and `pcmk__log_graph`. The different format of Pacemaker 1.1 is not
+    modeled.
+    """
+    log(sim, dc, "te_graph_trigger", "Transition failed: terminated", "warning")
+    if sim.dialect.uses_legacy_daemon_names:
+        return
+    attributes = run.graph.attributes
+    limits = f"batch-limit={attributes.get('batch-limit', '0')} jobs, "
+    limits += f"network-delay={parse_duration(attributes.get('network-delay', '60s'))}ms"
+    log(sim, dc, "pcmk__log_graph", f"Graph {run.number} with {len(run.graph.actions)} actions: {limits}")
+    for synapse in run.graph.synapses:
+        for line in _format_synapses(synapse, run):
+            log(sim, dc, "log_synapse_action", line)
+
+
+def _format_synapses(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
+    waiting = " ".join(str(input_id) for input_id in synapse.inputs if input_id not in run.confirmed) or "none"
+    for action in synapse.actions:
+        state = "Completed" if action.id in run.confirmed else "Pending"
+        what = f"{state} {_KINDS[action.kind]} op {action.operation_key}"
+        where = f" on {action.node}" if action.node else ""
+        yield f"[Action {action.id:4}]: {what:<50}{where} (priority: {synapse.priority}, waiting: {waiting})"

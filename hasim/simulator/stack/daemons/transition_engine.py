@@ -1,0 +1,459 @@
+"""The transition engine, which runs the scheduler on the DC, executes its graph, and aborts it on new events.
+
+A run is also scheduled if time alone changes the result (expiring failures, rules with dates). Recent decisions
+are cached, because the scheduler often runs twice on the same CIB in the same second, especially during an outage
+search.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import tzinfo
+from typing import Final
+
+from hasim.cib import Cib
+from hasim.cib.duration import parse_duration
+from hasim.cib.score import INFINITY
+from hasim.cib.value_parsing import parse_integer
+from hasim.core.failcount import get_fail_count
+from hasim.core.roles import MultipleActive
+from hasim.core.scheduler.decision import Decision, schedule
+from hasim.core.scheduler.transition import GraphAction, Synapse
+from hasim.core.scheduler.unpack.cib import charge_cluster
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.i18n import translate
+from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.backlog import has_deferred, requires
+from hasim.simulator.stack.daemons.cibstore import get_cib
+from hasim.simulator.stack.daemons.controller import (
+    get_cluster_option,
+    is_dc,
+    log,
+    must_self_fence,
+    schedule_exit,
+    set_state,
+)
+from hasim.simulator.stack.daemons.daemon_state import (
+    ActiveTransition,
+    create_active_transition,
+    get_controller,
+    set_controller,
+)
+from hasim.simulator.stack.daemons.scheduler_inputs import save_input, skip_inputs
+from hasim.simulator.stack.daemons.scheduler_log import choose_input_series, log_decision, log_terminated
+from hasim.simulator.stack.status.records import BanRecord, TransitionEndRecord, TransitionRecord, format_actions
+from hasim.simulator.stack.world import Simulation
+from hasim.util.fast_replace import replace
+
+DEFAULT_RECHECK_INTERVAL_MS = 900_000
+"""The default of cluster-recheck-interval in ms."""
+RECHECK_MARGIN_MS = 150
+"""The measured delay in ms between the scheduler's recheck time and the actual recheck."""
+MIN_SKIPPED_MS = 2 * 3_600_000
+"""The shortest run of idle rechecks that is skipped, in ms. After a shorter wait, the logs show every recheck."""
+
+
+def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
+    """Schedule the next recheck if it could produce a different decision.
+
+    Pacemaker runs the scheduler after every cluster-recheck-interval. The simulation skips this run unless the decision
+    depends on time, or multiple-active=stop_only has stopped a resource that the next run would start again.
+    Dialect 1.1 uses only the interval. Since 2.0, the scheduler calculates the exact recheck time.
+    """
+    sim.cancel(get_controller(sim, dc).recheck)
+    set_controller(sim, dc, recheck=0)
+    if cluster.recheck_by is not None and sim.dialect.uses_dynamic_recheck:
+        schedule_recheck(sim, dc, max(0, int((cluster.recheck_by - sim.now) * 1000)) + RECHECK_MARGIN_MS)
+    elif cluster.recheck_by is not None or any(
+        leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
+    ):
+        schedule_recheck(sim, dc)
+
+
+def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
+    """Reschedule the recheck for cluster-recheck-interval from now, or for `within` ms from now if that is sooner."""
+    wait = _get_recheck_interval(sim, dc)
+    sim.cancel(get_controller(sim, dc).recheck)
+    set_controller(sim, dc, recheck=sim.schedule(min(wait, within or wait), events.RecheckDue(), dc))
+
+
+def _get_recheck_interval(sim: Simulation, dc: str) -> int:
+    interval = get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")
+    return parse_duration(interval) or DEFAULT_RECHECK_INTERVAL_MS
+
+
+def skip_idle_rechecks(sim: Simulation, dc: str) -> bool:
+    """Skip the recheck that is due and those after it, if they would do nothing for hours. Return whether it did.
+
+    The last two rechecks before the next event, the next expiry or the end of the wait still run, at their usual times
+    and with their usual numbers. Only the log lines and the input files of the skipped ones are missing.
+    """
+    quiet_ms = sim.measure_quiet_time()
+    if quiet_ms < MIN_SKIPPED_MS or not _is_at_rest(sim, dc):
+        return False
+    cib, zone = _read_scheduler_input(sim, dc), get_timezone(sim.timezone)
+    if any(element.tag == "date_spec" for element in cib.configuration.walk()):
+        return False  # The scheduler does not calculate when such a rule changes.
+    first = schedule_cached(cib, int(sim.now), zone)
+    if first.recheck_by is None or not _is_idle(first):
+        return False
+    interval_ms = _get_recheck_interval(sim, dc)
+    count = min(quiet_ms, int((first.recheck_by - sim.now) * 1000)) // interval_ms - 1
+    skipped_ms = count * interval_ms
+    if skipped_ms < MIN_SKIPPED_MS:
+        return False
+    # A failed operation without a fail count expires unannounced, so the other end must be idle, too.
+    last = schedule_cached(cib, int(sim.now + skipped_ms / 1000), zone)
+    if last.recheck_by != first.recheck_by or not _is_idle(last):
+        return False
+    _record_bans(sim, dc, first.cluster)
+    skip_inputs(sim, dc, choose_input_series(first), count)
+    transitions = get_controller(sim, dc).transitions + count
+    set_controller(sim, dc, transitions=transitions, recheck=sim.schedule(skipped_ms, events.RecheckDue(), dc))
+    return True
+
+
+def _is_at_rest(sim: Simulation, dc: str) -> bool:
+    """Return whether a recheck would run the scheduler at once."""
+    if any(stack.frozen for stack in sim.stacks.values()) or _is_joining(sim, dc):
+        return False
+    controller = get_controller(sim, dc)
+    return controller.run is None and not controller.scheduler_timer and sim.stacks[dc].cib is not None
+
+
+def _is_idle(decision: Decision) -> bool:
+    """Return whether a decision has nothing to execute or to record."""
+    return not decision.graph.synapses and not any(row.runnable for row in decision.summary.resources)
+
+
+MAX_ENTRIES: Final = 64
+"""Number of cached decisions at which the cache is cleared."""
+LARGE_DECISION_ACTIONS: Final = 500
+"""The number of actions at which a decision is too large to cache, because it would occupy several megabytes."""
+
+_cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
+
+
+def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
+    """Call :func:`hasim.core.scheduler.decision.schedule` with caching. The result must not be modified."""
+    key = cib.version, now, zone
+    known = _cache.get(key)
+    if known is not None and known[0] == cib:
+        charge_cluster(known[1].cluster)  # The count must not depend on earlier sessions.
+        return known[1]
+    decision = schedule(cib, now, zone=zone)
+    if len(decision.actions) < LARGE_DECISION_ACTIONS:
+        if len(_cache) >= MAX_ENTRIES:
+            _cache.clear()
+        _cache[key] = cib, decision
+    return decision
+
+
+SCHEDULER_DELAY_MS = 15
+"""Time in ms from an abort until the scheduler runs. The delay combines simultaneous events into one run."""
+DISPATCH_DELAY_MS = 10
+"""Time in ms from the dispatch of an action until it reaches the executor on its node."""
+CONFIRM_DELAY_MS = 6
+"""Time in ms from a result until the actions that waited for it start."""
+DEFAULT_ACTION_LIMIT = 4
+"""The default node-action-limit, which is twice the number of cores of a simulated machine."""
+_UNDELAYED_REASONS = ("Cluster recheck", "Peer Cancelled")
+"""The abort reasons for a recheck and a join, to which transition-delay does not apply."""
+
+
+def abort(sim: Simulation, dc: str, reason: str, delay: int | None = SCHEDULER_DELAY_MS) -> None:
+    """Abort the current transition, skipping its remaining actions, and run the scheduler again.
+
+    The scheduler runs after ``delay`` ms, unless a later run is already scheduled. If ``delay`` is None, the caller or
+    a later event must trigger the run. transition-delay is added unless the controller itself requests the run.
+    """
+    if not is_dc(sim, dc):
+        return
+    controller = get_controller(sim, dc)
+    if controller.run is not None and not controller.run.aborted:
+        if delay is not None or controller.run.in_flight():
+            number = controller.run.number
+            log(sim, dc, "abort_transition_graph", f"Transition {number} aborted: {reason}", "info")
+        set_controller(sim, dc, run=replace(controller.run, aborted=reason))
+        sim.schedule(0, events.GraphExecutionDue(), dc)
+    if delay is not None:
+        _schedule_calculation(sim, dc, delay + (0 if reason in _UNDELAYED_REASONS else _get_transition_delay(sim, dc)))
+
+
+def _get_transition_delay(sim: Simulation, dc: str) -> int:
+    older = get_cluster_option(sim, dc, "crmd-transition-delay", "0")
+    return parse_duration(get_cluster_option(sim, dc, "transition-delay", older))
+
+
+def _schedule_calculation(sim: Simulation, dc: str, delay: int) -> None:
+    controller = get_controller(sim, dc)
+    pending = sim.list_pending(events.SchedulerRunDue)
+    planned = next((e for e in pending if e.number == controller.scheduler_timer), None)
+    when = max(sim.time + delay, planned.time if planned else sim.time)
+    if planned and planned.time == when:
+        return
+    sim.cancel(controller.scheduler_timer)
+    set_controller(sim, dc, scheduler_timer=sim.schedule(when - sim.time, events.SchedulerRunDue(), dc))
+
+
+@on(events.SchedulerRunDue)
+@requires("controld", "corosync", "based", "schedulerd")
+def calculate(sim: Simulation, event: ScheduledEvent[events.SchedulerRunDue]) -> None:
+    """Run the scheduler, or wait for the previous transition's in-flight actions to finish."""
+    dc = event.node
+    controller = sim.stacks[dc].controller
+    if controller is None or controller.scheduler_timer != event.number or not is_dc(sim, dc):
+        return
+    set_controller(sim, dc, scheduler_timer=0)
+    if _is_joining(sim, dc) or sim.stacks[dc].cib is None:
+        return
+    if controller.run is not None and controller.run.in_flight():
+        set_controller(sim, dc, run=replace(controller.run, aborted=controller.run.aborted or "new calculation"))
+        return
+    _decide(sim, dc)
+
+
+def _is_joining(sim: Simulation, dc: str) -> bool:
+    """Return whether an election or a join round is in progress."""
+    types = events.JoinRoundEndDue, events.ElectionCountDue
+    return any(pending.node == dc for pending in sim.list_pending(*types)) or has_deferred(sim, dc, *types)
+
+
+def _read_scheduler_input(sim: Simulation, dc: str) -> Cib:
+    cib = get_cib(sim, dc)
+    if must_self_fence(sim, dc):
+        return cib.with_root_attributes({"no-quorum-panic": "1"})
+    return cib
+
+
+def _decide(sim: Simulation, dc: str) -> None:
+    set_state(sim, dc, "S_POLICY_ENGINE")
+    cib = _read_scheduler_input(sim, dc)
+    decision = schedule_cached(cib, int(sim.now), get_timezone(sim.timezone))
+    controller = get_controller(sim, dc)
+    number = controller.transitions
+    source = save_input(sim, dc, choose_input_series(decision), cib)
+    run = create_active_transition(number, decision.graph, source)
+    set_controller(sim, dc, run=run, transitions=number + 1)
+    rows = tuple(row for row in decision.summary.resources if row.runnable)
+    log_decision(sim, dc, decision, number, source)
+    if rows or decision.graph.synapses:
+        text = f"transition {number}: {format_actions(rows) or 'monitors and probes'}"
+        sim.record(TransitionRecord(sim.time, dc, text, number=number, actions=rows, cib=cib))
+    _record_bans(sim, dc, decision.cluster)
+    set_state(sim, dc, "S_TRANSITION_ENGINE")
+    plan_recheck(sim, dc, decision.cluster)
+    sim.schedule(DISPATCH_DELAY_MS, events.GraphExecutionDue(), dc)
+
+
+def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
+    """Record each node on which a resource's failures have newly reached its migration threshold."""
+    bans = {}
+    for leaf in cluster.leaves():
+        for node in cluster.nodes if leaf.migration_threshold > 0 else ():
+            count = get_fail_count(leaf, node).count
+            if count >= leaf.migration_threshold:
+                bans[leaf.name, node.name] = count
+    controller = get_controller(sim, dc)
+    for (resource, name), count in bans.items():
+        if (resource, name) not in controller.banned:
+            text = f"{resource} reached its migration threshold on {name} and can no longer run there"
+            sim.record(BanRecord(sim.time, name, text, resource=resource, fail_count=count))
+    if controller.banned != bans.keys():
+        set_controller(sim, dc, banned=frozenset(bans))
+
+
+@on(events.GraphExecutionDue)
+@requires("controld", "corosync", "based")
+def fire(sim: Simulation, event: ScheduledEvent[events.GraphExecutionDue]) -> None:
+    """Start all actions whose inputs are confirmed, or end the transition if no action is in progress."""
+    dc = event.node
+    controller = sim.stacks[dc].controller
+    if controller is None or controller.run is None or not is_dc(sim, dc):
+        return
+    run = controller.run
+    if not run.aborted or _has_post_notifications(run):
+        run = _fire_ready(sim, dc, run)
+    set_controller(sim, dc, run=replace(run, next_check_at=None))
+    if not run.pending:
+        _finish_transition(sim, dc, run)
+
+
+def _is_post_notification(synapse: Synapse) -> bool:
+    return synapse.priority >= INFINITY and all(action.operation == "notify" for action in synapse.actions)
+
+
+def _has_post_notifications(run: ActiveTransition) -> bool:
+    """Return whether an aborted transition may still have to notify clones of actions that have run.
+
+    Pseudo-actions and synapses of infinite priority survive an abort (`should_fire_synapse` in Pacemaker).
+    """
+    has_fenced = all(run.graph.actions[number].kind == "rsc_op" for number in run.failed)
+    return has_fenced and any(_is_post_notification(synapse) for synapse in run.graph.synapses)
+
+
+def _fire_ready(sim: Simulation, dc: str, run: ActiveTransition) -> ActiveTransition:
+    """Start all actions that are ready; pseudo-actions are confirmed at once, which may make further actions ready."""
+    crowds, limits = _ActionCounts.from_transition(run), _ActionLimits.from_cluster(sim, dc)
+    waiting, fired, pending, confirmed = set(run.open), set(run.fired), set(run.pending), set(run.confirmed)
+    progress, held = True, set[int]()
+    while progress:
+        progress, held = False, set()
+        for place in sorted(waiting):
+            synapse = run.graph.synapses[place]
+            if not confirmed.issuperset(synapse.inputs) or synapse.actions[0].id in fired:
+                continue
+            if run.aborted and synapse.actions[0].kind != "pseudo_event" and not _is_post_notification(synapse):
+                continue
+            if any(_is_throttled(run, crowds, limits, action) for action in synapse.actions):
+                held.add(place)
+                continue
+            _start(sim, dc, run, synapse)
+            waiting.discard(place)
+            for action in synapse.actions:
+                crowds.add(action)
+                fired.add(action.id)
+                if action.kind == "pseudo_event":
+                    confirmed.add(action.id)
+                    waiting.update(run.followers.get(action.id, ()))
+                else:
+                    pending.add(action.id)
+            progress = True
+    sets = {"open": held, "fired": fired, "pending": pending, "confirmed": confirmed}
+    return replace(run, **{name: frozenset(numbers) for name, numbers in sets.items()})
+
+
+@dataclass(frozen=True, slots=True)
+class _ActionLimits:
+    """The limits on concurrent operations and migrations per node. A migration limit below 1 means unlimited."""
+
+    operations: dict[str, int]
+    migrations: int
+
+    @classmethod
+    def from_cluster(cls, sim: Simulation, dc: str) -> _ActionLimits:
+        """Read the limits that the controllers have announced, and the migration limit."""
+        controllers = {name: stack.controller for name, stack in sim.stacks.items() if stack.controller}
+        operations = {name: state.action_limit for name, state in controllers.items() if state.action_limit > 0}
+        migrations = parse_integer(get_cluster_option(sim, dc, "migration-limit", "-1")) or 0
+        return cls(operations, migrations)
+
+
+@dataclass(slots=True)
+class _ActionCounts:
+    """The number of operations and migrations in progress on each cluster node's controller.
+
+    Actions on a Pacemaker Remote node count toward the cluster node that hosts its connection.
+    """
+
+    operations: dict[str, int] = field(default_factory=dict)
+    migrations: dict[str, int] = field(default_factory=dict)
+
+    @classmethod
+    def from_transition(cls, run: ActiveTransition) -> _ActionCounts:
+        """Count the actions that were started and have no result yet."""
+        crowds = cls()
+        for action in run.in_flight():
+            crowds.add(action)
+        return crowds
+
+    def add(self, action: GraphAction) -> None:
+        """Add an action to the counts."""
+        if action.kind == "rsc_op":
+            host = action.router_node or action.node
+            self.operations[host] = self.operations.get(host, 0) + 1
+            if action.operation in _MIGRATIONS:
+                self.migrations[host] = self.migrations.get(host, 0) + 1
+
+
+_MIGRATIONS = ("migrate_to", "migrate_from")
+
+
+def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
+    """Return whether batch-limit or the node's limits delay this operation."""
+    if action.kind != "rsc_op":
+        return False
+    batch = parse_integer(run.graph.attributes.get("batch-limit")) or 0
+    host = action.router_node or action.node
+    moving = crowds.migrations.get(host, 0)
+    if action.operation in _MIGRATIONS and 0 < limits.migrations <= moving:
+        return True
+    is_full = crowds.operations.get(host, 0) >= limits.operations.get(host, DEFAULT_ACTION_LIMIT)
+    return is_full or 0 < batch <= sum(crowds.operations.values())
+
+
+def _start(sim: Simulation, dc: str, run: ActiveTransition, synapse: Synapse) -> None:
+    for action in synapse.actions:
+        if action.kind != "pseudo_event":
+            _log_start(sim, dc, action)
+            sim.schedule(DISPATCH_DELAY_MS, events.ActionDispatched(transition=run.number, action=action), dc)
+        elif action.operation == "stonith":
+            sim.emit(events.GuestsFenced(nodes=action.downed), dc)
+
+
+def _log_start(sim: Simulation, dc: str, action: GraphAction) -> None:
+    local = "locally " if (action.router_node or action.node) == dc else ""
+    what = f"Initiating {action.operation} operation {action.operation_key} {local}on {action.node}"
+    log(sim, dc, "execute_rsc_action", f"{what} | action {action.id}")
+
+
+def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: bool = False) -> None:
+    """Confirm a completed action so that the actions that depend on it can start."""
+    controller = sim.stacks[dc].controller
+    run = controller.run if controller else None
+    if run is None or run.number != transition or action not in run.graph.actions:
+        return
+    waiting, check_at = run.open.union(run.followers.get(action, ())), run.next_check_at
+    if check_at is None or check_at < sim.time:
+        sim.schedule(CONFIRM_DELAY_MS, events.GraphExecutionDue(), dc)
+        check_at = sim.time + CONFIRM_DELAY_MS
+    marks = run.failed | {action} if failed else run.failed
+    pending, confirmed = run.pending - {action}, run.confirmed | {action}
+    run = replace(run, open=waiting, pending=pending, confirmed=confirmed, failed=marks, next_check_at=check_at)
+    set_controller(sim, dc, run=run)
+
+
+def fail_actions_on(sim: Simulation, dc: str, node: str) -> None:
+    """Fail the actions in progress on a lost node, as no result will arrive."""
+    controller = sim.stacks[dc].controller
+    run = controller.run if controller else None
+    for action in run.in_flight() if run else []:
+        if node in (action.node, action.router_node) and action.operation != "stonith" and run is not None:
+            confirm(sim, dc, run.number, action.id, failed=True)
+
+
+def _finish_transition(sim: Simulation, dc: str, run: ActiveTransition) -> None:
+    left = len(run.graph.actions) - len(run.fired)
+    if not left:
+        word = "Complete"
+    elif run.aborted:
+        word = "Stopped"
+    else:
+        word = "Terminated"
+    counts = f"Complete={len(run.confirmed)}, Pending=0, Fired=0, Skipped=0, Incomplete={left}, Source={run.source}"
+    severity = "warning" if word == "Terminated" else "notice"
+    log(sim, dc, "pcmk__execute_graph", f"Transition {run.number} ({counts}): {word}", severity)
+    if word == "Terminated":
+        log_terminated(sim, dc, run)
+    if run.fired - run.failed or word == "Terminated":
+        sim.record(
+            TransitionEndRecord(
+                sim.time,
+                dc,
+                translate(f"event.transition-end.{word.lower()}", "en", number=run.number),
+                number=run.number,
+                end=word.lower(),
+                confirmed=run.confirmed,
+                failed_actions=run.failed,
+            )
+        )
+    set_controller(sim, dc, run=None)
+    if run.last and not run.aborted:
+        schedule_exit(sim, dc)
+    elif run.aborted and not _is_joining(sim, dc):
+        set_state(sim, dc, "S_POLICY_ENGINE")
+        _schedule_calculation(sim, dc, CONFIRM_DELAY_MS + _get_transition_delay(sim, dc))
+    elif not run.aborted:
+        set_state(sim, dc, "S_IDLE")

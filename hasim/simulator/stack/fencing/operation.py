@@ -1,0 +1,423 @@
+"""A fencing operation from its request to its result.
+
+The fencer that receives the request queries all fencers in its partition for their devices and delegates the action to
+one of them. On failure, it retries the device, then tries another device, then the next topology level. All reachable
+fencers are informed of the operation. `FencingEnded` is emitted on completion.
+
+With ``stonith-watchdog-timeout`` and no working device, the fencer waits until the target's watchdog must have reset
+it (`check_watchdog_fencing_and_wait` in `daemons/fenced/fenced_remote.c`).
+"""
+
+from __future__ import annotations
+
+import hashlib
+
+from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.backlog import requires
+from hasim.simulator.stack.daemons.daemon_log import log_pacemaker
+from hasim.simulator.stack.daemons.pacemakerd import daemon_name
+from hasim.simulator.stack.fencing.agents import HANG_MS, RETRY_DELAY_MS, UNREACHABLE, SbdFenceAgent
+from hasim.simulator.stack.fencing.devices import (
+    build_call,
+    compute_total_timeout,
+    find_device,
+    list_configured_devices,
+    plan_next_level,
+)
+from hasim.simulator.stack.fencing.state import (
+    FenceAttempt,
+    FenceOperation,
+    FencePhase,
+    find_operation,
+    list_fencers,
+    store_operation,
+)
+from hasim.simulator.stack.sbd.watchdog_checks import get_watchdog_timeout
+from hasim.simulator.stack.status.records import (
+    FenceAttemptFailureRecord,
+    FenceFailureRecord,
+    FenceRequestRecord,
+    FenceSuccessRecord,
+)
+from hasim.simulator.stack.world import Simulation
+from hasim.util.fast_replace import replace
+
+WATCHDOG_AGENT = "fence_watchdog"
+SELF_RESET_MS = 1000
+"""Time in ms that a node takes to reset itself on request."""
+
+
+def can_self_fence(sim: Simulation, node: str, target: str) -> bool:
+    """Return whether a fencer may rely on the target's watchdog.
+
+    If a device named ``watchdog`` is configured, only the nodes in its pcmk_host_list qualify.
+    """
+    if not get_watchdog_timeout(sim, node):
+        return False
+    limits = [device.hosts for device in list_configured_devices(sim, node) if device.type == WATCHDOG_AGENT]
+    return all(target in hosts for hosts in limits if hosts)
+
+
+def wait_for_reset(sim: Simulation, operation: FenceOperation) -> str:
+    """Ask a reachable target to reset itself, and wait for the reset. Return a message for the fencer's log."""
+    owner, target = operation.owner, operation.target
+    if target in list_fencers(sim, owner):
+        sim.schedule(SELF_RESET_MS, events.SelfFenceDue(sim.machines[target].booted), target)
+    wait = get_watchdog_timeout(sim, owner)
+    waiting = replace(operation, phase=FencePhase.EXECUTING, delegate="", steps=())
+    store_operation(sim, owner, waiting)
+    sim.schedule(wait, events.WatchdogFencingAssumed(operation.id), owner)
+    return f"Waiting {wait // 1000}s for {target} to self-fence ({operation.action}) for client {operation.client}"
+
+
+QUERY_MS, LIST_MS, REPLY_MS, BUSY_RETRY_MS = 5, 100, 5, 100
+"""Durations of a query, of listing a device's targets, of a reply, and of the wait for a busy device, in ms."""
+TIMEOUT_FACTOR = 1.2
+"""The factor by which an operation may exceed the timeout of its actions."""
+RETRY_WINDOW = 0.7
+"""The fraction of the timeout after which a failed action is no longer retried (``update_remaining_timeout``)."""
+NO_DEVICE = "No fence device"
+HUMAN = "a human"
+"""The `delegate` of a manual confirmation."""
+GAVE_UP = "No data available"
+NO_DEVICE_STATUS, FAILED_STATUS = 105, 1
+"""A tool's exit statuses when fencing fails because no device is available, and when it fails for another reason."""
+
+_FenceStep = events.FenceTimer | events.FenceAgentDue | events.FencePowerCut | events.FenceAgentExited
+
+
+def log(sim: Simulation, node: str, function: str, text: str, severity: str = "notice") -> None:
+    """Write a log line of the fencer."""
+    fencer = sim.stacks[node].fencer
+    name = daemon_name(sim.dialect, "fenced")
+    log_pacemaker(sim, node, name, fencer.pid if fencer else 0, function, text, severity)
+
+
+def request(
+    sim: Simulation,
+    node: str,
+    target: str,
+    action: str,
+    client: str,
+    *,
+    timeout: int,
+    delay: int = 0,
+    tolerance: int = 0,
+) -> FenceOperation:
+    """Ask the fencer on ``node`` to fence a target, and return the operation, which may already have ended.
+
+    ``timeout``, ``delay`` and ``tolerance`` are in ms. If an identical operation is in progress or has succeeded within
+    ``tolerance``, it is returned instead.
+    """
+    log(
+        sim,
+        node,
+        "handle_fence_request",
+        f"Client {client} wants to fence ({action}) {target} using any device",
+    )
+    same = _is_duplicate(sim, node, target, action, tolerance)
+    if same is not None:
+        return same
+    owner = _choose_owner(sim, node, target)
+    if owner == target and action != "on":
+        log(sim, node, "check_alternate_host", "Will handle own fencing because no peer can", "warning")
+    number = _make_operation_id(sim, target, action, client)
+    operation = FenceOperation(number, target, action, client, node, timeout, sim.time, owner, delay)
+    text = f"Requesting peer fencing ({action}) targeting {target}"
+    log(
+        sim,
+        owner,
+        "initiate_remote_stonith_op",
+        f"{text} | id={number[:8]} state=querying base_timeout={timeout // 1000}",
+    )
+    store_operation(sim, owner, operation)
+    sim.record(
+        FenceRequestRecord(
+            sim.time,
+            target,
+            f"{node} requested fencing ({action}) of {target}",
+            target=target,
+            action=action,
+            client=client,
+            asker=node,
+            delays=_list_delays(sim, operation),
+        )
+    )
+    asks = any(device.check in ("dynamic-list", "status") for device in list_configured_devices(sim, owner))
+    sim.schedule(QUERY_MS + (LIST_MS if asks else 0), events.FenceQueryCompleted(id=number), owner)
+    return operation
+
+
+def _list_delays(sim: Simulation, operation: FenceOperation) -> tuple[tuple[str, int], ...]:
+    """Return the options that will postpone the first attempt of an operation, each with its share in ms."""
+    steps = plan_next_level(sim, operation)[1]
+    if not steps or operation.action == "on":
+        return ()
+    attempt = steps[0][0]
+    if (device := find_device(sim, attempt.peer, attempt.device)) is None:
+        return ()
+    delays = {}
+    if operation.delay >= 0:
+        is_scheduled = operation.client.startswith(daemon_name(sim.dialect, "controld"))
+        delays["priority-fencing-delay" if is_scheduled else "--delay"] = operation.delay
+        base = device.get_delay_range(operation.target)[0]
+        delays["pcmk_delay_base"] = base
+        delays["pcmk_delay_max"] = device.delay(operation.target, operation.id) - base
+    if not isinstance(device.agent, SbdFenceAgent):  # That agent writes its message immediately.
+        delays["delay"] = build_call(sim, attempt.peer, device, operation.target).get_milliseconds("delay")
+    return tuple((name, ms) for name, ms in delays.items() if ms)
+
+
+def _is_duplicate(sim: Simulation, node: str, target: str, action: str, tolerance: int) -> FenceOperation | None:
+    fencer = sim.stacks[node].fencer
+    for other in fencer.history(target) if fencer else ():
+        if other.action != action:
+            continue
+        if not other.ended or (other.phase is FencePhase.DONE and sim.time - other.completed < tolerance):
+            return other
+    return None
+
+
+def _choose_owner(sim: Simulation, node: str, target: str) -> str:
+    """Return the node that handles the request. If the local node is the target, a peer is preferred."""
+    if node != target:
+        return node
+    return next((name for name in list_fencers(sim, node) if name != target), node)
+
+
+def _make_operation_id(sim: Simulation, target: str, action: str, client: str) -> str:
+    text = f"{sim.time} {target} {action} {client} {len(sim.records)}"
+    seed = hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
+    return f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
+
+
+def get_active_operation(sim: Simulation, event: ScheduledEvent[_FenceStep]) -> FenceOperation | None:
+    """Return the operation that an event belongs to; None if it has ended."""
+    operation = find_operation(sim, event.node, event.data.id)
+    return operation if operation is not None and not operation.ended else None
+
+
+@on(events.FenceQueryCompleted)
+@requires("fenced", "corosync")
+def on_query_complete(sim: Simulation, event: ScheduledEvent[events.FenceQueryCompleted]) -> None:
+    """Choose nodes and devices after all fencers have reported their devices."""
+    operation = get_active_operation(sim, event)
+    if operation is None:
+        return
+    level, steps = plan_next_level(sim, operation)
+    if not steps:
+        if can_self_fence(sim, operation.owner, operation.target) and operation.action != "on":
+            log(sim, operation.owner, "check_watchdog_fencing_and_wait", wait_for_reset(sim, operation))
+            return
+        text = f"Couldn't find anyone to fence ({operation.action}) {operation.target} using any device"
+        log(sim, operation.owner, "stonith_choose_peer", text)
+        finish(sim, operation, NO_DEVICE, NO_DEVICE_STATUS)
+        return
+    _start_attempt(sim, replace(operation, phase=FencePhase.EXECUTING, level=level, steps=steps))
+
+
+def _start_attempt(sim: Simulation, operation: FenceOperation) -> None:
+    """Start the first attempt of the first step, after its delay."""
+    attempt = operation.steps[0][0]
+    device = find_device(sim, attempt.peer, attempt.device)
+    if device is None:
+        _handle_failure(sim, operation, "No such device")
+        return
+    pause = RETRY_DELAY_MS if operation.attempt else 0
+    if not operation.attempt and not operation.delayed and attempt.action != "on" and operation.delay >= 0:
+        pause = operation.delay + device.delay(operation.target, operation.id)
+    operation = replace(operation, attempt=operation.attempt + 1, delegate=attempt.peer, delayed=True)
+    store_operation(sim, operation.owner, operation)
+    if operation.attempt == 1:
+        limit = round(operation.timeout * TIMEOUT_FACTOR) // 1000
+        text = f"Requesting that {attempt.peer} perform '{attempt.action}' action targeting {operation.target}"
+        client = f"for client {operation.client} ({limit}s, {max(0, operation.delay) // 1000}s)"
+        log(sim, operation.owner, "request_peer_fencing", f"{text} | {client}")
+    if pause and operation.attempt == 1:
+        text = f"Delaying '{attempt.action}' action targeting {operation.target} using {attempt.device}"
+        text += f" for {pause // 1000}s"
+        log(sim, attempt.peer, "schedule_stonith_command", text)
+    sim.schedule(pause, events.FenceAgentDue(id=operation.id, attempt=operation.attempt), operation.owner)
+
+
+@on(events.FenceAgentDue)
+@requires("fenced")
+def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> None:
+    """Run the fence agent as soon as the device is below its limit on concurrent actions.
+
+    A reboot switches the power off and then on again.
+    """
+    operation = get_active_operation(sim, event)
+    if operation is None or operation.attempt != event.data.attempt:
+        return
+    attempt = operation.steps[0][0]
+    device = find_device(sim, attempt.peer, attempt.device)
+    if device is None or device.agent is None:
+        _handle_failure(sim, operation, "No such device")
+        return
+    if _is_device_busy(sim, attempt, device.limit):
+        sim.schedule(BUSY_RETRY_MS, event.data, event.node)
+        return
+    action = device.action(attempt.action)
+    effect = device.agent.plan_action(build_call(sim, attempt.peer, device, operation.target), action)
+    # The device failed to start on the real node.
+    if (attempt.peer, device.id, "start") in sim.imported_status.failures:
+        effect = replace(effect, reason=UNREACHABLE)
+    limit = device.timeout(attempt.action, operation.timeout)
+    call = operation.id, attempt.device, attempt.peer
+    if effect.after > limit:
+        reason = f"Timer expired: agent did not complete within {limit // 1000}s"
+        reason += f"; {effect.reason}" if effect.after >= HANG_MS else ""
+        sim.schedule(limit, events.FenceAgentExited(*call, reason, action="", may_retry=False), event.node)
+    elif effect.reason or action != "reboot" or not device.agent.in_two_steps:
+        may_retry = effect.after * operation.attempt < limit * RETRY_WINDOW
+        exited = events.FenceAgentExited(*call, effect.reason, action, may_retry=may_retry)
+        sim.schedule(effect.after, exited, event.node)
+    else:
+        sim.schedule(effect.after // 2, events.FencePowerCut(*call, effect.after - effect.after // 2), event.node)
+
+
+def _is_device_busy(sim: Simulation, attempt: FenceAttempt, limit: int) -> bool:
+    calls = [(event.data.device, event.data.peer) for event in sim.list_pending(events.FencePowerCut)]
+    calls += [(event.data.device, event.data.peer) for event in sim.list_pending(events.FenceAgentExited)]
+    return 0 < limit <= calls.count((attempt.device, attempt.peer))
+
+
+@on(events.FencePowerCut)
+def on_power_cut(sim: Simulation, event: ScheduledEvent[events.FencePowerCut]) -> None:
+    """Power off the target as the first half of a reboot. The result does not depend on the power-on."""
+    operation = get_active_operation(sim, event)
+    if operation is None:
+        return
+    reason = _switch(sim, operation, "off")
+    call = operation.id, event.data.device, event.data.peer
+    after = 0 if reason else event.data.rest
+    sim.schedule(after, events.FenceAgentExited(*call, reason, "" if reason else "on", cut=True), event.node)
+
+
+def _switch(sim: Simulation, operation: FenceOperation, action: str) -> str:
+    """Apply a power action to the target through the device. Return an error message, or "" on success."""
+    attempt = operation.steps[0][0]
+    device = find_device(sim, attempt.peer, attempt.device)
+    if device is None or device.agent is None:
+        return "No such device"
+    return device.agent.switch(build_call(sim, attempt.peer, device, operation.target), action)
+
+
+@on(events.FenceAgentExited)
+def on_agent_exit(sim: Simulation, event: ScheduledEvent[events.FenceAgentExited]) -> None:
+    """Finish an attempt: execute its last action unless the agent has failed, and evaluate the result."""
+    operation = get_active_operation(sim, event)
+    if operation is None:
+        return
+    attempt = operation.steps[0][0]
+    reason = event.data.reason
+    if not reason and event.data.action:
+        error = _switch(sim, operation, event.data.action)
+        reason = "" if event.data.cut else error
+    _log_attempt(sim, operation, attempt, reason)
+    device = find_device(sim, attempt.peer, attempt.device)
+    has_retries = device is not None and operation.attempt < device.tries(attempt.action)
+    if not reason:
+        _handle_success(sim, operation)
+    elif has_retries and event.data.may_retry and not _is_out_of_time(sim, operation):
+        _start_attempt(sim, operation)
+    else:
+        _handle_failure(sim, operation, reason)
+
+
+def _log_attempt(sim: Simulation, operation: FenceOperation, attempt: FenceAttempt, reason: str) -> None:
+    status = f"returned 1 ({reason})" if reason else "returned 0"
+    text = f"Operation '{attempt.action}' [{operation.attempt}] targeting {operation.target}"
+    text += f" using {attempt.device} {status}"
+    log(
+        sim,
+        attempt.peer,
+        "log_async_result",
+        f"{text} | call 2 from {operation.client}",
+        "error" if reason else "notice",
+    )
+    if reason:
+        message = f"{attempt.device} on {attempt.peer} failed to fence {operation.target} ({attempt.action}): {reason}"
+        target = operation.target
+        sim.record(
+            FenceAttemptFailureRecord(
+                sim.time, target, message, target, attempt.device, attempt.peer, attempt.action, reason
+            )
+        )
+
+
+def _is_out_of_time(sim: Simulation, operation: FenceOperation) -> bool:
+    return sim.time - operation.started_at >= compute_total_timeout(sim, operation) * TIMEOUT_FACTOR
+
+
+def _handle_success(sim: Simulation, operation: FenceOperation) -> None:
+    used = (*operation.used, operation.steps[0][0].device)
+    operation = replace(operation, steps=operation.steps[1:], attempt=0, used=used)
+    if operation.steps:
+        _start_attempt(sim, operation)
+    else:
+        finish(sim, operation)
+
+
+def _handle_failure(sim: Simulation, operation: FenceOperation, reason: str) -> None:
+    """Continue with the next attempt of this step or the next topology level, or fail the operation."""
+    first, *rest = operation.steps
+    alternatives = first[1:]
+    if not _is_out_of_time(sim, operation):
+        if alternatives:
+            _start_attempt(sim, replace(operation, steps=(alternatives, *rest), attempt=0))
+            return
+        level, steps = plan_next_level(sim, operation, operation.level) if operation.level else (0, ())
+        if steps:
+            _start_attempt(sim, replace(operation, level=level, steps=steps, attempt=0))
+            return
+        if can_self_fence(sim, operation.owner, operation.target) and operation.action != "on":
+            log(sim, operation.owner, "check_watchdog_fencing_and_wait", wait_for_reset(sim, operation))
+            return
+    finish(sim, operation, reason, FAILED_STATUS)
+
+
+@on(events.WatchdogFencingAssumed)
+def on_watchdog_timeout(sim: Simulation, event: ScheduledEvent[events.WatchdogFencingAssumed]) -> None:
+    """Consider the target fenced once its watchdog must have reset it, without verification."""
+    operation = get_active_operation(sim, event)
+    if operation is not None:
+        text = f"Self-fencing ({operation.action}) by {operation.target} for {operation.client} assumed complete"
+        log(sim, operation.owner, "remote_op_watchdog_done", f"{text} | id={operation.id[:8]}")
+        finish(sim, operation)
+
+
+def finish(
+    sim: Simulation, operation: FenceOperation, reason: str = "", errno: int = 0, *, at: str = ""
+) -> FenceOperation:
+    """End an operation on every fencer reachable from its owner (or from ``at``), and emit `FencingEnded`."""
+    at = at or operation.owner
+    phase = FencePhase.FAILED if reason else FencePhase.DONE
+    ended = replace(operation, phase=phase, completed=sim.time, reason=reason, errno=errno, steps=())
+    store_operation(sim, at, ended)
+    outcome = f"Error occurred ({reason})" if reason else "OK (complete)"
+    by = f"{ended.delegate}" if ended.delegate else "unknown node"
+    text = f"Operation '{ended.action}' targeting {ended.target} by {by} for {ended.client}@{ended.origin}: {outcome}"
+    log(sim, at, "finalize_op", f"{text} | id={ended.id[:8]}", "error" if reason else "notice")
+    record_type = FenceFailureRecord if reason else FenceSuccessRecord
+    if reason:
+        message = f"fencing ({ended.action}) of {ended.target} failed: {reason}"
+    else:
+        message = f"{ended.target} was fenced ({ended.action})" + (f" by {ended.delegate}" if ended.delegate else "")
+    result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, reason
+    sim.record(record_type(sim.time, ended.target, message, *result))
+    sim.schedule(REPLY_MS, events.FencingEnded(operation=ended), at)
+    return ended
+
+
+def confirm_manually(sim: Simulation, node: str, target: str, client: str) -> FenceOperation:
+    """Record a manual confirmation that the target is down; operations in progress against it count as successful.
+
+    Nothing checks the confirmation: if it is wrong, resources may run on two nodes at once.
+    """
+    log(sim, node, "fenced_handle_manual_confirmation", f"Received manual confirmation that {target} has been fenced")
+    number = _make_operation_id(sim, target, "off", client)
+    operation = FenceOperation(number, target, "off", client, node, 0, sim.time, node, delegate=HUMAN)
+    return finish(sim, operation)

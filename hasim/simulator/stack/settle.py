@@ -1,0 +1,98 @@
+"""Advance simulated time until the cluster is idle."""
+
+from __future__ import annotations
+
+from hasim.simulator.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
+from hasim.simulator.linux.services import systemd
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.remote.router_node import find_router_node
+from hasim.simulator.stack.world import Simulation
+
+SETTLE_TIMEOUT_MS = 600_000
+"""The maximum time to wait, in milliseconds."""
+
+BACKGROUND_EVENTS = frozenset(
+    {
+        events.RecheckDue,
+        events.MonitorDue,
+        events.ClientRequestDue,
+        events.ShutdownEscalationDue,
+        SleepEndDue,
+        UnitTimeout,
+        UnitRestartDue,
+    }
+)
+"""The event types that do not count as cluster activity."""
+
+
+def settle(sim: Simulation, *, quick: bool = False) -> bool:
+    """Run until the cluster is idle and every recurring monitor has run once.
+
+    Return False if the cluster is still busy at the time limit. Booting machines, unit jobs, agents, membership
+    changes, elections, joins, transitions and dampened attributes count as activity. Expiring failures, rechecks and
+    clients do not.
+
+    With `quick`, do not wait for monitors that will find nothing new.
+    """
+    started_at, was_idle = sim.time, False
+    halfway = started_at + SETTLE_TIMEOUT_MS // 2
+    next_news = started_at
+    while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at):
+        if quick and not busy_now and sim.time >= next_news:
+            if (predicted := _predict_news(sim, started_at)) is None:
+                return True
+            next_news = predicted
+        if not busy_now:
+            # Wake all recurring operations, because one that ran recently may be dormant.
+            sim.wake_dormant()
+        due = sim.peek_time()
+        if due is None:
+            return True
+        was_idle = was_idle or (due > halfway and is_only_monitoring(sim))
+        if due > started_at + SETTLE_TIMEOUT_MS:
+            sim.run_until(started_at + SETTLE_TIMEOUT_MS)
+            # An idle cluster also reaches the time limit if a monitor interval exceeds it or slow monitors always
+            # overlap.
+            return was_idle and not (sim.records and sim.records[-1].time > halfway)
+        sim.step()
+    return True
+
+
+def _predict_news(idle: Simulation, started_at: int) -> int | None:
+    """Return the time of the next event record, or None if there is none until every monitor has run once.
+
+    A copy of the idle cluster runs ahead, because only an agent can tell whether a fault concerns it.
+    """
+    sim = Simulation(idle.freeze())
+    sim.logs = False
+    for recheck in sim.list_pending(events.RecheckDue):
+        sim.cancel(recheck.number)  # A failure that expires in the meantime is not a reaction.
+    while not sim.records and ((busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at)):
+        if not busy_now:
+            sim.wake_dormant()
+        if not sim.step() or sim.time > started_at + SETTLE_TIMEOUT_MS:
+            return None
+    return sim.time if sim.records else None
+
+
+def is_busy(sim: Simulation) -> bool:
+    """Return whether any transient activity is in progress."""
+    return sim.has_pending(BACKGROUND_EVENTS) or any(systemd.is_busy(sim, node) for node in sim.machines)
+
+
+def is_only_monitoring(sim: Simulation) -> bool:
+    """Return whether recurring monitors are the only activity."""
+    executors = (stack.executor for stack in sim.stacks.values() if stack.executor is not None)
+    monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}
+    has_jobs = any(systemd.is_busy(sim, node) for node in sim.machines)
+    return not has_jobs and not sim.has_pending(BACKGROUND_EVENTS, ignored=monitors)
+
+
+def _has_pending_monitor(sim: Simulation, started_at: int) -> bool:
+    """Return whether a recurring operation has not run since the time ``started_at``."""
+    for node in sim.machines:
+        executor, host = sim.stacks[node].executor, find_router_node(sim, node)
+        served = host and sim.stacks[host].controller
+        if executor and served and any(monitor.last_run_at < started_at for monitor in executor.recurring.values()):
+            return True
+    return False

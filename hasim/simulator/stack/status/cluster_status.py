@@ -1,0 +1,306 @@
+"""The status of a cluster as each node's CIB reports it, and the resources that are actually running."""
+
+from __future__ import annotations
+
+import json
+import zlib
+from collections import deque
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from functools import lru_cache
+
+from hasim.cib import INFINITY, Cib, Element, is_number
+from hasim.cib.score import format_score
+from hasim.core.failcount import parse_name
+from hasim.core.node import Node
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.i18n.display import display_text
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.agents import find_agent, is_running
+from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
+from hasim.simulator.stack.primitive_lookup import list_instance_parameters, list_primitives
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.support.settings import SettingSupport, SettingUse, find_unsimulated_settings
+from hasim.simulator.stack.world import Simulation, World
+
+Table = dict[str, dict[str, str]]
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterStatus:
+    """The state of the cluster according to one node's copy of the CIB.
+
+    Attributes
+    ----------
+    dc : str or None
+        The name of the Designated Controller.
+    quorate : bool
+        Whether the partition has quorum.
+    nodes : dict
+        The state of each node: "online", "offline", "standby", "maintenance", "unclean", or "pending".
+    resources : dict
+        For each primitive, its role on each node.
+    failcounts : dict
+        For each primitive, its nonzero fail counts by node. INFINITY is 1000000.
+    attributes : dict
+        For each node, its transient attributes, except those that record failures.
+    changing : frozenset
+        The (primitive, node) pairs that have an operation in progress.
+    seen_from : str
+        The node that `Session.view` asked, if the cluster is partitioned.
+    """
+
+    dc: str | None
+    quorate: bool
+    nodes: dict[str, str] = field(default_factory=dict)
+    resources: Table = field(default_factory=dict)
+    failcounts: dict[str, dict[str, int]] = field(default_factory=dict)
+    attributes: Table = field(default_factory=dict)
+    changing: frozenset[tuple[str, str]] = frozenset()
+    seen_from: str = field(default="", compare=False)
+
+    @property
+    def settled(self) -> Table:
+        """The roles in ``resources``, excluding instances that have an operation in progress."""
+        return {
+            resource: {node: role for node, role in places.items() if (resource, node) not in self.changing}
+            for resource, places in self.resources.items()
+        }
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        source = f"seen_from={self.seen_from!r}, " if self.seen_from else ""
+        counts = f"nodes={len(self.nodes)}, resources={len(self.resources)}"
+        return f"<View {source}dc={self.dc!r}, quorate={self.quorate}, {counts}>"
+
+    def __str__(self) -> str:
+        lines = [repr(self), *(f"  {node}: {state}" for node, state in self.nodes.items())]
+        for resource, roles in self.resources.items():
+            places = ", ".join(f"{role} {node}" for node, role in roles.items()) or "-"
+            counts = ", ".join(
+                f"{node}={format_score(count)}" for node, count in self.failcounts.get(resource, {}).items()
+            )
+            lines.append(f"  {resource}: {places}" + (f" (fail-count {counts})" if counts else ""))
+        return "\n".join(lines)
+
+
+def get_node_cib(world: World | Simulation, node: str) -> Cib | None:
+    """Return the node's copy of the CIB; None if no CIB manager is running."""
+    return world.stacks[node].cib if node in world.stacks and world.machines[node].on else None
+
+
+def read_unsimulated_settings(world: World) -> dict[SettingUse, SettingSupport]:
+    """Return the settings that cause a warning."""
+    viewpoint = find_viewpoint(world)
+    return find_unsimulated_settings(viewpoint.cib) if viewpoint else {}
+
+
+def read_status(world: World, node: str) -> ClusterStatus | None:
+    """Return the state of the cluster according to a node; None if no CIB manager is running."""
+    copy = get_node_cib(world, node)
+    return read_cib_status(copy, int(world.now), world.timezone) if copy is not None else None
+
+
+def read_cib_status(copy: Cib, now: int, timezone: str = "UTC") -> ClusterStatus:
+    """Return the state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
+    return _build_status(_CacheKey(copy, now, timezone))
+
+
+def read_statuses(world: World) -> dict[str, ClusterStatus]:
+    """Return the cluster status according to each node that has a CIB, by node name."""
+    statuses = {name: read_status(world, name) for name in sorted(world.nodes)}
+    return {name: status for name, status in statuses.items() if status is not None}
+
+
+class _CacheKey:
+    """A CIB as a cache key, compared by identity: unchanged CIBs are shared."""
+
+    __slots__ = ("cib", "now", "timezone")
+
+    def __init__(self, cib: Cib, now: int, timezone: str) -> None:
+        self.cib, self.now, self.timezone = cib, now, timezone
+
+    def __hash__(self) -> int:
+        return hash((id(self.cib), self.now))
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, _CacheKey):
+            return False
+        return other.cib is self.cib and (other.now, other.timezone) == (self.now, self.timezone)
+
+
+@lru_cache(maxsize=4)
+def _unpack(key: _CacheKey) -> WorkingSet:
+    return unpack_cluster(key.cib, key.now, zone=get_timezone(key.timezone))
+
+
+def unpack_cached(copy: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
+    """Return the unpacked working set of a CIB before scheduling. The result is cached and must not be modified."""
+    return _unpack(_CacheKey(copy, now, timezone))
+
+
+@lru_cache(maxsize=64)
+def _build_status(key: _CacheKey) -> ClusterStatus:
+    copy = key.cib
+    cluster = _unpack(key)
+    dc = next((node.name for node in cluster.nodes if node.id == copy.root.get("dc-uuid")), None)
+    resources: Table = {leaf.configured_id: {} for leaf in cluster.leaves() if leaf.active_on or not leaf.removed}
+    for leaf in cluster.leaves():
+        if leaf.configured_id in resources:
+            resources[leaf.configured_id] |= _read_roles(leaf)
+    attributes, failcounts = _read_transient_attributes(copy)
+    nodes = {node.name: read_node_state(node) for node in cluster.nodes}
+    busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
+    changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
+    return ClusterStatus(dc, copy.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
+
+
+def _read_roles(leaf: Primitive) -> dict[str, str]:
+    """Return a resource's roles by node, omitting failed instances that await recovery."""
+    if leaf.failed or leaf.role <= Role.STOPPED:
+        return {}
+    role = Role.UNPROMOTED if leaf.role is Role.STARTED and leaf.top.promotable else leaf.role
+    return {node.name: role.text for node in leaf.active_on}
+
+
+def read_node_state(node: Node) -> str:
+    """Return the state of a node, as in `ClusterStatus.nodes`."""
+    if node.unclean:
+        return "unclean"
+    if node.pending:
+        return "pending"
+    if not node.online:
+        return "offline"
+    if node.standby:
+        return "standby"
+    return "maintenance" if node.maintenance else "online"
+
+
+def _read_transient_attributes(copy: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
+    attributes: Table = {}
+    counts: dict[str, dict[str, int]] = {}
+    for state in copy.status.all("node_state"):
+        node = state.get("uname") or ""
+        for pair in _list_nvpairs(state):
+            name, value = pair.get("name") or "", pair.get("value") or ""
+            failure = parse_name(name)
+            if failure and failure.is_count:
+                resource = failure.resource.partition(":")[0]
+                if value == "INFINITY":
+                    number = INFINITY
+                elif is_number(value):
+                    number = int(value)
+                else:
+                    number = 0
+                if number:
+                    by_node = counts.setdefault(resource, {})
+                    by_node[node] = min(INFINITY, by_node.get(node, 0) + number)
+            elif failure is None:
+                attributes.setdefault(node, {})[name] = value
+    return attributes, counts
+
+
+def _list_nvpairs(state: Element) -> tuple[Element, ...]:
+    section = state.find("transient_attributes", "instance_attributes")
+    return section.children if section is not None else ()
+
+
+def read_fail_counts(world: World | Simulation) -> dict[tuple[str, str], int]:
+    """Return the non-zero fail counts by (primitive, node), as ``crm_failcount`` reports them on that node.
+
+    Copies of the CIB differ during a network partition. For a node without a copy, such as a remote or powered-off
+    node, the counts come from the default viewpoint.
+    """
+    copies = {name: copy for name in sorted(world.nodes) if (copy := get_node_cib(world, name)) is not None}
+    fallback = viewpoint.cib if (viewpoint := find_viewpoint(world)) else None
+    return {
+        (resource, node): count
+        for copy in {id(copy): copy for copy in copies.values()}.values()
+        for resource, counts in _read_transient_attributes(copy)[1].items()
+        for node, count in counts.items()
+        if copies.get(node, fallback) is copy
+    }
+
+
+def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int]:
+    """Return the effective ``migration-threshold`` of each primitive, omitting infinite thresholds."""
+    return {
+        leaf.configured_id: leaf.migration_threshold
+        for leaf in unpack_cached(copy, now, timezone).leaves()
+        if 0 < leaf.migration_threshold < INFINITY and not leaf.removed
+    }
+
+
+def get_current_cib(world: World | Simulation) -> Cib | None:
+    """Return the CIB of the default viewpoint, or else the newest CIB saved on disk."""
+    if viewpoint := find_viewpoint(world):
+        return viewpoint.cib
+    saved = [stack.disk for stack in world.stacks.values() if stack.disk is not None]
+    return max(saved, key=lambda candidate: candidate.version, default=None)
+
+
+_LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)
+
+
+def find_running(world: World) -> dict[str, list[str]]:
+    """Map each configured primitive to the nodes on which it is actually running, regardless of the CIB status."""
+    # The checksum and the first animation frame both need this result. Worlds are unhashable, so compare by identity.
+    running = next((result for cached, result in tuple(_LAST_RUNNING) if cached is world), None)
+    if running is None:
+        running = _find_running(world)
+        _LAST_RUNNING.append((world, running))
+    return {name: list(nodes) for name, nodes in running.items()}
+
+
+def _find_running(world: World) -> dict[str, list[str]]:
+    known = get_current_cib(world)
+    if known is None:
+        return {}
+    instances = read_unique_instances(known, int(world.now), world.timezone)
+    return {
+        primitive.id: _is_running_on(world, primitive, instances.get(primitive.id, ()))
+        for primitive in list_primitives(known)
+    }
+
+
+def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[str]]:
+    """Map the primitives of globally unique clones to the ids that their agents see, such as ``app:0``."""
+    instances: dict[str, list[str]] = {}
+    elements = (*copy.resources.walk(), *copy.rsc_defaults.walk())
+    # Unpacking is slow, so skip it if none of the options that make a clone unique is set.
+    if any(
+        element.get("name") in ("globally-unique", "clone-node-max") or element.get("replicas-per-host")
+        for element in elements
+    ):
+        for leaf in unpack_cached(copy, now, timezone).leaves():
+            if leaf.unique and leaf.id != leaf.configured_id:
+                instances.setdefault(leaf.configured_id, []).append(leaf.id)
+    return instances
+
+
+def _is_running_on(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
+    names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+    agent = find_agent(*names, world.stub_agents)
+    if agent is None:
+        return []
+    if agent.in_executor:
+        return sorted(name for name, stack in world.stacks.items() if primitive.id in list_internal_resources(stack))
+    variants = list_instance_parameters(primitive, instances)
+    return sorted(
+        name
+        for name, machine in world.machines.items()
+        if any(is_running(machine, agent, variant) for variant in variants)
+    )
+
+
+def compute_fingerprint(world: World) -> str:
+    """Return a checksum of the power states, running resources and fail counts, ignoring time and tool output."""
+    machines = {name: machine.on for name, machine in world.machines.items()}
+    copies = {name: get_node_cib(world, name) for name in world.nodes}
+    failures = {name: _read_transient_attributes(copy)[1] for name, copy in copies.items() if copy is not None}
+    data = json.dumps([machines, find_running(world), failures], sort_keys=True)
+    return f"{zlib.crc32(data.encode()):08x}"

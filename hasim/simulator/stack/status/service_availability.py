@@ -1,0 +1,460 @@
+"""What a service is, and whether it is up.
+
+A service is a top-level resource: a group, a clone, a bundle, or a primitive outside these. Fence devices and agents
+that only monitor the cluster are not services. The service that contains the website's server (`find_website`) is up
+while a client's request succeeds. Any other is up while a machine runs its required parts (`assess_service`).
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict, deque
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+from itertools import takewhile
+from math import inf
+from typing import Final, NamedTuple
+
+from hasim.cib import Cib, Element
+from hasim.core.resource import Clone
+from hasim.core.roles import Role
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.network.state import Network
+from hasim.simulator.stack.agents import ResourceAgent, find_agent, resolve_agent
+from hasim.simulator.stack.agents.filesystem import CLUSTER_AWARE
+from hasim.simulator.stack.primitive_lookup import list_instance_parameters, list_primitives, read_parameters
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unique_instances, unpack_cached
+from hasim.simulator.stack.world import World
+
+CLIENT_ADDRESS: Final = "192.168.0.10"
+MONITORING_AGENTS: Final = frozenset(
+    {
+        *("ping", "pingd", "ifspeed", "attribute", "SysInfo", "ClusterMon", "MailTo"),
+        *("HealthCPU", "HealthIOWait", "HealthSMART"),
+    }
+)
+"""Agent types that only report to the cluster or its administrators."""
+FLOATING_IPV4_AGENTS: Final = ("IPaddr2", "IPaddr")
+ADDRESS_AGENTS: Final = frozenset({*FLOATING_IPV4_AGENTS, "IPv6addr", "IPsrcaddr"})
+STORAGE_AGENTS: Final = frozenset({"Filesystem", "LVM", "LVM-activate", "ZFS", "Raid1", "VirtualDomain", "Xen"})
+"""Agent types that give a machine write access to a disk that may be shared."""
+IGNORED_DIRECTORIES: Final = ("/var/log/", "/var/lib/pacemaker/")
+"""Directories whose files change frequently and do not affect any resource."""
+DATABASE_AGENT_PREFIXES: Final = (
+    "mysql",
+    "mariadb",
+    "pgsql",
+    "postgresql",
+    "oracle",
+    "db2",
+    "sybase",
+    "sapdatabase",
+    "mongod",
+)
+"""The name prefixes of agent types whose programs write their own data."""
+WEB_AGENT_PREFIXES: Final = ("apache", "httpd", "nginx", "haproxy")
+"""The name prefixes of agent types whose programs have simulated sockets."""
+SERVER_AGENT_PREFIXES: Final = (*WEB_AGENT_PREFIXES, "lighttpd", "tomcat", "squid", "nfsserver", "oralsnr")
+"""The name prefixes of agent types, other than databases, whose programs accept connections from clients."""
+_LAST_WEBSITE: deque[tuple[Element, Website | None]] = deque(maxlen=1)
+
+
+class ServicePartKind(StrEnum):
+    """The kind of a service part (data, address or program), which determines the harm of running it twice."""
+
+    DATA = "data"
+    ADDRESS = "address"
+    PROGRAM = "program"
+
+
+@dataclass(frozen=True, slots=True)
+class ServicePart:
+    """A primitive that belongs to a service. `instances` holds one parameter set per distinct instance."""
+
+    id: str
+    agent: ResourceAgent
+    instances: tuple[Mapping[str, str], ...]
+    kind: ServicePartKind
+    has_clients: bool = True
+    is_web_server: bool = False
+
+    def _resolve(self, machine: Machine) -> ResourceAgent:
+        return resolve_agent(machine, self.agent, self.instances[0])
+
+    def is_running(self, machine: Machine) -> bool:
+        """Return whether any instance is running on the machine."""
+        return any(self._resolve(machine).is_running(machine, parameters) for parameters in self.instances)
+
+    def is_serving(self, machine: Machine) -> bool:
+        """Return whether any instance is serving on the machine."""
+        return any(self._resolve(machine).is_serving(machine, parameters) for parameters in self.instances)
+
+    def list_unique_instances(self, machine: Machine) -> list[str]:
+        """Return the IDs of the globally unique instances serving on the machine, if the agent distinguishes them."""
+        primitive, *unique = self.instances
+        if not unique or self._resolve(machine).is_serving(machine, primitive):
+            return []
+        return [parameters["#id"] for parameters in unique if self._resolve(machine).is_serving(machine, parameters)]
+
+    def is_promoted(self, machine: Machine) -> bool:
+        """Return whether any instance is promoted on the machine."""
+        return any(self._resolve(machine).is_promoted(machine, parameters) for parameters in self.instances)
+
+
+@dataclass(frozen=True, slots=True)
+class Service:
+    """A service and its required parts.
+
+    For a clone, `clone_max` is the maximum number of machines, if set, and `promoted` is the number to promote.
+    """
+
+    name: str
+    parts: tuple[ServicePart, ...]
+    clone: bool = False
+    promoted: int = 0
+    clone_max: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class ServiceState:
+    """A snapshot of a service: the machines that provide it, and any parts that are active on too many machines."""
+
+    by: tuple[str, ...] = ()
+    twice: ServicePartKind | None = None
+    holders: tuple[str, ...] = ()
+
+    @property
+    def is_available(self) -> bool:
+        """Whether the service is working for its users."""
+        return bool(self.by) and self.twice not in (ServicePartKind.ADDRESS, ServicePartKind.DATA)
+
+
+@dataclass(frozen=True, slots=True)
+class Website:
+    """A floating address and the web servers behind it.
+
+    Attributes
+    ----------
+    address, address_id : str
+        The IP address that the client requests, and its primitive.
+    aliases : tuple of str
+        Other IP addresses that are tied to the server equally closely.
+    servers : tuple of str
+        The primitives, starting with the closest to the address. A server that is not a resource may also answer.
+    services : tuple of str
+        The top-level resources that contain the servers and the address, in this order.
+    is_certain : bool
+        Whether there is a server, and no server could belong to another address.
+    """
+
+    address: str
+    address_id: str
+    aliases: tuple[str, ...]
+    servers: tuple[str, ...]
+    services: tuple[str, ...]
+    is_certain: bool
+
+
+def find_website(cib: Cib) -> Website | None:
+    """Pair a web server with the address in its group or, failing that, the closest one that is colocated with it.
+
+    A server with neither is paired with an address that belongs to no other kind of server, such as a database. Of
+    several websites, the client visits the most closely tied one, and then the first.
+    """
+    for configuration, website in tuple(_LAST_WEBSITE):
+        if configuration is cib.configuration:
+            return website
+    website = _read_website(cib)
+    _LAST_WEBSITE.append((cib.configuration, website))
+    return website
+
+
+def _read_website(cib: Cib) -> Website | None:
+    primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
+    types = {name: primitive.get("type") or "" for name, primitive in primitives.items()}
+    addresses = [name for name in types if types[name] in FLOATING_IPV4_AGENTS]
+    if not addresses:
+        return None
+    top_level = {element.id: top.id for top in cib.resources.children for element in top.walk()}
+    neighbors: dict[str, set[str]] = defaultdict(set)
+    for names in _list_colocated(cib):
+        together = {top_level[name] for name in names if name in top_level}
+        for name in together:
+            neighbors[name] |= together
+
+    def find_closest(server: str) -> tuple[float, list[str]]:
+        """Return the number of colocations between a server and its closest addresses, and those addresses."""
+        distance, current, visited = 0, {top_level[server]}, set()
+        while current:
+            if found := [name for name in addresses if top_level[name] in current]:
+                return distance, found
+            visited |= current
+            current = {other for name in current for other in neighbors[name]} - visited
+            distance += 1
+        return inf, []
+
+    closest = {name: find_closest(name) for name in types if is_server(types[name])}
+    servers = [name for name in closest if types[name].startswith(WEB_AGENT_PREFIXES)]
+    servers.sort(key=lambda name: closest[name][0])
+    taken = {address for name, (_, found) in closest.items() if name not in servers for address in found}
+    free = [name for name in addresses if name not in taken]
+    candidates = {name: closest[name][1] or free for name in servers}
+    chosen = next(iter(candidates.values()), free)
+    if not chosen:
+        return None
+    address, *aliases = (read_parameters(primitives[name]).get("ip", "") for name in chosen)
+    behind = tuple(name for name in servers if chosen[0] in candidates[name])
+    services = tuple(dict.fromkeys(top_level[name] for name in (*behind, chosen[0])))
+    is_certain = {name for found in candidates.values() for name in found} == {chosen[0]}
+    return Website(address, chosen[0], tuple(aliases), behind, services, is_certain) if address else None
+
+
+def _list_colocated(cib: Cib) -> Iterator[list[str]]:
+    """Yield the resources of each colocation that has a positive score."""
+    for colocation in cib.constraints.all("rsc_colocation"):
+        scores = [score for element in colocation.walk() if (score := element.get("score"))]
+        if any(score != "0" and not score.startswith("-") for score in scores):
+            in_sets = [element.id for element in colocation.walk() if element.tag == "resource_ref"]
+            yield in_sets or [colocation.get("rsc") or "", colocation.get("with-rsc") or ""]
+
+
+def select_required_parts(
+    members: Mapping[str, ServicePart | None], enabled: Collection[str]
+) -> tuple[ServicePart, ...]:
+    """Return the members that must run for a resource to be up, or none if an agent is missing (None).
+
+    A disabled member of a group also stops those after it. The group can do without them only if they include no
+    server, address or data, and a known server remains.
+    """
+    installed = {name: part for name, part in members.items() if part}
+    servers = {name for name, part in installed.items() if is_server(part.instances[0]["#type"])}
+    essential = servers | {name for name, part in installed.items() if part.kind is not ServicePartKind.PROGRAM}
+    remaining = list(takewhile(enabled.__contains__, members))
+    required = remaining if servers and essential.issubset(remaining) else list(members)
+    if any(name not in installed for name in required):
+        return ()
+    parts = tuple(installed[name] for name in required)
+    return tuple(part for part in parts if part.has_clients) or parts
+
+
+def find_services(world: World) -> tuple[Service, ...]:
+    """Return the services that are currently available, each with its running parts."""
+    known = get_current_cib(world)
+    candidates = (
+        [_build_service(world, element, known) for element in known.resources.children] if known is not None else []
+    )
+    return tuple(service for service in candidates if service is not None)
+
+
+def find_unserved(world: World) -> tuple[str, ...]:
+    """Return the names of the configured services that are unavailable without having been stopped deliberately."""
+    known, served = get_current_cib(world), {service.name for service in find_services(world)}
+    if known is None:
+        return ()
+    served |= find_stopped_ids(known, int(world.now), world.timezone)
+    return tuple(
+        element.id
+        for element in known.resources.children
+        if element.id not in served and _list_parts(world, element, known)
+    )
+
+
+def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str, ...]:
+    """Return the inactive primitives of running services.
+
+    Group members that are inactive because they or an earlier member were deliberately stopped are omitted.
+    """
+    known = get_current_cib(world)
+    if known is None:
+        return ()
+    running = {service.name: {part.id for part in service.parts} for service in services}
+    leaves = unpack_cached(known, int(world.now), world.timezone).leaves()
+    stopped = {leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED}
+    missing: list[str] = []
+    for element in (element for element in known.resources.children if element.id in running):
+        members = (primitive.id for primitive in element.walk() if primitive.tag == "primitive")
+        expected = set(takewhile(lambda name: name not in stopped, members)) - running[element.id]
+        missing += (part.id for part in _list_parts(world, element, known) if part.id in expected)
+    return tuple(missing)
+
+
+def find_stopped_ids(known: Cib, now: int, timezone: str = "UTC") -> set[str]:
+    """Return the ids of the resources that are stopped by target-role."""
+    return {
+        resource.configured_id
+        for resource in unpack_cached(known, now, timezone).resources
+        if resource.target_role is Role.STOPPED
+    }
+
+
+def _build_service(world: World, element: Element, known: Cib) -> Service | None:
+    machines = [machine for machine in world.machines.values() if machine.on]
+    parts = [part for part in _list_parts(world, element, known) if _is_running(part, machines)]
+    hosts = (m for m in machines if any(part.is_web_server and part.is_running(m) for part in parts))
+    if not parts or {bool(find_blocked_port(machine)) for machine in hosts} == {True}:
+        return None
+    clone = element.tag in ("clone", "master", "bundle")
+    promoted = sum(any(part.is_promoted(machine) for part in parts) for machine in machines)
+    clone_max = read_clone_max(element, known, int(world.now), world.timezone)
+    return Service(element.id, tuple(parts), clone, promoted, clone_max)
+
+
+def read_clone_max(element: Element, known: Cib, now: int, timezone: str) -> int | None:
+    """Return the ``clone-max`` of a top-level resource, or None if it is not a clone or the option is unset."""
+    if element.tag != "clone" or not any(child.get("name") == "clone-max" for child in element.walk()):
+        return None
+    resources = unpack_cached(known, now, timezone).resources
+    return next((clone.clone_max for clone in resources if isinstance(clone, Clone) and clone.id == element.id), None)
+
+
+def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
+    return any(part.is_running(machine) for machine in machines)
+
+
+def _list_parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
+    inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
+    unique = read_unique_instances(known, int(world.now), world.timezone)
+    parts = (
+        read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        for primitive in list_primitives(known)
+        if primitive.id in inside
+    )
+    return [part for part in parts if part is not None and part.has_clients]
+
+
+def read_part(primitive: Element, stub_agents: Collection[str], instances: Iterable[str]) -> ServicePart | None:
+    """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
+    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    agent, parameters = (
+        find_agent(standard, provider, type_, stub_agents),
+        list_instance_parameters(primitive, instances),
+    )
+    if agent is None:
+        return None
+    has_clients = standard != "stonith" and type_ not in MONITORING_AGENTS and not agent.in_executor
+    kind = _classify_part(type_, parameters[0])
+    return ServicePart(primitive.id, agent, parameters, kind, has_clients, type_.startswith(WEB_AGENT_PREFIXES))
+
+
+def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind:
+    if type_ in ADDRESS_AGENTS:
+        return ServicePartKind.ADDRESS
+    shared = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE
+    if (type_ in STORAGE_AGENTS and not shared) or type_.lower().startswith(DATABASE_AGENT_PREFIXES):
+        return ServicePartKind.DATA
+    return ServicePartKind.PROGRAM
+
+
+def is_server(type_: str) -> bool:
+    """Return whether an agent type or unit name is known to run a program that clients connect to."""
+    return type_.lower().startswith(SERVER_AGENT_PREFIXES + DATABASE_AGENT_PREFIXES)
+
+
+def find_blocked_port(machine: Machine) -> str:
+    """Return a port of the web servers if the firewall blocks them all (a proxy needs only one open), else ""."""
+    processes = machine.processes.by_pid.values() if machine.chains else ()
+    sockets = (socket for process in processes if "server" in process.data for socket in process.data["server"].listen)
+    ports = [f"{port}/tcp" for address, port in sockets if not address.startswith("127.")]
+    return ports[0] if ports and all(machine.is_blocking(port, CLIENT_ADDRESS) for port in ports) else ""
+
+
+class ServingPrimitives(NamedTuple):
+    """The IDs of the serving primitives, unique instances, and promoted instances on one machine."""
+
+    serving: frozenset[str] = frozenset()
+    promoted: frozenset[str] = frozenset()
+    storage_fenced: bool = False
+    instances: frozenset[str] = frozenset()
+    is_firewalled: bool = False
+
+
+def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrimitives:
+    """Return the primitives that are actually serving on a machine, regardless of the status in the CIB."""
+    if not machine.on:
+        return ServingPrimitives()
+    serving = [part for part in parts if part.is_serving(machine)]
+    promoted = (part.id for part in serving if part.is_promoted(machine))
+    instances = frozenset(name for part in serving for name in part.list_unique_instances(machine))
+    ids, is_firewalled = frozenset(part.id for part in serving), bool(find_blocked_port(machine))
+    return ServingPrimitives(ids, frozenset(promoted), machine.storage_fenced, instances, is_firewalled)
+
+
+def assess_service(
+    service: Service, activity: Mapping[str, ServingPrimitives], unplugged: Collection[str]
+) -> ServiceState:
+    """Determine which machines provide a service.
+
+    A machine provides it if it is connected to the network and runs all of its parts or, for a promotable clone, a
+    promoted instance. The service is available if there is such a machine, unless two machines hold the same address
+    or write the same data. A machine that is fenced from storage can neither read nor write data. A clone is active
+    twice if it exceeds ``clone-max``, or if a globally unique instance runs on two machines. A web server also needs
+    a port that the firewall leaves open.
+    """
+    needed = {part.id for part in service.parts}
+    connected = tuple(name for name in activity if name not in unplugged)
+    if service.promoted:
+        promoted = tuple(name for name, state in activity.items() if needed & state.promoted)
+        conflict = ServicePartKind.DATA if len(promoted) > service.promoted else None
+        return ServiceState(
+            tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ()
+        )
+    has_data = any(part.kind is ServicePartKind.DATA for part in service.parts)
+    usable = tuple(name for name, state in activity.items() if not (has_data and state.storage_fenced))
+    providers = tuple(name for name in connected if name in usable and needed and needed <= activity[name].serving)
+    if any(part.is_web_server for part in service.parts):
+        providers = tuple(name for name in providers if not activity[name].is_firewalled)
+    limit = service.clone_max if service.clone else 1
+    for kind in ServicePartKind:
+        # An unplugged machine can still write to a shared disk.
+        candidates = usable if kind is ServicePartKind.DATA else connected
+        for part in (part for part in service.parts if part.kind is kind):
+            holders = tuple(name for name in candidates if part.id in activity[name].serving)
+            if limit is not None and len(holders) > limit:
+                return ServiceState(providers, kind, holders)
+            for parameters in part.instances[1:]:
+                holders = tuple(name for name in candidates if parameters["#id"] in activity[name].instances)
+                if len(holders) > 1:
+                    return ServiceState(providers, kind, holders)
+    return ServiceState(providers)
+
+
+def has_same_resources(old: Machine, new: Machine) -> bool:
+    """Return whether two states of a machine differ only in ways that cannot affect resources, such as log lines."""
+    return old is new or (
+        old.power is new.power
+        and old.storage_fenced == new.storage_fenced
+        and old.processes is new.processes
+        and old.interfaces is new.interfaces
+        and old.units is new.units
+        and old.chains is new.chains
+        and old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES)
+    )
+
+
+class ServiceMonitor:
+    """A monitor that repeatedly assesses a fixed set of services, inspecting only the machines that have changed."""
+
+    def __init__(self, known: Collection[Service]) -> None:
+        self.services = tuple(known)
+        self._parts = [part for service in known for part in service.parts]
+        self._machines: dict[str, Machine] = {}
+        self._activity: dict[str, ServingPrimitives] = {}
+        self._network: Network | None = None
+        self._last: tuple[ServiceState, ...] = ()
+
+    def assess(self, machines: Mapping[str, Machine], network: Network) -> tuple[ServiceState, ...]:
+        """Return the state of each service. The same tuple object is returned as long as nothing has changed."""
+        changed = network is not self._network
+        for name, machine in machines.items():
+            old = self._machines.get(name)
+            if old is machine:
+                continue
+            self._machines[name] = machine
+            if old is None or not has_same_resources(old, machine):
+                activity = read_activity(machine, self._parts)
+                changed = changed or activity != self._activity.get(name)
+                self._activity[name] = activity
+        if changed:
+            self._network = network
+            self._last = tuple(assess_service(service, self._activity, network.unplugged) for service in self.services)
+        return self._last

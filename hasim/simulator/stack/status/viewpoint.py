@@ -1,0 +1,62 @@
+"""Selection of the node whose copy of the CIB answers a query. The copies differ while the cluster is partitioned."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from hasim.cib import Cib
+from hasim.i18n import translate
+from hasim.simulator.stack.world import Simulation, World
+
+
+@dataclass(frozen=True, slots=True)
+class Viewpoint:
+    """A node that runs Pacemaker, with its copy of the CIB and the Corosync membership of its partition."""
+
+    node: str
+    cib: Cib
+    members: tuple[str, ...]
+    is_quorate: bool
+    is_partitioned: bool
+    """Whether Pacemaker also runs in another partition."""
+
+    @property
+    def label(self) -> str:
+        """The node that the output must name, or "" if the cluster is not partitioned."""
+        return self.node if self.is_partitioned else ""
+
+
+def find_viewpoint(world: World | Simulation, seen_from: str | None = None) -> Viewpoint | None:
+    """Return the viewpoint of `seen_from`, or None if Pacemaker is not running there.
+
+    The default is the first node of the quorate partition, or else of the largest one.
+    """
+    copies = {node: cib for node in world.nodes if (cib := world.stacks[node].cib) and world.machines[node].on}
+    rings = {node: corosync for node in copies if (corosync := world.stacks[node].corosync) is not None}
+    links = world.network.links
+    is_damaged = any(link.unplugged or link.cuts or link.unreachable for link in links)
+
+    def rank(node: str) -> tuple[bool, bool, int, int, bool, bool]:
+        quorate, size = (rings[node].quorate, len(rings[node].members)) if node in rings else (False, 0)
+        # A node that was just cut off still has quorum, and a node that is joining still has an old CIB.
+        peers = sum(any(link.is_connected(node, peer) for link in links) for peer in copies) if is_damaged else 0
+        has_address = world.network.addresses.get(node) in world.machines[node].addresses
+        is_current = "corosync" not in world.stacks[node].frozen  # A frozen Corosync keeps its last membership.
+        return is_current, quorate, size, peers, has_address, copies[node].root.get("have-quorum") == "1"
+
+    node = seen_from or max(copies, key=rank, default="")
+    if node not in copies:
+        return None
+    members = (rings[node].members if node in rings else ()) or (node,)
+    is_quorate = node in rings and rings[node].quorate
+    return Viewpoint(node, copies[node], members, is_quorate, any(other not in members for other in rings))
+
+
+def append_viewpoint(text: str, node: str, lang: str) -> str:
+    """Append "(as seen from NODE)" to a text, unless `node` is empty."""
+    return translate("viewpoint.suffix", lang, text=text, node=node) if node else text
+
+
+def is_outside_partition(cib: Cib, node: str) -> bool:
+    """Return whether a CIB records that the node is not a member."""
+    return any(state.get("uname") == node and state.get("in_ccm") in ("false", "0") for state in cib.status.children)

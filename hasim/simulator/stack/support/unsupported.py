@@ -1,0 +1,98 @@
+"""Detect configurations that cannot run in a simulated cluster before they are stored."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from hasim.cib import Cib, Element, Unsupported
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.packages.agent_files import AGENT_DIRECTORY, read_agent_script
+from hasim.simulator.stack.agents import find_agent
+from hasim.simulator.stack.agents.script import ScriptAgent
+from hasim.simulator.stack.primitive_lookup import list_primitives
+
+MAX_CLONE_INSTANCES = 100
+MAX_INSTANCES = 500
+MAX_GUESTS = 24
+"""The maximum number of guest machines, counting both guest nodes and bundle containers."""
+
+
+def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] = ()) -> None:
+    """Raise Unsupported for features and resource agents that hasim does not simulate in a running cluster.
+
+    Agents in ``stub_agents`` and user-written OCF scripts are allowed. An agent that is not installed on ``machine``
+    is also allowed, and its operations fail as they would in a real cluster.
+    """
+    for feature in find_unsupported_features(cib):
+        raise feature
+    for primitive in list_primitives(cib):
+        names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+        agent = find_agent(*names, stub_agents)
+        is_unknown = not read_agent_script(machine.files, *names[1:]) if isinstance(agent, ScriptAgent) else not agent
+        if is_unknown and _is_installed(primitive, machine):
+            full = ":".join(name for name in names if name)
+            raise Unsupported(f"the resource agent {full} in a running cluster", "primitive", primitive.id)
+
+
+def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
+    """Yield an error for each feature that the scheduler supports but the running cluster does not simulate."""
+    yield from _check_instance_count(cib)
+
+
+def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
+    """Yield an error if there are so many instances that each scheduler run would take minutes."""
+    for clone in (element for element in cib.resources.walk() if element.tag in ("clone", "master")):
+        if _get_clone_max(cib, clone) > MAX_CLONE_INSTANCES:
+            yield Unsupported(
+                f"more than {MAX_CLONE_INSTANCES} instances of a clone in a running cluster", clone.tag, clone.id
+            )
+    clones = [element for element in cib.resources.children if element.tag in ("clone", "master")]
+    single = sum(
+        1
+        for element in cib.resources.children
+        if element.tag not in ("clone", "master")
+        for _ in _iter_primitives(element)
+    )
+    if (
+        single + sum(_get_clone_max(cib, clone) * len(list(_iter_primitives(clone))) for clone in clones)
+        > MAX_INSTANCES
+    ):
+        yield Unsupported(f"more than {MAX_INSTANCES} instances of resources in a running cluster")
+    if _count_guests(cib) > MAX_GUESTS:
+        yield Unsupported(f"more than {MAX_GUESTS} instances of bundles and virtual machines in a running cluster")
+
+
+def _count_guests(cib: Cib) -> int:
+    """Return the maximum number of guest machines that the configuration can start."""
+    counts = [element.get("replicas") or element.get("promoted-max") or "" for bundle in cib.resources.all("bundle")
+             for element in bundle.children if element.get("image") is not None]  # fmt: skip
+    guests = sum(
+        1 for element in cib.resources.walk() if element.tag == "nvpair" and element.get("name") == "remote-node"
+    )
+    return guests + sum(int(text[:9]) if text.isdecimal() else 1 for text in counts)
+
+
+def _iter_primitives(resource: Element) -> Iterator[Element]:
+    return (element for element in resource.walk() if element.tag == "primitive")
+
+
+def _get_clone_max(cib: Cib, clone: Element) -> int:
+    """Return the highest clone-max that can apply to a clone, which defaults to the number of nodes."""
+    places = [cib.configuration.first("rsc_defaults"), clone]
+    pairs = (pair for place in places if place is not None for pair in place.walk() if pair.get("name") == "clone-max")
+    limits = [int(text[:9]) for pair in pairs if (text := pair.get("value") or "").isdecimal()]
+    return max(limits, default=len(cib.nodes.all("node")))
+
+
+def get_agent_path(agent_class: str, provider: str, type_: str) -> str | None:
+    """Return the path of an agent's file, or None if agents of its class are not files."""
+    if agent_class == "ocf":
+        return f"{AGENT_DIRECTORY}/{provider}/{type_}"
+    return f"/etc/init.d/{type_}" if agent_class == "lsb" else None
+
+
+def _is_installed(primitive: Element, machine: Machine) -> bool:
+    """Return whether a real cluster would find the agent. Agents that are not files count as installed."""
+    names = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    path = get_agent_path(*names)
+    return path is None or machine.find_file(path) is not None

@@ -1,0 +1,200 @@
+"""Commands of ``crm configure`` that change a part of an existing object, including ``default-timeouts``."""
+
+from __future__ import annotations
+
+from hasim.cib import Element, Unsupported
+from hasim.simulator.linux.programs.registry import lookup
+from hasim.simulator.tools.crm.command_tree import CommandError
+from hasim.simulator.tools.crm.configure import selection
+from hasim.simulator.tools.crm.configure.level import LEVEL
+from hasim.simulator.tools.crm.language.agents import AgentMetadata, get_agent, get_agent_name
+from hasim.simulator.tools.crm.language.create import append_operation
+from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
+from hasim.simulator.tools.crm.language.draft_cib import DraftCib
+from hasim.simulator.tools.crm.language.ids import make_id
+from hasim.simulator.tools.crm.language.load import replace_objects
+from hasim.simulator.tools.crm.language.object_index import CibObject
+from hasim.simulator.tools.crm.language.object_kinds import is_promotable
+from hasim.simulator.tools.crm.language.parser.tokenizer import tokenize
+from hasim.simulator.tools.crm.language.validation import expand_template
+from hasim.simulator.tools.crm.shell import CrmShell
+
+
+def set_default_timeouts(draft: DraftCib, id_: str, messages: DiagnosticList) -> bool:
+    """Set a primitive's timeouts to the recommended values, adding missing operations such as start and stop."""
+    item = draft.inventory.find_resource(id_)
+    if item is None:
+        messages.error(f"object {id_} does not exist")
+        return False
+    if item.kind.keyword != "primitive":
+        messages.warning(f"element {id_} is not a primitive")
+        return False
+    expanded = expand_template(draft, item.element)
+    if expanded is None:
+        messages.warning(f"template for {id_} not defined")
+        return False
+    name = get_agent_name(expanded)
+    known = get_agent(name)
+    if known is None:
+        messages.error(f"{name}: got no meta-data, does this RA exist?")
+        messages.error(f"{name}: no resource agent found for {id_}")
+        return True
+    promotable = item.parent is not None and is_promotable(item.parent.element)
+    pairs = (
+        element for element in expanded.walk() if element.tag == "nvpair" and element.get("name") == "allow-migrate"
+    )
+    migrates = any(pair.get("value") == "true" for pair in pairs)
+    implied = ["start", "stop"]
+    implied += [*(("migrate_to", "migrate_from") if migrates else ()), *(("promote", "demote") if promotable else ())]
+    changed = _apply_timeouts(item.element, known, [*implied, "monitor"])
+    present = [op.get("name") for block in changed.all("operations") for op in block.all("op")]
+    used = draft.inventory.copy_ids()
+    for action in (action for action in implied if action not in present):
+        advised = known.get_advised(action, "timeout")
+        if advised:
+            operation = Element("op", {"name": action, "timeout": advised, "interval": "0"})
+            changed = append_operation(changed, operation.with_attributes({"id": make_id(operation, id_, used)}))
+    if changed != item.element:
+        draft.replace(item, changed)
+    return True
+
+
+def _apply_timeouts(primitive: Element, known: AgentMetadata, actions: list[str]) -> Element:
+    def timed(operation: Element) -> Element:
+        name = operation.get("name") or ""
+        advised = known.get_advised(name, "timeout", operation.get("role"), operation.get("depth"))
+        return operation.with_attributes({"timeout": advised}) if name in actions and advised else operation
+
+    children = [
+        child.with_children(map(timed, child.children)) if child.tag == "operations" else child
+        for child in primitive.children
+    ]
+    return primitive.with_children(children)
+
+
+@LEVEL.command("modgroup", "group_id subcmd prim_id [args ...]")
+def modify_group(shell: CrmShell, arguments: list[str]) -> bool:
+    """Change a group's members: ``modgroup GROUP {add ID [before|after ID] | remove ID}``."""
+    group_id, action, resource, *place = arguments
+    if action not in ("add", "remove"):
+        shell.console.error(f"modgroup subcommand {action} unknown")
+        return False
+    draft = shell.require_draft()
+    group, before, neighbor = _find_group_position(draft, group_id, action, resource, place)
+    formatter = shell.make_formatter(draft)
+    item = formatter.inventory.find(group_id)
+    assert item is not None
+    words = [word.text for word in tokenize(formatter.format_object(item, broken=False))]
+    if action == "remove":
+        words.remove(resource)
+    else:
+        index = words.index(neighbor, 2)
+        words.insert(index if before else index + 1, resource)
+    succeeded = replace_objects(draft, [group], " ".join(_format_arguments(word) for word in words))
+    shell.flush_messages(draft.messages)
+    return succeeded
+
+
+def _format_arguments(word: str) -> str:
+    return (
+        "'" + word.replace("'", "'\\''") + "'" if not word or any(character in word for character in " \"'\\") else word
+    )
+
+
+def _find_group_position(
+    draft: DraftCib, group_id: str, action: str, resource: str, place: list[str]
+) -> tuple[CibObject, bool, str]:
+    if place and action != "add":
+        raise CommandError(f"Expected add (found {action})")
+    if place and place[0] not in ("after", "before"):
+        raise CommandError(f"Expected after|before (found {place[0]})")
+    if place and len(place) != 2:
+        raise CommandError(f"Expected 'after|before <id>' ({len(place)} arguments given)")
+    group = draft.inventory.find(group_id)
+    if group is None:
+        raise CommandError(f"group {group_id} does not exist")
+    if group.element.tag != "group":
+        raise CommandError(f"element {group_id} is not a group")
+    members = draft.list_members(group)
+    neighbor = place[1] if place else members[-1]
+    if neighbor not in members:
+        raise CommandError(f"{neighbor} is not member of {group_id}")
+    if action == "remove" and resource not in members:
+        raise CommandError(f"{resource} is not member of {group_id}")
+    return group, bool(place) and place[0] == "before", neighbor
+
+
+@LEVEL.command("set", "path value")
+def set_value(shell: CrmShell, arguments: list[str]) -> bool:
+    """Set one value: ``set ID.[OPERATION.][INTERVAL.]NAME VALUE``."""
+    path, value = arguments
+    parts = path.split(".")
+    if not 2 <= len(parts) <= 4:
+        raise CommandError(f'Invalid path: "{path}"; Valid path: "id.[op_type.][interval.]name"')
+    draft = shell.require_draft()
+    item = draft.inventory.find(parts[0])
+    if item is None:
+        raise CommandError(f"Object {parts[0]} not found")
+    owner, name = _find_value_owner(item, parts, path)
+    changes = {"value": value} if len(parts) == 2 else {name: value}
+    draft.cib = draft.cib.edit(owner, owner.with_attributes(changes))
+    draft.touch(item)
+    return True
+
+
+def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Element, str]:
+    inner = [element for element in item.element.walk() if element is not item.element]
+    name = parts[-1]
+    if len(parts) == 2:
+        pairs = [child for child in inner if child.tag == "nvpair" and child.get("name") == name]
+        if not pairs:
+            raise CommandError(f"Attribute not found: {path}")
+        if len(pairs) != 1:
+            raise CommandError(f"Expected 1 attribute named {name}, found {len(pairs)}")
+        return pairs[0], name
+    operations = [child for child in inner if child.tag == "op"]
+    if len(parts) == 3:
+        named = [operation for operation in operations if operation.get("name") == parts[1]]
+        if not named:
+            raise CommandError(f'Operation "{parts[1]}" not found for resource {parts[0]}')
+        if len(named) > 1:
+            raise CommandError(f"Should specify interval of {parts[1]}")
+        return named[0], name
+    exact = [operation for operation in operations if operation.id == "-".join(parts[:3])]
+    if not exact:
+        raise CommandError(f'Operation "{parts[1]}" interval "{parts[2]}" not found for resource {parts[0]}')
+    return exact[0], name
+
+
+@LEVEL.command("default-timeouts", "[args ...]", aliases=("default_timeouts",))
+def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
+    """Set the operation timeouts of primitives to the values that their agents recommend."""
+    draft = shell.require_draft()
+    messages = DiagnosticList()
+    results = [set_default_timeouts(draft, argument, messages) for argument in arguments]
+    shell.console.write_messages(messages)
+    return all(results)
+
+
+@LEVEL.command("filter", "filterprog [args ...]")
+def filter_text(shell: CrmShell, arguments: list[str]) -> bool:
+    """Edit statements by piping them through a program: ``filter PROGRAM [ID...]``."""
+    program, *chosen = arguments
+    draft = shell.require_draft()
+    text, succeeded = selection.format_selection(shell, draft, chosen, ())
+    if not succeeded:
+        return False
+    words = [word.text for word in tokenize(program)]
+    executable = lookup(words[0]) if words else None
+    if executable is None or (chosen and chosen[0] == "xml"):
+        raise Unsupported(f"crm configure filter {program}")
+    items = selection.select_objects(draft.inventory, chosen, draft)
+    context, out, err = shell.context.capture_output()
+    context.stdin = text + "\n"
+    code = executable(context, words[1:])
+    shell.context.err("".join(err))
+    if code != 0:
+        return False
+    succeeded = replace_objects(draft, items, "".join(out))
+    shell.flush_messages(draft.messages)
+    return succeeded

@@ -1,0 +1,85 @@
+"""Tests that the XML output of the tools conforms to Pacemaker's API schema."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from hasim import Session
+from tests.simulator.tools.pacemaker.fenced_cluster import create_fenced_cluster
+from tests.support import require_program
+
+SCHEMA = Path("/usr/share/pacemaker/api/api-result-2.25.rng")
+CHECKER = """\
+import json, sys, lxml.etree as etree
+schema = etree.RelaxNG(etree.parse(sys.argv[1]))
+said = [str(schema.error_log) if not schema.validate(etree.fromstring(text)) else "" for text in json.load(sys.stdin)]
+json.dump(said, sys.stdout)
+"""
+FENCING = (
+    *("stonith_admin -L", "stonith_admin -l node2", "stonith_admin -s apc", "stonith_admin -s nope"),
+    *("stonith_admin -I", "stonith_admin -H '*'", "stonith_admin -h node2", "stonith_admin -B nodeX -t 5"),
+    *("stonith_admin -B node2", "stonith_admin -H '*' -V", "stonith_admin -H node2", "stonith_admin -h node2"),
+    *("crm_mon -1 -m3", "stonith_admin -Q apc", "stonith_admin -C node2", "stonith_admin -H '*' -c"),
+)
+LINES = (
+    *("crm_resource -L", "crm_resource -q -r web", "crm_resource -W -r web", "crm_resource -a -r web"),
+    *("crm_resource --digests -r vip -N node1", "crm_resource --force-check -r httpd", "crm_resource -Y -r web"),
+    *("crm_resource --force-check -r vip ip=1.2.3.4", "crm_resource -C -r httpd", "crm_resource -l", "crm_resource -Y"),
+    *("crm_resource -M -r web -N node2", "crm_resource -U -r web", "crm_resource --wait", "crm_resource --version"),
+    *("crm_attribute -n default_ping_set -l reboot -N node1 -G", "crm_attribute -n nosuch -G", "crm_resource -o"),
+    *("crmadmin -D", "crmadmin -S node1", "crmadmin -P", "crm_verify -L", "crm_error -l -X", "crm_mon -1A"),
+    *("attrd_updater -n default_ping_set -Q -A", "attrd_updater -n default_ping_set -U 5", "crm_rule -c -r nosuch"),
+)
+
+
+def validate_documents(texts: list[str]) -> list[str]:
+    """Return the schema errors of each document."""
+    if not SCHEMA.exists():
+        pytest.skip("the schema of formatted output is absent")
+    require_program("crm")  # crm depends on lxml, which does the validation.
+    command = ["/usr/bin/python3", "-c", CHECKER, str(SCHEMA)]
+    done = subprocess.run(command, input=json.dumps(texts), capture_output=True, text=True, check=True)
+    errors = json.loads(done.stdout)
+    assert isinstance(errors, list)
+    return errors
+
+
+def collect_xml_output(session: Session, *lines: str) -> list[str]:
+    """Run the command lines on a node and return the output of each."""
+    return [session.run("node1", f"{line} --output-as=xml").stdout for line in lines]
+
+
+@pytest.mark.differential
+@pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (create_fenced_cluster, FENCING)])
+def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
+    """crmadmin -N is exempt, because the real tool violates the schema too."""
+    errors = validate_documents(collect_xml_output(make(), *lines))
+    assert [(line, fault) for line, fault in zip(lines, errors, strict=True) if fault] == []
+
+
+@pytest.mark.slow
+def test_fencing_history_xml_lists_events_and_devices() -> None:
+    session = create_fenced_cluster()
+    session.run("node1", "stonith_admin -B node2")
+    past, last, devices = collect_xml_output(
+        session, "stonith_admin -H '*'", "stonith_admin -h node2", "stonith_admin -L"
+    )
+    assert 'target="node2"' in past
+    assert 'origin="node1" status="success" delegate="node1" completed="2026-11-23 02:00:' in past
+    assert '<last-fenced target="node2" when="2026-11-23 02:00:' in last
+    assert '<item name="device">apc</item>' in devices
+
+
+def test_daemon_queries_support_xml_output() -> None:
+    session = Session("tutorial", start="2026-11-23T02:00:00+00:00")
+    dc, state, launcher = collect_xml_output(session, "crmadmin -D", "crmadmin -S node1", "crmadmin -P")
+    assert '<dc node_name="node1"/>' in dc
+    assert '<crmd node_name="node1" state="S_IDLE" result="ok"/>' in state
+    assert '<pacemakerd sys_from="pacemakerd" state="running" last_updated="2026-11-23 0' in launcher
+    (values,) = collect_xml_output(session, "attrd_updater -n default_ping_set -Q -A")
+    assert '<attribute name="default_ping_set" value="1000" host="node1"/>' in values
