@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 
 
 def generate_cluster(nodes: int, resources: int) -> Cib:

@@ -26,10 +26,10 @@ from generated_clusters import generate_cluster
 
 from hasim.analysis import OutageSearch
 from hasim.analysis.state_space import InjectionSummary
-from hasim.cib import Element
-from hasim.cib.xml import write_xml
 from hasim.cli import main as hasim
 from hasim.cli.process_pool import GC_THRESHOLDS
+from hasim.core.cib import Element
+from hasim.core.cib.xml import write_xml
 from hasim.host_files import read_text
 from hasim.session import Session
 

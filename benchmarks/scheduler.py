@@ -17,7 +17,7 @@ from pathlib import Path
 from generated_clusters import generate_cluster
 from real_scheduler import time_real_scheduler
 
-from hasim.cib import Cib, Unsupported
+from hasim.core.cib import Cib, Unsupported
 from hasim.core.scheduler import schedule
 from hasim.session import Session
 

@@ -12,8 +12,8 @@ from io import BufferedReader
 from pathlib import Path
 from typing import IO
 
-from hasim.cib.compression import DecompressionLimitError, compress, decompress, detect_compression
-from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.core.cib.compression import DecompressionLimitError, compress, decompress, detect_compression
+from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 
 MAX_BYTES = 64 * 1024 * 1024
 """The size limit of an input, both before and after decompression."""

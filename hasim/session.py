@@ -11,8 +11,8 @@ from html import escape
 from os import PathLike
 from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 
-from hasim.cib import INFINITY
 from hasim.core import configuration
+from hasim.core.cib import INFINITY
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.host_files import HostStorage, write_text
@@ -239,7 +239,7 @@ class Session(Replay):
         ------
         hasim.importers.ConfigImportError
             If `source` is invalid, too large to simulate, or conflicts with `nodes`.
-        hasim.cib.Unsupported
+        hasim.core.cib.Unsupported
             If it uses a feature that is not simulated.
         OSError
             If the file cannot be read.

@@ -28,8 +28,8 @@ from dataclasses import dataclass
 from functools import cache
 
 from hasim import Session
-from hasim.cib import write_xml_line
-from hasim.cib.secrets import mask_text
+from hasim.core.cib import write_xml_line
+from hasim.core.cib.secrets import mask_text
 from hasim.explain.explanation import Explanation
 from hasim.replay.inputs import RunAction
 from hasim.simulator.stack import Simulation

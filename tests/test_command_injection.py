@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 import pytest
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.data import split_toml
 from hasim.explain.remedies import changes as change
 from hasim.i18n import LANGUAGES

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 import hasim.data
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_toml, split_toml
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, PROFILES
 from hasim.simulator.linux.packages.catalog import get_catalog

@@ -1,7 +1,7 @@
 """End-to-end test of the article's scenario: install, configure, fail over, clean up, move, and unmove."""
 
 from hasim import Session
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
 from tests.support.commands import run_until_settled
 

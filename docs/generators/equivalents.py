@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.session import Session
 from hasim.simulator.tools.equivalents import CommandLanguage, translate_change, translate_runtime_command
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS, get_verb, select_optional_parts

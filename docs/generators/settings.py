@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.stack.corosync.conf_keys import KEYS, ConfKey, KeySupport
 from hasim.simulator.stack.support.settings import NEWER_NAMES, SETTINGS, WARNED, Setting, SettingScope, SettingSupport
 

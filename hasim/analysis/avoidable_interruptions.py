@@ -15,10 +15,10 @@ from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, Serv
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
-from hasim.cib import Cib, Element
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.score import parse_score
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.score import parse_score
+from hasim.core.cib.value_parsing import is_true
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.replay.inputs import SessionInput

@@ -9,8 +9,8 @@ from typing import Final
 from hasim.analysis.diagnosis import list_monitor_intervals
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.faults import Disturbance
-from hasim.cib import Cib
-from hasim.cib.duration import parse_duration
+from hasim.core.cib import Cib
+from hasim.core.cib.duration import parse_duration
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.mistakes.checks import Mistake
 from hasim.i18n import translate

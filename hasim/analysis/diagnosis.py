@@ -13,7 +13,7 @@ from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, injec
 from hasim.analysis.faults import has_fencing
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.duration import parse_duration
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.causes.unnoticed_failure import find_enabled_unit
 from hasim.explain.explanation import Explanation

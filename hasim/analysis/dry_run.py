@@ -6,7 +6,7 @@ The text is loaded into a file copy of the CIB, which the simulated tools then v
 import re
 from dataclasses import dataclass, field
 
-from hasim.cib import Cib, CibError, parse_xml
+from hasim.core.cib import Cib, CibError, parse_xml
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.explain.scheduling.reason_text import describe_reason

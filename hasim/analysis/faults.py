@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from itertools import combinations, product
 from typing import Any, Final
 
-from hasim.cib import INFINITY, Cib
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import INFINITY, Cib
+from hasim.core.cib.value_parsing import is_true
 from hasim.i18n import format_list, translate
 from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.simulator.linux.machine import PowerState

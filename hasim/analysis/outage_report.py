@@ -18,7 +18,7 @@ from hasim.analysis.outage_search import (
     format_inactive_key,
 )
 from hasim.analysis.verdict import CheckResult, Verdict, apply_baseline
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import translate

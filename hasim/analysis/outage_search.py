@@ -19,7 +19,7 @@ from hasim.analysis.fence_race import describe_fence_race
 from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.analysis.verdict import DEFAULT_MAX_DOWNTIME_SECONDS, CheckResult, apply_baseline
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import format_list, translate

@@ -14,9 +14,9 @@ from hashlib import blake2b
 from typing import Any, Final
 
 from hasim.analysis.faults import Disturbance
-from hasim.cib import Cib, Element
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.failcount import LAST_FAILURE_PREFIX
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import ProcessTable

@@ -16,9 +16,9 @@ from importlib import import_module
 from textwrap import fill
 
 import hasim
-from hasim.cib import CibError, Unsupported
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import CommandError, ExitStatus, configure_output, print_error, report_write_errors
+from hasim.core.cib import CibError, Unsupported
 
 logger = logging.getLogger(__name__)
 

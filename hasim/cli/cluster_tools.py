@@ -10,9 +10,9 @@ from collections.abc import Iterable
 from difflib import get_close_matches
 from io import TextIOWrapper
 
-from hasim.cib import Dialect
-from hasim.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.cli.console import CommandError, ExitStatus, get_local_timezone, use_utf8_output
+from hasim.core.cib import Dialect
+from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.host_files import HostFiles, read_stream
 
 

@@ -31,7 +31,7 @@ A web server with a migration threshold of 3 restarts in place twice, and its th
 3 {'web': ['node2']}
 """
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.core.cluster import ClusterModel
 from hasim.core.constraints import Colocation, Location, OrderingConstraint
 from hasim.core.node import Node

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from hasim.cib.score import format_score
+from hasim.core.cib.score import format_score
 from hasim.core.scores import CauseDetail, ScoreCause, ScoreRecord
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import display_text

@@ -11,9 +11,9 @@ from copy import copy
 from typing import Final
 from warnings import warn
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.edits.nvpairs import set_pair
 from hasim.core import configuration
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.edits.nvpairs import set_pair
 from hasim.core.configuration import (
     MONITOR_SECONDS,
     append,

@@ -9,8 +9,8 @@ from math import inf
 from numbers import Real
 from typing import Any, Final
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.score import format_score
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.score import format_score
 from hasim.core.errors import VerbError, check_name
 from hasim.i18n import translate
 

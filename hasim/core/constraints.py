@@ -18,8 +18,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib.element import Element
-from hasim.cib.score import INFINITY, format_score
+from hasim.core.cib.element import Element
+from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.node import Node
 from hasim.core.roles import Role
 from hasim.core.scores import CauseKind, ResourceDiscovery

@@ -16,10 +16,10 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import NamedTuple
 
-from hasim.cib.duration import parse_duration
-from hasim.cib.score import add, parse_score
-from hasim.cib.status import HistoryEntry
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.score import add, parse_score
+from hasim.core.cib.status import HistoryEntry
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import NamedTuple
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 
 
 class Quorum(NamedTuple):

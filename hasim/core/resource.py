@@ -17,9 +17,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib.element import Element
-from hasim.cib.score import INFINITY
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.element import Element
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node
 from hasim.core.roles import MultipleActive, Requires, Role
 from hasim.core.scores import ScoreTable

@@ -2,7 +2,7 @@
 
 Each resource has a score on every allowed node. Constraints, stickiness, and failures add to it. The resource is
 assigned to the available node with the highest score, and a negative score excludes a node. INFINITY is 1,000,000:
-adding a finite score does not change it, and -INFINITY overrides even INFINITY (see `hasim.cib.score.add`).
+adding a finite score does not change it, and -INFINITY overrides even INFINITY (see `hasim.core.cib.score.add`).
 
 If `WorkingSet.explain` is set, `ScoreEntry.add`, `ScoreEntry.put`, and `ScoreEntry.ban` also record the cause of each
 change, from which hasim builds its score breakdowns. Otherwise, callers pass None as the cause.
@@ -18,8 +18,8 @@ from enum import IntEnum, StrEnum
 from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
-from hasim.cib import score as arithmetic
-from hasim.cib.score import INFINITY, format_score
+from hasim.core.cib import score as arithmetic
+from hasim.core.cib.score import INFINITY, format_score
 
 if TYPE_CHECKING:
     from hasim.core.node import Node

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from hasim._version import __version__
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.course.solutions import parse_script
 from hasim.replay.autosave_journal import REVISION_KEY, VERSION_KEY, has_same_start
 from hasim.replay.inputs import FORMAT_VERSION

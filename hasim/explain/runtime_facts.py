@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler.working_set import FailedOperation
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.filesystem import FileContent

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, tzinfo
 
-from hasim.cib import Cib
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.explain import categories
 from hasim.explain.causes.activity import describe_other_actions, note_fencing, note_operations
 from hasim.explain.causes.node import explain_scheduled_node

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from hasim.cib import Cib, CibError, Element, parse_xml
+from hasim.core.cib import Cib, CibError, Element, parse_xml
 from hasim.core.failcount import parse_name
 from hasim.importers.errors import ConfigImportError
 from hasim.simulator.tools.common.working_set import has_legacy_failures

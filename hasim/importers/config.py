@@ -11,11 +11,11 @@ from enum import StrEnum
 from functools import cached_property
 from typing import Any, Final
 
-from hasim.cib import Cib, CibError, Dialect, Unsupported
-from hasim.cib.dialect import infer_dialect
-from hasim.cib.ids import find_invalid_ids
-from hasim.cib.secrets import mask_cib, mask_text
-from hasim.cib.xml import COMMENT
+from hasim.core.cib import Cib, CibError, Dialect, Unsupported
+from hasim.core.cib.dialect import infer_dialect
+from hasim.core.cib.ids import find_invalid_ids
+from hasim.core.cib.secrets import mask_cib, mask_text
+from hasim.core.cib.xml import COMMENT
 from hasim.i18n import translate
 from hasim.importers import cib_xml, crmsh, pcs_commands, pcs_config
 from hasim.importers.cib_explainer import CibExplainer
@@ -84,13 +84,13 @@ class ImportedConfig:
         The detected input format: XML, crm statements, pcs commands, or ``pcs config`` output.
     mode : ImportMode
         Whether a session can run it.
-    cib : hasim.cib.Cib
+    cib : hasim.core.cib.Cib
         The configuration and status, with passwords masked.
-    dialect : hasim.cib.Dialect
+    dialect : hasim.core.cib.Dialect
         The inferred Pacemaker version.
     notes : tuple of ImportNote
         What was guessed, skipped, or replaced.
-    sanitized : hasim.cib.Cib or None
+    sanitized : hasim.core.cib.Cib or None
         The configuration without secrets, comments, and surrounding text; None if the input had none of these.
     stack_options : mapping
         The ``corosync_conf`` and ``sbd`` arguments for `Session`, if the input has such settings.
@@ -267,7 +267,7 @@ class ImportedConfig:
 
         Raises
         ------
-        hasim.cib.Unsupported
+        hasim.core.cib.Unsupported
             If the configuration uses a feature that the scheduler does not simulate.
 
         Examples
@@ -304,7 +304,7 @@ def parse_config(
     ------
     ConfigImportError
         If the format is not recognized or the configuration is invalid.
-    hasim.cib.Unsupported
+    hasim.core.cib.Unsupported
         If it uses a feature that the scheduler does not simulate.
 
     Examples

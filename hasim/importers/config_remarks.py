@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from difflib import get_close_matches
 from typing import Final
 
-from hasim.cib import Cib
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.working_set import WorkingSet

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
-from hasim.cib import Cib, Dialect
-from hasim.cib.secrets import mask_text
+from hasim.core.cib import Cib, Dialect
+from hasim.core.cib.secrets import mask_text
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.import_notes import ImportNote
 from hasim.replay.scenarios.config_files import format_default_conf

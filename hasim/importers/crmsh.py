@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from itertools import count, pairwise
 from typing import Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.ids import is_id, sanitize_id
-from hasim.cib.secrets import mask_text
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.ids import is_id, sanitize_id
+from hasim.core.cib.secrets import mask_text
 from hasim.importers.errors import ConfigImportError
 from hasim.replay.scenarios.host_requirements import list_parameter_values
 from hasim.simulator.stack.fencing.devices import parse_host_map

@@ -13,7 +13,7 @@ from enum import StrEnum
 from functools import cached_property
 from typing import Final
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.failcount import FAILURE_PREFIXES
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from hasim.cib.compression import DecompressionLimitError, decompress
-from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.core.cib.compression import DecompressionLimitError, decompress
+from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.importers.crmsh import extract_statements, strip_mail_quotes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_commands import extract_script

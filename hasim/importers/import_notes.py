@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.failcount import is_fail_count
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host

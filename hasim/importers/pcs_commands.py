@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from posixpath import basename
 from typing import Final
 
-from hasim.cib import Cib
-from hasim.cib.secrets import mask_text
+from hasim.core.cib import Cib
+from hasim.core.cib.secrets import mask_text
 from hasim.data import load_table
 from hasim.importers.crmsh import DEFAULT_NODES, PROMPT, SUDO, add_nodes
 from hasim.importers.errors import ConfigImportError

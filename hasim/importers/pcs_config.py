@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Final
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.importers.crmsh import PROMPT
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.indented_text import IndentedLine, parse_outline, parse_pairs, split_id

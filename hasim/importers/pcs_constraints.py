@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.indented_text import IndentedLine, parse_pairs, split_annotations, split_id
 from hasim.simulator.tools.pcs.ids import make_unique_id, sanitize_id

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from hasim.cib import Cib
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.summary import TransitionSummary
@@ -38,7 +38,7 @@ class SchedulerForecast:
         For each primitive, its role by node, such as ``{"vip": {"node1": "Started"}}``.
     summary : TransitionSummary
         The scheduled actions; `actions` has them as text.
-    cib : hasim.cib.Cib
+    cib : hasim.core.cib.Cib
         The CIB after the transition.
     """
 

@@ -16,7 +16,7 @@ from typing import Any, Final, NamedTuple, TypeAlias
 import networkx as nx
 from matplotlib.axes import Axes
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.i18n import translate
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,

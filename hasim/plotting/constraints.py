@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 import networkx as nx
 from matplotlib.axes import Axes
 
-from hasim.cib.score import format_score
+from hasim.core.cib.score import format_score
 from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import check_axes, create_axes, show_message

@@ -14,7 +14,7 @@ import matplotlib as mpl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.i18n import translate
 from hasim.plotting._axes import (
     blend,

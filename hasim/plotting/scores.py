@@ -9,9 +9,9 @@ from typing import Final
 from matplotlib.axes import Axes
 from matplotlib.patches import Rectangle
 
-from hasim.cib import INFINITY
-from hasim.cib.score import format_score
-from hasim.cib.value_parsing import natural_key
+from hasim.core.cib import INFINITY
+from hasim.core.cib.score import format_score
+from hasim.core.cib.value_parsing import natural_key
 from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import (

@@ -7,7 +7,7 @@ from typing import Any, Final
 import networkx as nx
 from matplotlib.axes import Axes
 
-from hasim.cib.value_parsing import natural_key
+from hasim.core.cib.value_parsing import natural_key
 from hasim.i18n import format_list, translate
 from hasim.plotting import _diagram
 from hasim.plotting._axes import check_axes, create_axes, show_message

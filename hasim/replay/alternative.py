@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import combinations, count
 from typing import Any, Final, Generic, NamedTuple
 
-from hasim.cib import Cib
-from hasim.cib.edits.nvpairs import find_pairs
+from hasim.core.cib import Cib
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.resource import Bundle, Clone
 from hasim.i18n import translate

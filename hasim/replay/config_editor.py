@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
-from hasim.cib import Cib
 from hasim.core import configuration
+from hasim.core.cib import Cib
 from hasim.core.errors import SessionError, VerbError
 from hasim.i18n import translate
 from hasim.replay.admin_node import require_admin_node

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple, TypeVar
 
-from hasim.cib import Cib
-from hasim.cib.score import parse_score
+from hasim.core.cib import Cib
+from hasim.core.cib.score import parse_score
 from hasim.core.errors import check_name
 from hasim.replay.admin_node import read_resources
 from hasim.replay.settings import get_settings, read_resource_setting

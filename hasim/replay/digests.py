@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.status import HistoryEntry
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.status import HistoryEntry
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import compute_device_digests, merge_operation_parameters
 from hasim.core.scheduler.unpack.cib import unpack_cluster

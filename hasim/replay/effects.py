@@ -10,9 +10,9 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.secrets import mask_value
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.secrets import mask_value
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.data import load_table, split_toml
 from hasim.replay.inputs import FaultAction, RunAction
 from hasim.replay.partitions import Sides, find_partition_changes

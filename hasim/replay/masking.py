@@ -12,8 +12,8 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import count
 from typing import Any, Final, NamedTuple
 
-from hasim.cib import Cib, Element
-from hasim.cib.secrets import (
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.secrets import (
     MASK,
     Span,
     find_secrets,
@@ -24,7 +24,7 @@ from hasim.cib.secrets import (
     replace_spans,
     rewrite_attributes,
 )
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.errors import SessionError
 from hasim.replay.digests import recompute_digests
 from hasim.simulator.linux.accounts import compute_checksum, find_checksums, truncate_hashes

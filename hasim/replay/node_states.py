@@ -7,7 +7,7 @@ from itertools import product
 from math import inf
 from typing import NamedTuple
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.simulator.linux.time_formats import get_timezone

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Self
 
 from hasim._version import __version__
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.errors import check_name
 from hasim.i18n.display import display_text
 from hasim.replay.autosave_journal import has_same_start

@@ -11,13 +11,13 @@ from itertools import count
 from math import inf
 from typing import Any, Final
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.duration import parse_duration, read_duration
-from hasim.cib.edits.nvpairs import find_pairs, set_pair
-from hasim.cib.ids import ElementIdIndex
-from hasim.cib.rule import RuleContext
-from hasim.cib.score import format_score, parse_score
 from hasim.core import configuration
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.duration import parse_duration, read_duration
+from hasim.core.cib.edits.nvpairs import find_pairs, set_pair
+from hasim.core.cib.ids import ElementIdIndex
+from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.score import format_score, parse_score
 from hasim.core.errors import SessionError, check_name
 from hasim.core.resource import Resource
 from hasim.core.scheduler.unpack.options import read_options

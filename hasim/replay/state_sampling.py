@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from operator import is_
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.replay.inputs import RunAction, SessionInput

@@ -6,7 +6,7 @@ from itertools import groupby
 from math import inf
 from typing import Final
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
 from hasim.replay.actions import Action
 from hasim.replay.timeline import Timeline

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Final, Literal, TypeAlias
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.views.mechanisms import Mechanisms
 from hasim.views.session_protocol import SchedulerInput
 

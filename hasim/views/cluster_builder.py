@@ -7,8 +7,8 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Final, TypeAlias, TypeVar
 
-from hasim.cib import Cib
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Any, Final
 
-from hasim.cib.score import format_score
+from hasim.core.cib.score import format_score
 from hasim.explain.cause import format_names
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate

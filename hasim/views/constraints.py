@@ -6,9 +6,9 @@ from collections.abc import Iterable, Iterator
 from itertools import pairwise, product
 from typing import TYPE_CHECKING, Any
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.score import parse_score
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.score import parse_score
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Clone, Group, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve

@@ -6,7 +6,7 @@ from bisect import bisect_right
 from collections.abc import Sequence
 from typing import Any, Final
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.live.forecast import PLANS

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from math import inf
 from typing import Any, Final, Literal, NamedTuple
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.replay.alternative import AlternativeBuilder
 from hasim.replay.replay import Replay
 from hasim.replay.timeline import OutageInterval, Timeline

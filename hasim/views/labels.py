@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.i18n import format_list, translate
 from hasim.views.cluster import (
     ABSENT_STATES,

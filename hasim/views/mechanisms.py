@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from itertools import combinations
 from typing import Final
 
-from hasim.cib import INFINITY
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import INFINITY
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.replay.settings import has_fence_device
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk

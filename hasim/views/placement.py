@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import deque
 from typing import TYPE_CHECKING, Any, Final
 
-from hasim.cib import INFINITY, CibError, Unsupported
-from hasim.cib.score import add as add_scores
+from hasim.core.cib import INFINITY, CibError, Unsupported
+from hasim.core.cib.score import add as add_scores
 from hasim.simulator.stack.status.cluster_status import read_cib_status
 from hasim.views.cluster import ClusterView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view

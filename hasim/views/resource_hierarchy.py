@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.remote import is_connection
 from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.core.resource import Group
 from hasim.core.roles import Role
 from hasim.views.session_protocol import SchedulerSource, find_scheduler_input

@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Protocol, TypeAlias
 
-from hasim.cib import Cib
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.scheduler import Decision, schedule
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import World

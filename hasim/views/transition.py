@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from itertools import product
 from typing import TYPE_CHECKING, Any, Final
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler import Decision, Transition
 from hasim.core.scheduler.transition import GraphAction
 from hasim.i18n import translate

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.duration import parse_duration
 from hasim.replay.scenarios.config_files import TUTORIAL_CONFIG
 from hasim.session import Session
 from scripts.real_nodes.cluster_state import CHECK_WEB_SERVER, read_cluster_state, read_configuration

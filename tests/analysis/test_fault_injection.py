@@ -20,7 +20,7 @@ from hasim.analysis.fault_injection import (
 )
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults, iter_minor_faults, list_daemons
 from hasim.analysis.state_key import compute_state_key
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.importers import parse_config
 from hasim.replay.inputs import SessionInput
 from hasim.replay.steps import run_step

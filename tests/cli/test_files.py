@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from hasim import Session, host_files
-from hasim.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.cli import main
+from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from tests.support.cib_xml import cib, primitive
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="not applicable: needs POSIX links, pipes and modes")

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from hasim import Session, __version__
-from hasim.cib import Cib, Element
 from hasim.cli import COMMANDS, main
+from hasim.core.cib import Cib, Element
 from hasim.course import get_exercise
 
 BUNDLE = Element("bundle", {"id": "web-bundle"}, (Element("docker", {"image": "web", "replicas": "90"}),))

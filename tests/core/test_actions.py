@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.node import Node
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.actions.action import Action, connect, make_key, make_notify_key, split_key

@@ -7,7 +7,7 @@ import cProfile
 import pytest
 from hypothesis import given
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler import schedule
 from hasim.core.scores import sum_causes
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings

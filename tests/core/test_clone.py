@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.resource import Clone
 from hasim.core.roles import Role
 from tests.support.scheduler_inputs import (

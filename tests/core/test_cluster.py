@@ -17,7 +17,7 @@ from hypothesis import given, note
 from hypothesis import strategies as st
 
 from hasim import INFINITY, Session
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.cluster import ClusterModel, make_example
 from hasim.core.simulate import partition
 from tests.support import generate_seeds, require_program

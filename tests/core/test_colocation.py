@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import parse_xml
-from hasim.cib.score import INFINITY
+from hasim.core.cib import parse_xml
+from hasim.core.cib.score import INFINITY
 from tests.support.scheduler_inputs import (
     assign_resources,
     cib,

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler import schedule
 from tests.support import ROOT, require_program
 from tests.support.scheduler_inputs import NOW

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.scores import CauseDetail
 from tests.support.scheduler_inputs import (
     assign_resources,

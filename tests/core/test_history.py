@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import parse_xml
+from hasim.core.cib import parse_xml
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.history.sorting import find_active_range, merge_sort, sort_by_age

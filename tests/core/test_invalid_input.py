@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import CibError
+from hasim.core.cib import CibError
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from tests.support.scheduler_inputs import NOW, cib, collective, primitive
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.unpack.location import unpack_location
 from hasim.core.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_2_1, PACEMAKER_3_0
 from hasim.core.scheduler.working_set import WorkingSet

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib.score import INFINITY
-from hasim.cib.xml import parse_xml
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.xml import parse_xml
 from hasim.core.scores import CauseDetail, CauseKind
 from tests.support.scheduler_inputs import (
     NOW,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail, Requires, Role
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler import schedule, unpack_cluster
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
 from hasim.core.simulate.injection import Injections, inject

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib
-from hasim.cib.dates import parse_date
+from hasim.core.cib import Cib
+from hasim.core.cib.dates import parse_date
 from hasim.core.scheduler.placement.assign_all import assign_all, prepare
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet

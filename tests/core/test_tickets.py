@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from tests.support.scheduler_inputs import assign_resources, cib, get_assignments, primitive
 
 LOST = Element("ticket_state", {"id": "t", "granted": "false"})

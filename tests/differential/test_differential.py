@@ -16,7 +16,7 @@ from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from tests.support import DATA, require_program
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings, name_value_set
 from tests.support.known_differences import find_unexplained_differences

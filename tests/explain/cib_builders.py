@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 
 NOW = 1_777_798_800
 """The timestamp of the status section, in seconds since the epoch."""

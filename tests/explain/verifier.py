@@ -6,7 +6,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from hasim.course.lessons.project import PROJECT, build_sample_project
 from hasim.export.script import ClusterScript, NoClusterError, export_script

@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from hasim import Session
-from hasim.cib import Cib, Unsupported
+from hasim.core.cib import Cib, Unsupported
 from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, ImportNote, parse_config
 from hasim.importers.config import MAX_PRIMITIVES

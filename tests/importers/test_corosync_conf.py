@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.cib import CibError
+from hasim.core.cib import CibError
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.import_notes import INCOMPLETE_KEYS
 from hasim.simulator.stack.corosync.conf import CorosyncConf

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.cib import Cib
 from hasim.cli import main
+from hasim.core.cib import Cib
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.importers import ConfigImportError, DifferenceReason, parse_config
 from hasim.importers.forecast_comparison import ForecastComparison

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib.secrets import MASK, mask_text
+from hasim.core.cib.secrets import MASK, mask_text
 from hasim.importers import parse_config
 from hasim.session import Session
 from tests.support.cib_xml import cib, primitive

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.importers import parse_config
 from hasim.importers.pcs_commands import find_nodes, run_script
 from hasim.session import Session

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.pcs_config import parse_pcs_config
 from hasim.session import Session

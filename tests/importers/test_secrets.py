@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from hasim.cib import Cib, CibError, Element
-from hasim.cib.secrets import MASK, mask_cib
+from hasim.core.cib import Cib, CibError, Element
+from hasim.core.cib.secrets import MASK, mask_cib
 from hasim.export.report import render_report
 from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, parse_config

@@ -7,7 +7,7 @@ from itertools import cycle, islice
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim.cib.identity_cache import clear_identity_caches
+from hasim.core.cib.identity_cache import clear_identity_caches
 from hasim.lab import Board, kernel, use
 from hasim.session import Session
 

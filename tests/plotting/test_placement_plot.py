@@ -14,7 +14,7 @@ from matplotlib.figure import Figure
 from matplotlib.path import Path
 
 from hasim import Cluster, Session, plot_placement
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.i18n import LANGUAGES, translate
 from hasim.plotting.rendering import open_figure
 from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView

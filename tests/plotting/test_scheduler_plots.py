@@ -10,7 +10,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim import Session
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.i18n import LANGUAGES, translate
 from hasim.plotting.constraints import plot_constraints
 from hasim.plotting.scores import plot_scores

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.session import Session
 from hasim.simulator.stack.agents.stub import get_pid_file

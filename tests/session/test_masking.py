@@ -11,9 +11,9 @@ import pytest
 
 import hasim
 from hasim import Session
-from hasim.cib import Cib, parse_xml
-from hasim.cib.secrets import MASK, find_secrets
 from hasim.cli import main
+from hasim.core.cib import Cib, parse_xml
+from hasim.core.cib.secrets import MASK, find_secrets
 from hasim.importers import parse_config
 from hasim.importers.scheduler_forecast import forecast_transition, simulate_startup
 from hasim.replay.masking import LIST_PARAMETERS, WORD_PARAMETERS, strip_cib

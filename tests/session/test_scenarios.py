@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import CibError, Dialect, Unsupported
+from hasim.core.cib import CibError, Dialect, Unsupported
 from hasim.replay.scenarios import build_initial_world
 from hasim.simulator.stack import find_running, read_statuses
 from tests.support.clusters import servers, tutorial

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hypothesis import strategies as st
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from tests.support.cib_strategies import clusters
 
 INVALID_VALUES = (

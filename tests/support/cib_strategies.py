@@ -15,7 +15,7 @@ from math import ceil
 from hypothesis import HealthCheck, Verbosity, settings
 from hypothesis import strategies as st
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from tests import support
 

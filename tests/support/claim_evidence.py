@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 import networkx as nx
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.data import load_toml
 from hasim.replay.steps import Step
 from hasim.simulator.stack import Simulation, World

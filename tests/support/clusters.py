@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.replay.scenarios import build_initial_world
 from hasim.simulator.linux.process import find_pids, kill
 from hasim.simulator.stack import Simulation, World, apply_fault, settle

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler import Decision
 from hasim.views.session_protocol import find_scheduler_input
 from tests.support.sample_sessions import is_supported, load_recorded_cib

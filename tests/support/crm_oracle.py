@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path, PurePath
 
-from hasim.cib import Cib, Unsupported
+from hasim.core.cib import Cib, Unsupported
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles
 from hasim.simulator.tools.crm.main import crm

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from itertools import pairwise
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler import unpack_cluster
 from hasim.core.scheduler.model import Group, WorkingSet
 from tests.support.cib_strategies import NOW

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.tools.pcs.lookup import RESOURCE_TAGS
 from tests.support.pcs_sequences import BASE
 

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import MemoryFiles, NoClusterConnection

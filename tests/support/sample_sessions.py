@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 
 from benchmarks.generated_clusters import generate_cluster
-from hasim.cib import Cib, Unsupported
+from hasim.core.cib import Cib, Unsupported
 from hasim.session import Session
 from tests import support
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler.placement.assign_all import assign_all, prepare
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from tests.support.scheduler_inputs import NOW, cib, collective, history, nvset, operation, primitive
 
 THREE = ("n1", "n2", "n3")

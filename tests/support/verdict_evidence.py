@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.course.questions.question import ClusterQuestion
 from hasim.i18n import split_sentences
 from hasim.session import Session

@@ -2,8 +2,8 @@
 
 import pytest
 
-from hasim.cib import Cib
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.roles import Role
 from hasim.core.scheduler import unpack_cluster
 from hasim.session import Session

@@ -5,7 +5,7 @@ from itertools import product
 import pytest
 
 from hasim import Session
-from hasim.cib import INFINITY, Cib
+from hasim.core.cib import INFINITY, Cib
 from hasim.core.scheduler.constraint_targets import resolve
 from hasim.views.constraints import build_constraint_graph
 from tests.support.configurations import ALL_CONSTRAINT_KINDS, load_case

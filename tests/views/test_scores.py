@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.views.scores import build_score_matrix
 from tests.support.configurations import load_case
 from tests.support.sample_sessions import RECORDED, get_sample_session

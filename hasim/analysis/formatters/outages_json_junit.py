@@ -12,8 +12,8 @@ from hasim.analysis.formatters.outages_text import describe_events, describe_out
 from hasim.analysis.outage_report import OutageReport
 from hasim.analysis.outage_search import format_inactive_key
 from hasim.analysis.verdict import CheckResult
-from hasim.cib import Element
-from hasim.cib.xml import write_xml
+from hasim.core.cib import Element
+from hasim.core.cib.xml import write_xml
 from hasim.i18n import translate
 
 

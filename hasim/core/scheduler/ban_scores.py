@@ -5,7 +5,7 @@ Corresponds to `resource_location` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.resource import Resource
 from hasim.core.scores import CauseDetail, CauseKind

@@ -5,9 +5,9 @@ Corresponds to `pcmk__parse_on_fail` and `pcmk__role_after_failure` in Pacemaker
 
 from __future__ import annotations
 
-from hasim.cib.element import Element
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib.element import Element
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Primitive
 from hasim.core.roles import OnFail, Role
 

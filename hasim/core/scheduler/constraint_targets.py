@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib.element import Element
+from hasim.core.cib.element import Element
 from hasim.core.resource import Resource
 from hasim.core.scheduler.working_set import WorkingSet
 

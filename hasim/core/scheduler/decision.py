@@ -11,8 +11,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, tzinfo
 
-from hasim.cib.document import Cib
-from hasim.cib.score import INFINITY
+from hasim.core.cib.document import Cib
+from hasim.core.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import Action

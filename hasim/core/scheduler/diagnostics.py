@@ -7,7 +7,7 @@ from enum import Enum, auto
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from hasim.cib.status import HistoryEntry
+    from hasim.core.cib.status import HistoryEntry
     from hasim.core.node import Node
     from hasim.core.resource import Primitive
     from hasim.core.scheduler.reason import Reason

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.scheduler.actions.action import Action, OrderingEdge, make_key, make_notify_key
 from hasim.core.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib.element import Element
-from hasim.cib.identity_cache import cache_by_identity
+from hasim.core.cib.element import Element
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.node import Node, NodeKind
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.working_set import WorkingSet

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.rule import RuleContext
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.rule import RuleContext
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 
 if TYPE_CHECKING:
     from hasim.core.scheduler.reason import Reason

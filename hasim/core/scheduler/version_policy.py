@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from hasim.cib.document import Cib
-from hasim.cib.element import Element
-from hasim.cib.rule import RuleContext
-from hasim.cib.score import INFINITY
-from hasim.cib.status import HistoryEntry
-from hasim.cib.value_parsing import natural_key
+from hasim.core.cib.document import Cib
+from hasim.core.cib.element import Element
+from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.status import HistoryEntry
+from hasim.core.cib.value_parsing import natural_key
 from hasim.core.constraints import Colocation, Location, OrderingConstraint, Ticket, TicketConstraint
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource

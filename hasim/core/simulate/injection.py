@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference
 from hasim.core.simulate.status_builder import DOWN, UP, StatusBuilder

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.failcount import parse_name
 from hasim.core.quorum import calculate_quorum
 from hasim.core.scheduler import schedule

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib import Cib, Element, is_number
+from hasim.core.cib import Cib, Element, is_number
 from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name
 
 if TYPE_CHECKING:

@@ -10,8 +10,8 @@ import re
 from collections.abc import Container, Sequence
 from dataclasses import dataclass, field
 
-from hasim.cib import Cib, Element
-from hasim.cib.score import INFINITY
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.score import INFINITY
 from hasim.core.scheduler.actions.action import split_key
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition

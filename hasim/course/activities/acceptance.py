@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from hasim.cib.duration import read_duration
+from hasim.core.cib.duration import read_duration
 from hasim.course.activities.task import Task
 from hasim.course.goals.conditions import FaultTrial
 from hasim.i18n import translate

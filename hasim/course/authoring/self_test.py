@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 
-from hasim.cib import CibError
+from hasim.core.cib import CibError
 from hasim.course.activities.factory import Activity, build_activity
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.task import Task

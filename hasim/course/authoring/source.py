@@ -17,7 +17,7 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 from mdit_py_plugins.myst_blocks import myst_block_plugin
 
-from hasim.cib import CibError, Unsupported
+from hasim.core.cib import CibError, Unsupported
 from hasim.course.authoring.toml_lines import explain_syntax_error, find_line_index, find_text_index
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.variants import TOOLS

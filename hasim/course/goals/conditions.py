@@ -13,11 +13,11 @@ from functools import cached_property, reduce
 from itertools import combinations, pairwise, product
 from typing import Any, Final, NamedTuple
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.duration import read_duration
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.score import add, format_score, parse_score
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.duration import read_duration
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.score import add, format_score, parse_score
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.configured_operations import read_op_options

@@ -9,9 +9,9 @@ from collections.abc import Callable, Collection, Mapping
 from math import inf
 from typing import Final
 
-from hasim.cib import Element
-from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Element
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import is_true
 from hasim.course.goals.queries import find_element, get_cib, get_serving_node, get_site_node, has_event
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.replay.sandbox import simulate

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.course.exercise import NoClusterError
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS

@@ -19,7 +19,7 @@ from pathlib import Path, PureWindowsPath
 from typing import IO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
-from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.course.learner.record import DONE_PREFIX, PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord
 from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons import checkpoints

@@ -8,7 +8,7 @@ from functools import cached_property
 from itertools import islice, pairwise
 from typing import Final, NamedTuple
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import has_event
 from hasim.course.harm.reversals import iter_reversals

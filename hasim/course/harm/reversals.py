@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from shlex import quote
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.services.unitfile import list_boot_units
 from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses

@@ -8,10 +8,10 @@ from functools import cached_property, reduce
 from itertools import combinations, permutations, product
 from typing import Any, Final, NamedTuple
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.duration import parse_duration
-from hasim.cib.score import add
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.score import add
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule

@@ -13,7 +13,7 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any, Final
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.course.lessons.cell_kinds import CellKind, classify_cell
 from hasim.replay.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
 from hasim.replay.sandbox import Sandbox, simulate

@@ -8,7 +8,7 @@ from dataclasses import replace
 from difflib import get_close_matches
 from typing import Any, Final
 
-from hasim.cib import CibError
+from hasim.core.cib import CibError
 from hasim.core.errors import VerbError
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.exercise import ExerciseSetup

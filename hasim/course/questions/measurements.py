@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import inf
 from typing import Final
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.replay.timeline import PlacementInterval
 from hasim.session import Session
 from hasim.simulator.stack.status.records import FenceSuccessRecord, PanicRecord, WatchdogRecord

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field, replace
 from itertools import combinations
 from typing import Final
 
-from hasim.cib import INFINITY
-from hasim.cib.score import format_score
+from hasim.core.cib import INFINITY
+from hasim.core.cib.score import format_score
 from hasim.course.goals.queries import find_tied_nodes
 from hasim.course.questions import measurements
 from hasim.i18n import format_list, translate

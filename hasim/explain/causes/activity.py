@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from enum import IntEnum
 
-from hasim.cib.score import format_score
+from hasim.core.cib.score import format_score
 from hasim.core.failcount import get_fail_count, get_failure_name, is_fail_count
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision

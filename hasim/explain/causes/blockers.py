@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Group, Primitive, Resource

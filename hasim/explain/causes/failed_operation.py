@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.duration import parse_duration
-from hasim.cib.score import format_score, parse_score
-from hasim.cib.status import HistoryEntry
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.score import format_score, parse_score
+from hasim.core.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.placement.node_criteria import count_failures

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.explain.categories import DEVICE_FAILURE, LOST_CONTACT, OFFLINE
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay

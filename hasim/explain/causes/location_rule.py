@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from hasim.cib import Element
-from hasim.cib.rule import evaluate_rule
-from hasim.cib.score import parse_score
+from hasim.core.cib import Element
+from hasim.core.cib.rule import evaluate_rule
+from hasim.core.cib.score import parse_score
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from hasim.cib import Cib
-from hasim.cib.score import parse_score
+from hasim.core.cib import Cib
+from hasim.core.cib.score import parse_score
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unclean_nodes import can_fence

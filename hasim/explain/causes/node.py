@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, tzinfo
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.roles import OnFail
 from hasim.core.scheduler import Decision, schedule
 from hasim.explain.cause import Setting

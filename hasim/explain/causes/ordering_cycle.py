@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import groupby, islice
 from typing import Final
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.actions.action import split_key

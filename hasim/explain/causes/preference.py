@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import reduce
 
-from hasim.cib.score import INFINITY, add, format_score
 from hasim.core.breakdown import describe_score_cause
+from hasim.core.cib.score import INFINITY, add, format_score
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role

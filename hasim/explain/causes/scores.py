@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, tzinfo
 
-from hasim.cib import INFINITY, Cib
 from hasim.core.breakdown import ScoreBreakdown, ScoreIndex
+from hasim.core.cib import INFINITY, Cib
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule

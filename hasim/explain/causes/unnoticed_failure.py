@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster

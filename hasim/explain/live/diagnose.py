@@ -8,7 +8,7 @@ from enum import IntEnum, auto
 from functools import partial
 from typing import NamedTuple
 
-from hasim.cib.score import parse_score
+from hasim.core.cib.score import parse_score
 from hasim.core.scheduler import schedule
 from hasim.explain import categories
 from hasim.explain.causes.fencing_loop import find_fencing_loop

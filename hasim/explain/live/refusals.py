@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 from functools import cache, lru_cache, partial
 from itertools import product
 
-from hasim.cib import Cib, write_xml_line
-from hasim.cib.secrets import MASK, find_secrets, mask_text, replace_spans
+from hasim.core.cib import Cib, write_xml_line
+from hasim.core.cib.secrets import MASK, find_secrets, mask_text, replace_spans
 from hasim.data import load_toml
 from hasim.explain import categories
 from hasim.explain.cause import Cause

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass, replace
 from shlex import quote
 
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.duration import parse_duration
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role

@@ -8,10 +8,10 @@ from dataclasses import replace
 from itertools import product
 from typing import Final
 
-from hasim.cib import INFINITY
-from hasim.cib.duration import parse_duration, read_duration
-from hasim.cib.score import parse_score
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import INFINITY
+from hasim.core.cib.duration import parse_duration, read_duration
+from hasim.core.cib.score import parse_score
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Primitive
 from hasim.core.roles import MultipleActive, OnFail, Requires
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import combinations, pairwise, product
 from typing import Final
 
-from hasim.cib import INFINITY, Element
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import INFINITY, Element
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve

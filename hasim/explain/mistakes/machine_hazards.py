@@ -8,7 +8,7 @@ from functools import lru_cache
 from itertools import product
 from typing import Final
 
-from hasim.cib.secrets import find_secrets, is_secret
+from hasim.core.cib.secrets import find_secrets, is_secret
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet

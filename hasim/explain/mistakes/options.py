@@ -8,12 +8,12 @@ from difflib import get_close_matches
 from functools import partial
 from typing import Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.duration import read_duration
-from hasim.cib.schema.enumerations import has_legacy_schema
-from hasim.cib.score import parse_score
-from hasim.cib.secrets import is_secret
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.duration import read_duration
+from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.score import parse_score
+from hasim.core.cib.secrets import is_secret
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet

@@ -8,7 +8,7 @@ from ipaddress import ip_interface
 from itertools import product
 from typing import Final
 
-from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import resolve

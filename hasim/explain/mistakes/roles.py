@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.core.resource import Bundle, Clone, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from hasim.cib import INFINITY, Cib, Element
-from hasim.cib.value_parsing import is_true
 from hasim.core.breakdown import ScoreIndex
+from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.roles import OnFail, Role

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from shlex import quote
 
-from hasim.cib import Cib, Element, write_xml_line
-from hasim.cib.dialect import infer_dialect
-from hasim.cib.score import INFINITY, parse_score
+from hasim.core.cib import Cib, Element, write_xml_line
+from hasim.core.cib.dialect import infer_dialect
+from hasim.core.cib.score import INFINITY, parse_score
 from hasim.explain.remedies import cib_edits
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits
 from hasim.i18n import has_message, translate

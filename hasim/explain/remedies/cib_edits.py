@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from itertools import chain, count
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.failcount import FAILURE_PREFIXES
 from hasim.simulator.stack.agents.node_attributes import iter_published_attributes
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from datetime import UTC, tzinfo
 from itertools import zip_longest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision

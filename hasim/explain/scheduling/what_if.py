@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, tzinfo
 from functools import reduce
 
-from hasim.cib import Cib, CibError
+from hasim.core.cib import Cib, CibError
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet

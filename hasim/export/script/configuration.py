@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.cib import Cib, Dialect, Element
-from hasim.cib.secrets import find_secrets, is_secret
+from hasim.core.cib import Cib, Dialect, Element
+from hasim.core.cib.secrets import find_secrets, is_secret
 from hasim.core.scheduler import schedule
 from hasim.explain.remedies.cib_edits import mark_online, set_property
 from hasim.export.script.writer import ScriptWriter, refer_to

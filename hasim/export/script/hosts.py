@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
-from hasim.cib.secrets import find_secrets
+from hasim.core.cib.secrets import find_secrets
 from hasim.export.script.writer import ScriptWriter, indent, refer_to, replace_word
 from hasim.simulator.linux.filesystem import FileEntry, FileType
 from hasim.simulator.linux.machine import Machine

@@ -21,7 +21,7 @@ import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
-from hasim.cib.score import format_score
+from hasim.core.cib.score import format_score
 from hasim.course.lessons.cell_kinds import CARD_KINDS
 from hasim.course.lessons.checkpoints import (
     FOLDER,

@@ -9,7 +9,7 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any, Final
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.course import ExerciseError, ExerciseResult, Task
 from hasim.course.activities.task import list_observations
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state

@@ -6,7 +6,7 @@ from functools import partial
 from itertools import groupby
 from typing import Final
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import find_web_server, list_killable, list_movable

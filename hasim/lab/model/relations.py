@@ -2,8 +2,8 @@
 
 from typing import Final
 
-from hasim.cib import Cib
-from hasim.cib.score import INFINITY, format_score
+from hasim.core.cib import Cib
+from hasim.core.cib.score import INFINITY, format_score
 from hasim.i18n import format_list, translate
 from hasim.replay.config_summary import ConstraintSummary
 from hasim.replay.settings import PREFERENCE_SCORE

@@ -1,6 +1,6 @@
 """Selection of the resource whose scores the diagram shows."""
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.lab.model.state import ObservableBoardState
 
 

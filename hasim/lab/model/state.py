@@ -6,7 +6,7 @@ from contextlib import contextmanager, nullcontext
 
 from traitlets import Bool, HasTraits, Instance, Int, Tuple, Unicode
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.i18n import translate
 from hasim.lab.model.branches import BranchError, BranchSet
 from hasim.lab.model.errors import report_error

@@ -6,7 +6,7 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.cib.score import INFINITY, format_score
+from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.scores import ScoreCause
 from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives

@@ -5,8 +5,8 @@ from typing import Any
 
 import ipywidgets as widgets
 
-from hasim.cib import CibError
-from hasim.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.core.cib import CibError
+from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import translate
 from hasim.lab.model.autosave import describe_replay_mismatch

@@ -7,7 +7,7 @@ from typing import Final
 
 import ipywidgets as widgets
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.configuration import choose_id
 from hasim.i18n import translate
 from hasim.lab.model import relations

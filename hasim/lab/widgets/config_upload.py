@@ -6,7 +6,7 @@ from typing import Any
 
 import ipywidgets as widgets
 
-from hasim.cib import CibError
+from hasim.core.cib import CibError
 from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, SchedulerForecast, parse_config

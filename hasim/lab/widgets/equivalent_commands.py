@@ -7,7 +7,7 @@ from typing import Any, TypedDict
 
 import ipywidgets as widgets
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import find_variable_name

@@ -7,7 +7,7 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.i18n import translate
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.context_menu import find_top_level_id

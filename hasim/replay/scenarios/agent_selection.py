@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
-from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.graph import format_meta_attributes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from ipaddress import IPv4Network
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_table
 from hasim.replay.scenarios.sbd import SbdSetup
 from hasim.simulator.stack.corosync.conf import derive_node_id

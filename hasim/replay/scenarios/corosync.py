@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.simulator.stack.corosync.conf import (
     ConfError,
     ConfSection,

@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any
 
-from hasim.cib import Cib, CibError, Dialect
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib, CibError, Dialect
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.errors import check_name
 from hasim.core.scheduler.remote import is_connection
 from hasim.core.scheduler.unpack.cib import unpack_cluster

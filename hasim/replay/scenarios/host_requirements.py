@@ -9,8 +9,8 @@ from functools import cached_property
 from ipaddress import IPv4Address, IPv4Network
 from typing import Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.timestamp import read_timestamp
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.scheduler.unpack.bundle_config import build_address, read_bundle
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.scenarios.agent_selection import find_unsuitable_agents

@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.replay.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from hasim.cib import Cib, Element
-from hasim.cib.status import HistoryEntry
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from hasim.cib import Cib, Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node
 from hasim.core.scheduler.history.sorting import PENDING, find_active_recurring
 from hasim.core.scheduler.working_set import WorkingSet

@@ -6,10 +6,10 @@ from dataclasses import replace
 from functools import lru_cache
 from math import inf
 
-from hasim.cib import Cib, CibError, Element
-from hasim.cib.ids import find_invalid_ids
-from hasim.cib.schema.enumerations import has_legacy_schema
-from hasim.cib.schema.structure import has_removed_options
+from hasim.core.cib import Cib, CibError, Element
+from hasim.core.cib.ids import find_invalid_ids
+from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.schema.structure import has_removed_options
 from hasim.replay.scenarios.bare_servers import build_machines, build_world
 from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
 from hasim.replay.scenarios.header_validation import ScenarioOptions

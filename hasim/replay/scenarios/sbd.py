@@ -6,9 +6,9 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
-from hasim.cib import Cib, Element
-from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.services.unitfile import list_enablement_links, read_unit

@@ -12,8 +12,8 @@ from enum import StrEnum
 from itertools import compress
 from operator import is_not
 
-from hasim.cib import Unsupported
-from hasim.cib.compression import compress as compress_data
+from hasim.core.cib import Unsupported
+from hasim.core.cib.compression import compress as compress_data
 from hasim.util.fast_replace import replace
 
 _WORDS = {

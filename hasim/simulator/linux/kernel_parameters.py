@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.engine import on
 from hasim.simulator.linux.events import MachineBooted, MachineCrashed
 from hasim.simulator.linux.power import power_off, power_reset

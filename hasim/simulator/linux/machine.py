@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.simulator.linux.network.packet_filter import Chains, Packet, find_verdict
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, OsProfile

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final, Literal
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_toml
 
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.engine import EventRecord, ScheduledEvent
 from hasim.simulator.linux.network.state import Network
 from hasim.simulator.linux.storage.disks import DiskStorage

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.stack.corosync.totem import get_delivery_delay
 from hasim.simulator.stack.daemons import attributes, status_edits
 from hasim.simulator.stack.daemons.action_dispatch import clear_fail_counts

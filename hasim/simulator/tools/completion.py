@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.linux.filesystem import normalize_path
 from hasim.simulator.linux.shell.interpreter import BUILTINS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from textwrap import fill, indent
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.data import load_toml
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.machine import Machine

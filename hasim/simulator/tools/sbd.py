@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.data import load_table
 from hasim.simulator.linux.kernel_modules import WATCHDOG, WATCHDOGS, has_watchdog
 from hasim.simulator.linux.programs.context import ProgramContext

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.i18n import format_list, translate
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import get_current_cib

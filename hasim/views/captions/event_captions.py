@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.replay.effects import classify_reset
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.storage.drbd import SplitBrainRecord

@@ -6,8 +6,8 @@ from collections import deque
 from collections.abc import Iterable
 from typing import Final
 
-from hasim.cib import INFINITY
 from hasim.core.breakdown import describe_score_cause
+from hasim.core.cib import INFINITY
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision, schedule

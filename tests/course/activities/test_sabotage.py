@@ -6,7 +6,7 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.course import Task, get_exercise, load_exercises, load_incident
 from hasim.course.activities.factory import build_task
 from hasim.course.lessons.selections import list_incident_ids

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.course import get_exercise, grade_session
 from tests.support.exercise_cases import define_activity, list_solution
 

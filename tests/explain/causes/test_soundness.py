@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from hypothesis import given
 
-from hasim.cib import Cib, CibError
+from hasim.core.cib import Cib, CibError
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import VersionPolicy

@@ -6,8 +6,8 @@ import re
 from collections import defaultdict
 from pathlib import Path
 
-from hasim.cib import Cib
-from hasim.cib.xml import parse_xml
+from hasim.core.cib import Cib
+from hasim.core.cib.xml import parse_xml
 from tests.support.scheduler_oracle import run_real
 
 _NEWER = re.compile(r'name="fencing-(enabled|action|timeout)"')

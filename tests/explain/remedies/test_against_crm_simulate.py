@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.cib import Cib, Unsupported
+from hasim.core.cib import Cib, Unsupported
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule, unpack_cluster
 from hasim.explain.remedies import find_remedies

@@ -9,7 +9,7 @@ from functools import cache
 
 import pytest
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.remedies import Remedy, RemedyChange, changes
 from hasim.session import Session

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.user_actions import create_power_action, create_run_action

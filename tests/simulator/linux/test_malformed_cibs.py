@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.linux.programs import registry
 from tests.support import RECORDINGS, require_program
 from tests.support.cib_mutations import mutate

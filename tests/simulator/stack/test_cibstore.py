@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack import Simulation, World, read_statuses
 from hasim.simulator.stack.daemons.cibstore import PATH

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.stack import Simulation, World, find_running, read_statuses
 from hasim.simulator.stack.daemons.pacemakerd import ROLES, daemon_name
 from tests.support.clusters import Intervention, after, fault, kill_daemon, tutorial, write

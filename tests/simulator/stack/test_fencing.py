@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Dialect, Element
+from hasim.core.cib import Dialect, Element
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack import Simulation, World, find_running, read_statuses, settle
 from hasim.simulator.stack.fencing.devices import parse_host_map

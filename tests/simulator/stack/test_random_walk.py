@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.core.scheduler import schedule
 from hasim.simulator.linux.process import find_pids as processes
 from hasim.simulator.linux.process import kill

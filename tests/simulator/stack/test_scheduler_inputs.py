@@ -8,7 +8,7 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.replay.sandbox import Sandbox
 
 pytestmark = pytest.mark.slow

@@ -20,7 +20,7 @@ from hypothesis import HealthCheck, Phase, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule, run_state_machine_as_test
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.model import WorkingSet
 from hasim.session import Session, Step

@@ -9,7 +9,7 @@ import time
 from functools import lru_cache
 from pathlib import PurePath, PurePosixPath
 
-from hasim.cib import CibError, parse_xml
+from hasim.core.cib import CibError, parse_xml
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Cib, Element
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.context import format_ctime
 from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles, bump_version
 

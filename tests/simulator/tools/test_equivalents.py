@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.simulator.tools.common.cib_file import CibFile
 from hasim.simulator.tools.equivalents import (
     CommandLanguage,

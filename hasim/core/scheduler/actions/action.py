@@ -9,12 +9,12 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.core.roles import Requires
 from hasim.core.scheduler.actions.flags import OPTIONAL, PSEUDO, RUNNABLE
 
 if TYPE_CHECKING:
-    from hasim.cib.element import Element
+    from hasim.core.cib.element import Element
     from hasim.core.node import Node
     from hasim.core.resource import Resource
     from hasim.core.scheduler.reason import Reason

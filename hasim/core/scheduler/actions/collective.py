@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib.score import INFINITY
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.scheduler.actions.flags import MIGRATABLE, OPTIONAL, PSEUDO, RUNNABLE
 from hasim.core.scheduler.actions.notify import CloneNotifications, create_notifications

@@ -8,7 +8,7 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import TYPE_CHECKING
 
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Clone, Primitive
 from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
@@ -23,8 +23,8 @@ from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host,
 from hasim.core.scheduler.reason import Reason, ReasonKind
 
 if TYPE_CHECKING:
-    from hasim.cib.element import Element
-    from hasim.cib.status import HistoryEntry
+    from hasim.core.cib.element import Element
+    from hasim.core.cib.status import HistoryEntry
     from hasim.core.node import Node
     from hasim.core.scheduler.actions.plan import ActionPlan
     from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib.duration import parse_duration, to_seconds
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.duration import parse_duration, to_seconds
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Requires, Role

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import Action, connect, make_notify_key
 from hasim.core.scheduler.actions.collective_flags import get_collective_flags

@@ -7,16 +7,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib.dates import parse_date
-from hasim.cib.duration import parse_duration
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib.dates import parse_date
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 
 if TYPE_CHECKING:
-    from hasim.cib.rule import RuleContext
+    from hasim.core.cib.rule import RuleContext
     from hasim.core.resource import Resource
     from hasim.core.scheduler.actions.action import Action
 

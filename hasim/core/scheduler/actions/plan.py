@@ -23,7 +23,7 @@ from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import can_fence, is_unstarted_guest, mark_unclean
 
 if TYPE_CHECKING:
-    from hasim.cib.status import HistoryEntry
+    from hasim.core.cib.status import HistoryEntry
     from hasim.core.scheduler.actions.notify import CloneNotifications
     from hasim.core.scheduler.working_set import WorkingSet
 

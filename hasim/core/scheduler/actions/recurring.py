@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import (
@@ -21,7 +21,7 @@ from hasim.core.scheduler.actions.flags import (
 )
 
 if TYPE_CHECKING:
-    from hasim.cib.element import Element
+    from hasim.core.cib.element import Element
     from hasim.core.node import Node
     from hasim.core.resource import Primitive
     from hasim.core.scheduler.actions.action import Action

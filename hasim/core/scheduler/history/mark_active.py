@@ -5,8 +5,8 @@ Corresponds to `native_add_running` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY
-from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.core.node import Node
 from hasim.core.resource import Bundle, Group, Primitive, Resource
 from hasim.core.roles import MultipleActive

@@ -7,7 +7,7 @@ Corresponds to `unpack_migrate_to_success` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.status import HistoryEntry
+from hasim.core.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role

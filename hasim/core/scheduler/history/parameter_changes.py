@@ -8,9 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib.duration import parse_duration
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.status import HistoryEntry
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.configured_operations import find_operation, read_op_options

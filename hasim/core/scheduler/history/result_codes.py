@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib.status import HistoryEntry
+from hasim.core.cib.status import HistoryEntry
 
 UNREADABLE = -2
 """The status of a history entry with invalid numeric fields. Such an entry is ignored."""

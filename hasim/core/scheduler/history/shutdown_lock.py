@@ -5,8 +5,8 @@ Corresponds to `unpack_shutdown_lock` and `pcmk__primitive_shutdown_lock` in Pac
 
 from __future__ import annotations
 
-from hasim.cib.element import Element
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib.element import Element
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.scheduler.ban_scores import ban

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 
-from hasim.cib.status import HistoryEntry
+from hasim.core.cib.status import HistoryEntry
 
 PENDING = -1
 """The call ID and status of a pending operation."""

@@ -8,10 +8,10 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from hasim.cib.element import Element
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.status import HistoryEntry
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib.element import Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.status import HistoryEntry
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.roles import Role

@@ -11,8 +11,8 @@ from enum import StrEnum
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from hasim.cib.score import parse_score
-from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.cib.score import parse_score
+from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.resource import Clone, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import Action, make_key
@@ -30,7 +30,7 @@ from hasim.core.scheduler.actions.flags import (
 from hasim.core.scheduler.constraint_targets import find_resource, iter_sets, list_members, resolve
 
 if TYPE_CHECKING:
-    from hasim.cib.element import Element
+    from hasim.core.cib.element import Element
     from hasim.core.constraints import Colocation
     from hasim.core.scheduler.actions.plan import ActionPlan
 

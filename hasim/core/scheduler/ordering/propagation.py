@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import Action, OrderingEdge, connect

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.action import Action, connect, make_key, make_notify_key

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from functools import cmp_to_key
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Replica

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cmp_to_key
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Resource
 from hasim.core.scheduler.ban_scores import ban_everywhere

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from hasim.cib.score import INFINITY, format_score
+from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Replica, Resource

@@ -13,9 +13,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from itertools import count
 
-from hasim.cib import score as arithmetic
-from hasim.cib.errors import CibError
-from hasim.cib.score import INFINITY
+from hasim.core.cib import score as arithmetic
+from hasim.core.cib.errors import CibError
+from hasim.core.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node, NodeKind
 from hasim.core.resource import Clone, Group, Resource

@@ -5,7 +5,7 @@ Corresponds to `pcmk__cmp_instance` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores

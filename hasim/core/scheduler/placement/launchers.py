@@ -5,7 +5,7 @@ Corresponds to `pcmk__primitive_internal_constraints` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.resource import Primitive, Replica
 from hasim.core.scheduler.remote import find_guest_connection

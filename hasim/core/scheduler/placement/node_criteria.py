@@ -6,7 +6,7 @@ in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.score import INFINITY, format_score
+from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.failcount import is_fail_count
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource

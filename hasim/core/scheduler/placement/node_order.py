@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from functools import cmp_to_key
 
-from hasim.cib.score import INFINITY
+from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import ScoreEntry

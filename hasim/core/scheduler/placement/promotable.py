@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from functools import cmp_to_key
 
-from hasim.cib import score as arithmetic
-from hasim.cib.score import INFINITY, parse_score
+from hasim.core.cib import score as arithmetic
+from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.constraints import Ticket
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive, Resource

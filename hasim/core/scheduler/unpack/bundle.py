@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib.score import INFINITY
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node, NodeKind
 from hasim.core.resource import Bundle, Primitive, Replica, Resource
 from hasim.core.scheduler.remote import add_remote_node
@@ -23,7 +23,7 @@ from hasim.core.scheduler.unpack.bundle_config import (
 from hasim.core.scores import CauseDetail, CauseKind, ResourceDiscovery, ScoreEntry, ScoreTable
 
 if TYPE_CHECKING:
-    from hasim.cib.element import Element
+    from hasim.core.cib.element import Element
     from hasim.core.scheduler.unpack.resources import ResourceBuilder
     from hasim.core.scheduler.working_set import WorkingSet
 

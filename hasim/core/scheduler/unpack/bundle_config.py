@@ -12,9 +12,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from ipaddress import ip_address
 
-from hasim.cib.element import Element
-from hasim.cib.errors import CibError
-from hasim.cib.value_parsing import is_true, parse_integer
+from hasim.core.cib.element import Element
+from hasim.core.cib.errors import CibError
+from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.scheduler.remote import build_connection
 
 AGENTS = ("docker", "podman", "rkt")

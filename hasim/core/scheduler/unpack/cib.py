@@ -19,10 +19,10 @@ from __future__ import annotations
 
 from datetime import UTC, tzinfo
 
-from hasim.cib.document import Cib
-from hasim.cib.ids import ElementIdIndex
-from hasim.cib.rule import RuleContext
-from hasim.cib.value_parsing import is_true, parse_integer
+from hasim.core.cib.document import Cib
+from hasim.core.cib.ids import ElementIdIndex
+from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.constraints import Ticket
 from hasim.core.scheduler.history.status import find_state_node, unpack_histories
 from hasim.core.scheduler.unpack.node_state import unpack_node_state

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from hasim.cib.element import Element
-from hasim.cib.score import INFINITY, parse_score
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib.element import Element
+from hasim.core.cib.score import INFINITY, parse_score
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.constraints import Colocation
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role

@@ -5,7 +5,7 @@ Corresponds to `pcmk__apply_node_health` and `pe__sum_node_health_scores` in Pac
 
 from __future__ import annotations
 
-from hasim.cib.score import add, parse_score
+from hasim.core.cib.score import add, parse_score
 from hasim.core.constraints import Location, NodeScore
 from hasim.core.node import Node
 from hasim.core.scheduler.unpack.location import add_location

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from hasim.cib.element import Element
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.rule import RuleContext, evaluate_rule, expand_groups
-from hasim.cib.score import INFINITY, add, parse_score
+from hasim.core.cib.element import Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.rule import RuleContext, evaluate_rule, expand_groups
+from hasim.core.cib.score import INFINITY, add, parse_score
 from hasim.core.constraints import Location, NodeScore
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role

@@ -5,9 +5,9 @@ Corresponds to `determine_online_status_fencing` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.element import Element
-from hasim.cib.score import INFINITY
-from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.cib.element import Element
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.node import Node
 from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import mark_unclean, request_fencing

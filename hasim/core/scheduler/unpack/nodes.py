@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib.element import Element
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.score import parse_score
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib.element import Element
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.score import parse_score
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node, NodeKind
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import lru_cache
 
-from hasim.cib.document import Cib
-from hasim.cib.duration import parse_duration, to_seconds
-from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
-from hasim.cib.rule import RuleContext
-from hasim.cib.score import INFINITY, parse_score
-from hasim.cib.value_parsing import parse_boolean, parse_integer
+from hasim.core.cib.document import Cib
+from hasim.core.cib.duration import parse_duration, to_seconds
+from hasim.core.cib.nvset import BOOTSTRAP, unpack_nvpairs
+from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.score import INFINITY, parse_score
+from hasim.core.cib.value_parsing import parse_boolean, parse_integer
 from hasim.core.scheduler.working_set import ClusterOptions
 
 _LEGACY_NAMES = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}

@@ -5,8 +5,8 @@ Corresponds to `determine_remote_online_status` in Pacemaker.
 
 from __future__ import annotations
 
-from hasim.cib.element import Element
-from hasim.cib.value_parsing import is_true, parse_integer
+from hasim.core.cib.element import Element
+from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.node import Node
 from hasim.core.roles import Role
 from hasim.core.scheduler.unpack.nodes import read_attributes

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from hasim.cib.duration import parse_duration, to_seconds
-from hasim.cib.element import Element
-from hasim.cib.errors import CibError
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.schema.enumerations import has_legacy_schema
-from hasim.cib.score import INFINITY, parse_score
-from hasim.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.cib.duration import parse_duration, to_seconds
+from hasim.core.cib.element import Element
+from hasim.core.cib.errors import CibError
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.score import INFINITY, parse_score
+from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import MultipleActive, Requires, Role
 from hasim.core.scheduler.remote import add_remote_nodes, is_connection, link_connection

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from hasim.cib.element import Element
+from hasim.core.cib.element import Element
 
 _DROPPED_CLASSES = frozenset({"nagios", "upstart"})
 

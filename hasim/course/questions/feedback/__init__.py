@@ -4,7 +4,7 @@ Each sentence rests on an event record or on the state before or after the quest
 only if its input agrees with what actually runs. If nothing establishes a reason, none is given.
 """
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.course.questions.feedback.failures import FailureExplainer
 from hasim.course.questions.feedback.membership import MembershipExplainer
 from hasim.course.questions.feedback.placement import PlacementExplainer

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from hasim.cib import INFINITY
-from hasim.cib.score import format_score
+from hasim.core.cib import INFINITY
+from hasim.core.cib.score import format_score
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.unpack.colocation import GROUP_COLOCATION_ID

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from html import escape, unescape
 from typing import TYPE_CHECKING
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.i18n.notices import format_notice
 from hasim.simulator.engine import on
 from hasim.simulator.linux.events import MachineBooted, NetworkChanged, UnitChanged

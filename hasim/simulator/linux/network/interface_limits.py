@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.shell.globbing import expand_pathnames
 

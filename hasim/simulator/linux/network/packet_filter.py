@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network, ip_address
 from typing import Any, NamedTuple
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.data import load_toml
 
 SERVICES = {name: tuple(ports) for name, ports in load_toml("firewall_services").items()}

@@ -11,7 +11,7 @@ from enum import StrEnum
 from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING, NamedTuple
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.network.hosts_file import find_host_entry, is_address
 from hasim.simulator.linux.network.packet_filter import Packet
 from hasim.simulator.linux.process import Process, find_pids

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import read_rootfs
 from hasim.simulator.linux import kernel_parameters
 from hasim.simulator.linux.filesystem import FileEntry, FileSystem, FileType

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_toml, read_rootfs
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, OsProfile
 from hasim.simulator.linux.packages import config_files

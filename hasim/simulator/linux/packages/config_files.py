@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 
 PLACEHOLDER = "# hasim does not read this file.\n"
 

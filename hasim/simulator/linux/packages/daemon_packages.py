@@ -6,7 +6,7 @@ from dataclasses import replace
 from operator import itemgetter
 from textwrap import indent
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import read_rootfs
 from hasim.simulator.linux.os_profile import OsProfile
 from hasim.simulator.linux.packages.agent_files import MODEL_RUNNER

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.packages.agent_files import render_program

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Dialect, Unsupported
+from hasim.core.cib import Dialect, Unsupported
 from hasim.data import load_toml
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.packages.catalog import get_catalog

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from decimal import Decimal, InvalidOperation
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.editing import edit_file
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.printf import unescape

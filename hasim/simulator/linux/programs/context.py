@@ -13,8 +13,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, tzinfo
 from typing import Protocol, Self
 
-from hasim.cib import Dialect
-from hasim.cib.cluster_connection import ClusterConnection
+from hasim.core.cib import Dialect
+from hasim.core.cib.cluster_connection import ClusterConnection
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.shell.tty import FollowRequest, TerminalWait, Tty
 from hasim.simulator.linux.time_formats import DAYS, MONTHS

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import reduce
 from operator import or_
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import FileEntry, FileSystem, FileType, get_parent, normalize_path
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import (

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import wraps
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.data import load_toml
 from hasim.simulator.linux.filesystem import ENDLESS_DEVICES, normalize_path
 from hasim.simulator.linux.programs.context import ProgramContext

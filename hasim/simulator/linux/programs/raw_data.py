@@ -11,7 +11,7 @@ import re
 import string
 from functools import partial
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import ENDLESS_DEVICES, CompressedContent, FileType
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.data import load_toml
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.shell.conditions import reject_process_path

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import (
     CompressedContent,
     FileContent,

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.data import load_toml
 from hasim.simulator.linux.filesystem import FileSystem, normalize_path
 

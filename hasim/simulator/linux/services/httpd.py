@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, NamedTuple
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.engine import on
 from hasim.simulator.linux.events import HttpdRespawnDue, HttpdStopDue, ProcessEnded, ProcessSignaled
 from hasim.simulator.linux.filesystem import normalize_path

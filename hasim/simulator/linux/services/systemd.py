@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.engine import on
 from hasim.simulator.linux.events import ProcessEnded, ProcessReady, UnitRestartDue, UnitTimeout
 from hasim.simulator.linux.machine import Machine, SystemdJob, UnitState

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.util.execution_budget import spend
 
 _TOKEN = re.compile(

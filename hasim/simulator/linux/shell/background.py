@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import SleepEndDue
 from hasim.simulator.linux.mutable_world import MutableWorld

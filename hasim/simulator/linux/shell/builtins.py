@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import normalize_path
 from hasim.simulator.linux.shell.arithmetic import ShellArithmeticError, evaluate
 from hasim.simulator.linux.shell.expansion import compile_separators

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import FileSystem, FileType, normalize_path
 
 UNARY = frozenset(f"-{letter}" for letter in "abcdefghkLnOGprsSuvwxzt")

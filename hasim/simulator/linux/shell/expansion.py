@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.shell import globbing
 from hasim.simulator.linux.shell.arithmetic import evaluate
 from hasim.simulator.linux.shell.state import ExpansionError, ShellHost, ShellState, UnsetParameterError

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.data import load_toml
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.machine import Machine

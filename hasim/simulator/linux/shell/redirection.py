@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import ENDLESS_DEVICES, get_parent, normalize_path
 from hasim.simulator.linux.programs.real_names import reject_real_file
 from hasim.simulator.linux.shell.arithmetic import ShellArithmeticError

@@ -14,7 +14,7 @@ from operator import is_not
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from hasim.cib import Cib
+    from hasim.core.cib import Cib
     from hasim.simulator.linux.shell.state import ShellHost, ShellState, Sink
     from hasim.simulator.linux.shell.syntax_tree import Command
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import FileSystem, get_parent, normalize_path
 from hasim.simulator.linux.machine import Machine
 

@@ -12,8 +12,8 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from hasim.cib import Unsupported
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import Unsupported
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.simulator.engine import on
 from hasim.simulator.linux.events import DrbdGenerationChanged, MachineOff
 from hasim.simulator.linux.filesystem import FileEntry, FileSystem, FileType, make_file_error

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.machine import Machine

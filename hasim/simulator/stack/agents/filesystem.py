@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib import is_number
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import is_number
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import KILL, TERM, kill

@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from dataclasses import replace
 from ipaddress import IPv4Network
 
-from hasim.cib import is_number
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import is_number
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.events import NetworkChanged
 from hasim.simulator.linux.machine import InterfaceAddress, Machine, NetworkInterface
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent

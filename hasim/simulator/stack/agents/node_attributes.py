@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib import Cib, Element, is_number
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element, is_number
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.failcount import FAIL_COUNT_PREFIX
 from hasim.simulator.stack.primitive_lookup import list_primitives, read_parameters
 

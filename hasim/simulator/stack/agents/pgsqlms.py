@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib import Element
-from hasim.cib.edits.nvpairs import find_pairs, set_pair
-from hasim.cib.score import parse_score
+from hasim.core.cib import Element
+from hasim.core.cib.edits.nvpairs import find_pairs, set_pair
+from hasim.core.cib.score import parse_score
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import TERM, kill, spawn
 from hasim.simulator.linux.services import postgres

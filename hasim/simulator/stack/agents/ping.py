@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
-from hasim.cib.duration import parse_duration
+from hasim.core.cib import is_number
+from hasim.core.cib.duration import parse_duration
 from hasim.simulator.linux.filesystem import get_parent, normalize_path
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.hosts_file import is_address

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element
-from hasim.cib.identity_cache import cache_by_identity
+from hasim.core.cib import Element
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.simulator.stack.agents import AgentCall
 from hasim.simulator.stack.daemons import attributes
 from hasim.simulator.stack.remote.router_node import find_router_node

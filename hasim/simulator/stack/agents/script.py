@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.linux.machine import AgentReport, Machine
 from hasim.simulator.linux.network.state import Network
 from hasim.simulator.linux.packages.agent_files import AGENT_DIRECTORY, OCF_ROOT, read_agent_script

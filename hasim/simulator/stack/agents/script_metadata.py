@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import CibError, Element
-from hasim.cib.value_parsing import is_true
-from hasim.cib.xml import parse_xml
+from hasim.core.cib import CibError, Element
+from hasim.core.cib.value_parsing import is_true
+from hasim.core.cib.xml import parse_xml
 
 _DOCTYPE = re.compile(r"<!DOCTYPE[^>\[]*>")
 

@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib import is_number
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import is_number
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import HUP, KILL, TERM, Process, kill
 from hasim.simulator.linux.services.servers import haproxy, mysql, nginx

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import TERM, kill, spawn

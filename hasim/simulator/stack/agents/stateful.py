@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.stack.agents import (
     ActionOutcome,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import lru_cache
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.network.reachability import accept_connection, resolve
 from hasim.simulator.linux.services.httpd import HttpRequest, HttpResponse
 from hasim.simulator.stack.observation import Observation

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent

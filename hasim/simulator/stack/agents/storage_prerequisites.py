@@ -12,12 +12,12 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from hasim.cib import Element
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.ids import ElementIdIndex
-from hasim.cib.nvset import unpack_nvpairs
-from hasim.cib.rule import RuleContext
-from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.core.cib import Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.ids import ElementIdIndex
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.simulator.linux.process import Process
 from hasim.simulator.linux.storage.device_paths import get_mapper_path
 from hasim.simulator.stack.agents import ActionResult, AgentCall, find_agent, is_running

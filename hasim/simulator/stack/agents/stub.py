@@ -12,10 +12,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import lru_cache
 
-from hasim.cib import Element
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.score import parse_score
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.score import parse_score
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.scheduler.unpack.bundle_config import read_bundle
 from hasim.core.scheduler.unpack.upgrade import upgrade_resource
 from hasim.data import load_table, split_toml

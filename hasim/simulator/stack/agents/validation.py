@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cache
 
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.value_parsing import is_true
 from hasim.data import load_table
 from hasim.simulator.linux.accounts import PASSWD, read_table
 from hasim.simulator.linux.filesystem import get_parent, normalize_path

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.services import libvirt
 from hasim.simulator.linux.services.libvirt import DomainError, find_process, parse_disks, parse_name

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_toml
 from hasim.simulator.stack.corosync.conf import ConfSection
 

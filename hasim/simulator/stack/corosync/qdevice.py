@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect, passes_firewalls, resolve
 from hasim.simulator.linux.process import find_pids

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import fields
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.stack.corosync.conf import CorosyncConf
 from hasim.simulator.stack.corosync.qdevice import gives_vote
 from hasim.simulator.stack.corosync.startup import read_files, reject_unsupported

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from ipaddress import AddressValueError, IPv4Address, ip_interface
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.machine import InterfaceAddress, Machine
 from hasim.simulator.linux.network.reachability import lookup_hosts_file, resolve
 from hasim.simulator.linux.services.systemd import before_start

@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import partial
 
-from hasim.cib import Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.services.exec_lines import run_command

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib import INFINITY, Cib, Element, is_number
+from hasim.core.cib import INFINITY, Cib, Element, is_number
 from hasim.core.failcount import parse_name
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.corosync.totem import get_delivery_delay

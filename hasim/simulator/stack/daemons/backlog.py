@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable
 from functools import wraps
 from typing import Any
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.engine.event_loop import Data, Handler
 from hasim.simulator.stack.daemons import events

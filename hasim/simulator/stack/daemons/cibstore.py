@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 
-from hasim.cib import Cib, Dialect, Element
+from hasim.core.cib import Cib, Dialect, Element
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_state import list_peers, update_stack

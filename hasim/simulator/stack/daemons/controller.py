@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from hashlib import md5
 
-from hasim.cib import Element
-from hasim.cib.duration import parse_duration
-from hasim.cib.ids import ElementIdIndex
-from hasim.cib.nvset import BOOTSTRAP, unpack_nvpairs
-from hasim.cib.rule import RuleContext
-from hasim.cib.value_parsing import is_true, parse_integer
+from hasim.core.cib import Element
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.ids import ElementIdIndex
+from hasim.core.cib.nvset import BOOTSTRAP, unpack_nvpairs
+from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import finish
 from hasim.simulator.linux.time_formats import get_timezone

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.transition import GraphAction, Transition
 from hasim.simulator.stack.observation import Observation
 from hasim.util.fast_replace import replace

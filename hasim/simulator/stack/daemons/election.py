@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Dialect, Element
+from hasim.core.cib import Cib, Dialect, Element
 from hasim.core.failcount import parse_name
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import cibstore, events, status_edits

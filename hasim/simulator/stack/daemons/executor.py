@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib import Unsupported
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import Unsupported
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.packages.executables import AGENTS
 from hasim.simulator.stack.agents import (

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import FreezeRequested, MachineOff, ProcessContinued, ProcessEnded, ProcessStopped
 from hasim.simulator.stack.corosync.totem import form_ring, update_membership

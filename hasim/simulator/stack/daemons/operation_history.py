@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from types import MappingProxyType
 
-from hasim.cib import Dialect, Element
+from hasim.core.cib import Dialect, Element
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.simulator.stack.agents import find_installed_agent
 from hasim.simulator.stack.agents.ocf import NOT_RUNNING, OK, find_result_text

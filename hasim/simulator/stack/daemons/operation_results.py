@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded

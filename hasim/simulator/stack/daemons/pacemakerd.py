@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 
-from hasim.cib import Dialect
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Dialect
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessReady, ProcessSignaled, ProcessStarted, ProcessTimer
 from hasim.simulator.linux.power import power_reset

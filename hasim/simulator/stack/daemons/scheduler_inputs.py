@@ -6,8 +6,8 @@ from contextlib import suppress
 from functools import partial
 from typing import Final
 
-from hasim.cib import Cib
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import Cib
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.simulator.linux.filesystem import CompressedContent, FileContent, FileEntry
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.stack.world import Simulation

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.duration import parse_duration
 from hasim.core.failcount import get_fail_count
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision

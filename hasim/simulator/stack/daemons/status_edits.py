@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from types import MappingProxyType
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.util.fast_replace import replace
 
 LOCK = "shutdown-lock"

@@ -11,10 +11,10 @@ from dataclasses import dataclass, field
 from datetime import tzinfo
 from typing import Final
 
-from hasim.cib import Cib
-from hasim.cib.duration import parse_duration
-from hasim.cib.score import INFINITY
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import Cib
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.score import INFINITY
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.failcount import get_fail_count
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision, schedule

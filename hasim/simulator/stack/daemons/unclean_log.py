@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.actions.flags import OPTIONAL
 from hasim.core.scheduler.decision import Decision

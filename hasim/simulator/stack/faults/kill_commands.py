@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.core.resource import Bundle, Primitive, Resource
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.simulator.linux.machine import Machine

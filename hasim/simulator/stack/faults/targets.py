@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from itertools import chain
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.linux.filesystem import FileType
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import Process, ProcessTable

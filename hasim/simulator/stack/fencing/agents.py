@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
-from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import is_number, is_true
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import is_number, is_true
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE
 from hasim.simulator.linux.packages.fence_programs import lacks_fence_agent

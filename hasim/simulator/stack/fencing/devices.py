@@ -12,9 +12,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
-from hasim.cib import INFINITY, Cib, Element, is_number
-from hasim.cib.duration import parse_duration
-from hasim.cib.score import add
+from hasim.core.cib import INFINITY, Cib, Element, is_number
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.score import add
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters, iter_ancestry

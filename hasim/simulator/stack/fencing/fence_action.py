@@ -6,8 +6,8 @@ its resources elsewhere. The DC does this regardless of who requested the fencin
 
 from __future__ import annotations
 
-from hasim.cib import Element, is_number
-from hasim.cib.duration import parse_duration
+from hasim.core.cib import Element, is_number
+from hasim.core.cib.duration import parse_duration
 from hasim.core.scheduler.transition import GraphAction
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.power import power_reset

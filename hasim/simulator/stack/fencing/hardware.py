@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.power import power_off
 
 if TYPE_CHECKING:

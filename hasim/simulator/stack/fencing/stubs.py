@@ -10,7 +10,7 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Final
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.network.reachability import can_ping, resolve
 from hasim.simulator.stack.fencing.agents import (
     FENCE_AGENTS,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.simulator.stack.agents import (

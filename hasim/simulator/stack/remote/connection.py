@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import attributes, daemon_state, events, status_edits
 from hasim.simulator.stack.daemons.cibstore import get_cib, update_status

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessSignaled, ProcessStarted
 from hasim.simulator.linux.process import finish

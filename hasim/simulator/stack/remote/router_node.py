@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.network.reachability import connect
 
 if TYPE_CHECKING:
-    from hasim.cib import Element
+    from hasim.core.cib import Element
     from hasim.simulator.stack.daemons.daemon_state import RemotedState
     from hasim.simulator.stack.world import Simulation
 

@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.kernel_modules import WATCHDOG
 from hasim.simulator.linux.storage.device_paths import resolve_device

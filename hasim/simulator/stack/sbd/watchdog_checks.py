@@ -7,8 +7,8 @@ exits without restarting on a node that lacks sbd or has a longer watchdog timeo
 
 from __future__ import annotations
 
-from hasim.cib import Cib
-from hasim.cib.duration import parse_duration
+from hasim.core.cib import Cib
+from hasim.core.cib.duration import parse_duration
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.cibstore import get_cib, list_synced_nodes, update_configuration

@@ -9,8 +9,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from hasim.cib import INFINITY, Cib, Element, is_number
-from hasim.cib.score import format_score
+from hasim.core.cib import INFINITY, Cib, Element, is_number
+from hasim.core.cib.score import format_score
 from hasim.core.failcount import parse_name
 from hasim.core.node import Node
 from hasim.core.resource import Primitive

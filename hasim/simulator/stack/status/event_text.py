@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.score import format_score
+from hasim.core.cib.score import format_score
 from hasim.i18n import translate
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.storage.drbd import SplitBrainRecord

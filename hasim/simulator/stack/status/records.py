@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.observation import Observation

@@ -15,7 +15,7 @@ from itertools import takewhile
 from math import inf
 from typing import Final, NamedTuple
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.resource import Clone
 from hasim.core.roles import Role
 from hasim.simulator.linux.machine import Machine

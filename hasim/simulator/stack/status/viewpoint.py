@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.i18n import translate
 from hasim.simulator.stack.world import Simulation, World
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.data import load_toml
 from hasim.i18n import translate
 from hasim.simulator.linux.network.interface_limits import format_interface_arguments

@@ -12,12 +12,12 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.duration import read_duration
-from hasim.cib.identity_cache import cache_by_identity
-from hasim.cib.ids import ElementIdIndex
-from hasim.cib.schema.enumerations import has_legacy_schema
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.duration import read_duration
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.ids import ElementIdIndex
+from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.data import load_toml
 from hasim.i18n import translate
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from hasim.cib import Cib, Element, Unsupported
+from hasim.core.cib import Cib, Element, Unsupported
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.packages.agent_files import AGENT_DIRECTORY, read_agent_script
 from hasim.simulator.stack.agents import find_agent

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from hasim.cib import Cib, Element
-from hasim.cib.cluster_connection import ClusterMember, MissingCibFileError, NotConnectedError, PacemakerdStatus
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.cluster_connection import ClusterMember, MissingCibFileError, NotConnectedError, PacemakerdStatus
 
 EMPTY_CIB: Final = (
     '<cib admin_epoch="0" epoch="1" num_updates="1" validate-with="pacemaker-3.1">'

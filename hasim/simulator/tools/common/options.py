@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from hasim.cib import Element, Unsupported
+from hasim.core.cib import Element, Unsupported
 from hasim.data import load_table
 from hasim.simulator.linux.programs.options import OptionArity, UsageError, read_options
 

@@ -9,7 +9,7 @@ import posixpath
 from collections.abc import Callable
 from dataclasses import replace
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.linux.programs.context import FileAccess, ProgramContext
 from hasim.simulator.tools.common.cib_file import CibFile
 

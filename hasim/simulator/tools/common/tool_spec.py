@@ -12,7 +12,7 @@ from enum import Enum
 from functools import cache
 from typing import Any
 
-from hasim.cib import Dialect, Unsupported
+from hasim.core.cib import Dialect, Unsupported
 from hasim.data import load_table, split_toml
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.options import OptionError

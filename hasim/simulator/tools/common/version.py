@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Dialect, Element
+from hasim.core.cib import Dialect, Element
 from hasim.simulator.stack.daemons.cibstore import FEATURE_SETS, SCHEMAS
 from hasim.simulator.stack.daemons.election import BUILDS
 

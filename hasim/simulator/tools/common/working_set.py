@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.core.failcount import is_fail_count
 from hasim.core.scheduler.history.result_codes import RECORDED_TASKS
 from hasim.core.scheduler.model import WorkingSet

@@ -5,8 +5,8 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterable, Sequence
 
-from hasim.cib import Dialect, Element, write_xml
-from hasim.cib.xml import escape_non_ascii
+from hasim.core.cib import Dialect, Element, write_xml
+from hasim.core.cib.xml import escape_non_ascii
 
 _API = {Dialect.V1_1: "2.2", Dialect.V2_1: "2.25", Dialect.V3_0: "2.38"}
 """The output schema version (`api-version`) of each dialect."""

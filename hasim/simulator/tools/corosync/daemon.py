@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import program
 from hasim.simulator.stack.corosync.conf import ConfError, ConfSection, parse

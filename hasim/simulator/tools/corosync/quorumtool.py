@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from getopt import GetoptError, getopt
 
-from hasim.cib import Dialect, Unsupported, is_number
+from hasim.core.cib import Dialect, Unsupported, is_number
 from hasim.core.quorum import can_set_expected_votes
 from hasim.data import load_table
 from hasim.simulator.linux.programs.context import ProgramContext

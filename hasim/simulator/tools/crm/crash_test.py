@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.events import NetworkChanged
 from hasim.simulator.linux.process import find_pids
 from hasim.simulator.stack.fencing.state import FencePhase

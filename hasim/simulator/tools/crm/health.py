@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.stack.corosync.conf import PATH
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.hosts import Host, connect, get_local_host, list_cluster_nodes

@@ -7,8 +7,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from difflib import unified_diff
 
-from hasim.cib import Unsupported
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Unsupported
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect_ssh, resolve
 from hasim.simulator.linux.programs.machine_context import MachineFiles

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from dataclasses import dataclass, field
 
-from hasim.cib import CibError
+from hasim.core.cib import CibError
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.shell.tty import ReplCheckpoint, Reply, TerminalInterrupt, Tty
 from hasim.simulator.tools.crm.preferences import Preferences

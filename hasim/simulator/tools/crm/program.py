@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Dialect, Unsupported
+from hasim.core.cib import Dialect, Unsupported
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.shell.tty import TerminalWait
 from hasim.simulator.tools.common.options import (

@@ -5,8 +5,8 @@ from __future__ import annotations
 import shlex
 from dataclasses import dataclass, field, replace
 
-from hasim.cib import Cib, Unsupported
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Cib, Unsupported
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.shadow_cib import open_shadow

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.simulator.tools.equivalents.command_generator import CommandGenerator
 from hasim.simulator.tools.equivalents.config_equivalence import is_equivalent_config
 from hasim.simulator.tools.equivalents.diff import diff_configurations

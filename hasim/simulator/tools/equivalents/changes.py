@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum
 
-from hasim.cib import Cib, Element
-from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 
 
 class AttributeKind(Enum):

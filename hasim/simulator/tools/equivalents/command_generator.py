@@ -5,7 +5,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Sequence
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.equivalents.changes import (
     AttributeChange,
     Change,

@@ -17,9 +17,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from hasim.cib import Cib, Element
-from hasim.cib.score import format_score, parse_score
-from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.score import format_score, parse_score
+from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.tools.crm.language.normalize import normalize_element
 

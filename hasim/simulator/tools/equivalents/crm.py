@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Set
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.formatter.configuration import ConfigFormatter
 from hasim.simulator.tools.crm.language.parser.tokenizer import tokenize
 from hasim.simulator.tools.crm.language.schema import CibSchema

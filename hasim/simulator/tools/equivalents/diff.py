@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.equivalents.changes import (
     AttributeChange,
     AttributeKind,

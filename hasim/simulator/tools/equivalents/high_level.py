@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import ClassVar
 
-from hasim.cib.value_parsing import is_true, parse_boolean
+from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.simulator.tools.equivalents.changes import AttributeChange, Change, ConstraintClearing, ObjectDeletion
 from hasim.simulator.tools.equivalents.command_generator import CommandGenerator
 from hasim.simulator.tools.equivalents.language import ShellCommand

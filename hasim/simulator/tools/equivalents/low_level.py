@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element, write_xml_line
-from hasim.cib.edits.nvpairs import find_pairs
+from hasim.core.cib import Cib, Element, write_xml_line
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.simulator.tools.equivalents import changes
 from hasim.simulator.tools.equivalents.command_generator import CommandGenerator
 from hasim.simulator.tools.equivalents.language import ShellCommand, make_command

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Dialect, Element
+from hasim.core.cib import Cib, Dialect, Element
 from hasim.simulator.tools.crm.language.agents import get_resource_agent
 from hasim.simulator.tools.crm.language.properties import PROPERTIES
 from hasim.simulator.tools.equivalents import changes

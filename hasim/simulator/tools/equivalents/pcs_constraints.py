@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 
 _SET_OPTIONS = {
     "rsc_colocation": ("score",),

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import shlex
 
-from hasim.cib import Cib, Element
-from hasim.cib.dialect import infer_dialect
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.dialect import infer_dialect
 from hasim.simulator.tools.equivalents.pcs_releases import adapt_pcs_command
 
 

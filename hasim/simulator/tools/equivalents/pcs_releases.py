@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_table
 
 

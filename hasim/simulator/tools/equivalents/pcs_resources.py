@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.agents import AgentMetadata, get_resource_agent
 from hasim.simulator.tools.equivalents.config_equivalence import SET_TAGS, is_plain
 from hasim.simulator.tools.equivalents.language import ShellCommand, make_command

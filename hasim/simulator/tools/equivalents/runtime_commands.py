@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from hasim.cib import CibError, Dialect
+from hasim.core.cib import CibError, Dialect
 from hasim.data import load_toml
 from hasim.simulator.tools.common.options import UsageError, parse_args
 from hasim.simulator.tools.common.tool_spec import get_tool

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_table
 from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.tools.equivalents.pcs_releases import adapt_pcs_command

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.duration import parse_duration
+from hasim.core.cib import Element
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.duration import parse_duration
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs
 from hasim.simulator.tools.common.tool_spec import load_tool, tool_program

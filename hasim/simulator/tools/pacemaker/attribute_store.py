@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from hasim.cib import Cib, Element
-from hasim.cib.edits.elements import expand_increment
-from hasim.cib.edits.nvpairs import NvpairMatch, add_pair, find_pairs
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.elements import expand_increment
+from hasim.core.cib.edits.nvpairs import NvpairMatch, add_pair, find_pairs
 
 _SET_TAGS = {"rsc_defaults": "meta_attributes", "op_defaults": "meta_attributes", "crm_config": "cluster_property_set"}
 _FIRST_SETS = {"crm_config": "cib-bootstrap-options", "tickets": "status-tickets"}

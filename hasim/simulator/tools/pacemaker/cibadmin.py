@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Cib, CibError, Element, parse_xml, write_xml
-from hasim.cib.cluster_connection import MissingCibFileError, NotConnectedError
-from hasim.cib.edits.elements import (
+from hasim.core.cib import Cib, CibError, Element, parse_xml, write_xml
+from hasim.core.cib.cluster_connection import MissingCibFileError, NotConnectedError
+from hasim.core.cib.edits.elements import (
     EditError,
     XPathError,
     XPathMatch,
@@ -16,8 +16,8 @@ from hasim.cib.edits.elements import (
     replace_element,
     select,
 )
-from hasim.cib.edits.patchset import PatchError, apply_patchset, on_disk_digest, source_version, versioned_digest
-from hasim.cib.schema.integrity import find_schema_violations
+from hasim.core.cib.edits.patchset import PatchError, apply_patchset, on_disk_digest, source_version, versioned_digest
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.options import ParsedArgs

@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable
 from dataclasses import replace
 
-from hasim.cib import Cib, Element
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair
-from hasim.cib.schema.integrity import find_schema_violations
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.edits.nvpairs import NvpairMatch, delete_pair
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.options import ParsedArgs

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import CibError, Element, Unsupported, parse_xml, write_xml
-from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset, source_version, versioned_digest
+from hasim.core.cib import CibError, Element, Unsupported, parse_xml, write_xml
+from hasim.core.cib.edits.patchset import PatchError, apply_patchset, create_patchset, source_version, versioned_digest
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs
 from hasim.simulator.tools.common.tool_spec import load_tool, tool_program

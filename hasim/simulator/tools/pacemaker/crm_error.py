@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import load_codes
 from hasim.simulator.tools.common.options import ParsedArgs

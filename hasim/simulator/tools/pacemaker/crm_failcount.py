@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import INFINITY, Cib
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.duration import parse_duration
-from hasim.cib.score import add, parse_score
+from hasim.core.cib import INFINITY, Cib
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.score import add, parse_score
 from hasim.core.failcount import format_name
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.cluster_connection import ClusterMember, NotConnectedError
+from hasim.core.cib.cluster_connection import ClusterMember, NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs
 from hasim.simulator.tools.common.tool_spec import load_tool, tool_program

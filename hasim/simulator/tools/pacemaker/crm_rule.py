@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from datetime import UTC, datetime
 
-from hasim.cib import Cib, CibError, Element
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.dates import add_period, parse_date
+from hasim.core.cib import Cib, CibError, Element
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.dates import add_period, parse_date
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.options import ParsedArgs

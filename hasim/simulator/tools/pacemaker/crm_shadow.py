@@ -6,9 +6,9 @@ starts a new shell with this variable unless -b is given; here it always prints 
 
 from __future__ import annotations
 
-from hasim.cib import Cib, write_xml
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.edits.patchset import create_patchset
+from hasim.core.cib import Cib, write_xml
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.edits.patchset import create_patchset
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs
 from hasim.simulator.tools.common.shadow_cib import get_active_shadow, get_shadow_path

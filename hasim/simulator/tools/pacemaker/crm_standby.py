@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.options import ParsedArgs

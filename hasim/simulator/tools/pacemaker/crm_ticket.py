@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element, write_xml
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Cib, Element, write_xml
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.model import Ticket
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.hash_order import sort_in_hash_order

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import Cib, CibError, Dialect, parse_xml
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Cib, CibError, Dialect, parse_xml
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.decision import schedule
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import Element, Unsupported
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Element, Unsupported
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.model import NodeKind
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs

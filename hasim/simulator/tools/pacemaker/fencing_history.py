@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from hasim.cib import Element
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Element
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.stack.fencing.client import FencerClient
 from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import Cib, Element, write_xml
-from hasim.cib.schema.enumerations import list_allowed_values
+from hasim.core.cib import Cib, Element, write_xml
+from hasim.core.cib.schema.enumerations import list_allowed_values
 from hasim.simulator.tools.crm.language.schema import CibSchema
 
 _MEMBERS = {"group": ("primitive",), "clone": ("primitive", "group"), "master": ("primitive", "group")}

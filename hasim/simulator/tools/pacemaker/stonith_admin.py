@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import datetime
 
-from hasim.cib import Element, Unsupported
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.duration import parse_duration
+from hasim.core.cib import Element, Unsupported
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.duration import parse_duration
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.stack.fencing.agents import FENCE_AGENTS
 from hasim.simulator.stack.fencing.client import FencerClient

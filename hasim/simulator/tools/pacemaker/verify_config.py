@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
-from hasim.cib import Cib, Dialect, Element
-from hasim.cib.schema.integrity import find_schema_violations
+from hasim.core.cib import Cib, Dialect, Element
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.diagnostics import NO_FENCE_DEVICE
 from hasim.simulator.tools.pacemaker.schema_errors import format_schema_errors
 from hasim.simulator.tools.pacemaker.verify_meta_attributes import (

@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from hasim.cib import Cib, CibError, Element
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib import Cib, CibError, Element
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.scheduler.unpack.resources import MAX_CLONE_INSTANCES
 
 Issue = tuple[str, str, str]

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.tools.pcs.cib_edits import get_value, replace_child
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated
 from hasim.simulator.tools.pcs.config_text import indent_lines

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import find_element, set_values_in_first_set
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated

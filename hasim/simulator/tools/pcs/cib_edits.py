@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.ids import collect_used_ids, make_child_id, make_unique_id
 
 Pairs = Sequence[tuple[str, str]]

@@ -9,7 +9,7 @@ from importlib import import_module
 from textwrap import wrap
 from typing import TYPE_CHECKING, Any
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.data import load_table
 from hasim.simulator.tools.pcs.errors import PcsUsageError
 from hasim.simulator.tools.pcs.options import list_options

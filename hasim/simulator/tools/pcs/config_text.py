@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from hasim.cib import Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.tools.pcs.constraint.config_text import State, format_set_rule
 from hasim.simulator.tools.pcs.lookup import list_members
 from hasim.simulator.tools.pcs.quoting import format_pairs

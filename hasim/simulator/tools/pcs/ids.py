@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 
 _INVALID_FIRST_CHARACTER = re.compile(r"[^a-zA-Z_]")
 _INVALID_CHARACTER = re.compile(r"[^a-zA-Z0-9_.-]")

@@ -8,10 +8,10 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import NoReturn
 
-from hasim.cib import Cib, Dialect
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.schema.integrity import find_schema_violations
-from hasim.cib.schema.structure import has_removed_options
+from hasim.core.cib import Cib, Dialect
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.schema.integrity import find_schema_violations
+from hasim.core.cib.schema.structure import has_removed_options
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import bump_version

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.remote import is_connection
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.stack.primitive_lookup import list_primitives

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import set_values, set_values_in_first_set
 from hasim.simulator.tools.pcs.command_registry import command, register_unsupported

@@ -6,7 +6,7 @@ import getopt
 from dataclasses import replace
 from itertools import dropwhile
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import program
 from hasim.simulator.tools.common.cib_file import EMPTY_CIB, CibFile

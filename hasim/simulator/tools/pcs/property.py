@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections import Counter
 
-from hasim.cib import Cib, Element
-from hasim.cib.duration import read_duration
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.duration import read_duration
 from hasim.simulator.tools.crm.language.properties import PROPERTIES
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import update_nvset

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.cib_edits import replace_child
 from hasim.simulator.tools.pcs.invocation import Invocation
 from hasim.simulator.tools.pcs.lookup import find_parent, find_resource

@@ -6,7 +6,7 @@ import re
 from enum import StrEnum
 from functools import cache
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.data import load_table
 
 

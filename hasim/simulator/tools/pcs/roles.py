@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 
 _NEWER = {"Master": "Promoted", "Slave": "Unpromoted"}
 _OLDER = {newer: older for older, newer in _NEWER.items()}

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
-from hasim.cib import Element
-from hasim.cib.dates import parse_date
+from hasim.core.cib import Element
+from hasim.core.cib.dates import parse_date
 from hasim.simulator.tools.pcs.errors import PcsError
 from hasim.simulator.tools.pcs.ids import make_unique_id, sanitize_id
 

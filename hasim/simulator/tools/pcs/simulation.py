@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from hasim.cib import Cib, Element, parse_xml
+from hasim.core.cib import Cib, Element, parse_xml
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import MemoryFiles
 from hasim.simulator.tools.pcs.invocation import Invocation

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.tools.pcs.arguments import group_by_keyword
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated

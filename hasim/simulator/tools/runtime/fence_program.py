@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.machine import PowerState
 from hasim.simulator.linux.shell.state import CommandStreams
 from hasim.simulator.linux.time_formats import to_local_time

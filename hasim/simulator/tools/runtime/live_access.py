@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib.cluster_connection import ClusterMember, NotConnectedError, PacemakerdStatus
+from hasim.core.cib.cluster_connection import ClusterMember, NotConnectedError, PacemakerdStatus
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.stack.live_cluster import LiveCluster

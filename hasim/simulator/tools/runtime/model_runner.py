@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from functools import partial
 from typing import TYPE_CHECKING
 
-from hasim.cib import Element, Unsupported
-from hasim.cib.xml import write_xml
+from hasim.core.cib import Element, Unsupported
+from hasim.core.cib.xml import write_xml
 from hasim.simulator.linux.shell.state import CommandStreams
 from hasim.simulator.stack.agents import ActionPending, AgentCall, ResourceAgent, find_agent, ocf
 from hasim.simulator.stack.agents.base import ACTIONS, DEFAULT_TIMEOUT

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
-from hasim.cib import CibError, Unsupported
+from hasim.core.cib import CibError, Unsupported
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.programs.machine_context import PowerLostError
 from hasim.simulator.linux.programs.registry import Program

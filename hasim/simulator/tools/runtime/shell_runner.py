@@ -12,8 +12,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeVar
 
-from hasim.cib import CibError, Unsupported
-from hasim.cib.cluster_connection import ClusterConnection
+from hasim.core.cib import CibError, Unsupported
+from hasim.core.cib.cluster_connection import ClusterConnection
 from hasim.i18n.display import display_text, truncate
 from hasim.i18n.notices import format_notice
 from hasim.simulator.engine import ScheduledEvent, on

@@ -8,8 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from hasim.cib import Cib, Element
-from hasim.cib.score import add
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.score import add
 from hasim.core.resource import Resource
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause, sum_causes

@@ -17,9 +17,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from hasim.cib import Cib, Unsupported
-from hasim.cib.score import parse_score
 from hasim.core.breakdown import ScoreIndex
+from hasim.core.cib import Cib, Unsupported
+from hasim.core.cib.score import parse_score
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scores import CauseKind, ScoreCause, sum_causes
 from hasim.explain import ScoreBreakdown

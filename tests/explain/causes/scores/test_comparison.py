@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.cib import INFINITY
+from hasim.core.cib import INFINITY
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
 
 pytestmark = pytest.mark.slow

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack import Simulation, find_running, read_statuses
 from tests.support.clusters import after, commit, fault, servers, tutorial

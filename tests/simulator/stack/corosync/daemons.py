@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.stack.corosync.conf import read_conf
 from hasim.simulator.stack.corosync.votequorum import recalculate_quorum
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState, KnownPeer

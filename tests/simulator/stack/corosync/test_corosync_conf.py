@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.replay.scenarios.config_files import format_corosync_conf
 from hasim.simulator.stack.corosync.conf import ConfError, derive_node_id, read_conf
 from tests.support import require_shared

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.replay.scenarios.config_files import format_corosync_conf
 from hasim.session import Session
 from hasim.simulator.stack.corosync.conf import ConfError, parse, read_conf

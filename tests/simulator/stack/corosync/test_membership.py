@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack import Simulation, World, find_running, read_statuses
 from tests.support.clusters import CONF, after, commit, fault, kill_daemon, kill_httpd, servers, tutorial, wait, write

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.stack import World
 from tests.support import require_program, require_shared
 from tests.support.clusters import after, fault, kill_daemon, kill_httpd, tutorial

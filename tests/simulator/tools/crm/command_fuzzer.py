@@ -15,7 +15,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from tests.simulator.tools.crm.statement_fuzzer import StatementFuzzer
 from tests.support import list_recordings
 from tests.support.crm_oracle import CrmCall, CrmComparison, SimulatedCrm, compare_calls

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.session import Session
 from hasim.simulator.tools.crm.levels.common_commands import format_command_help
 from hasim.simulator.tools.crm.root_level import list_levels

@@ -5,8 +5,8 @@ from __future__ import annotations
 import random
 from collections.abc import Callable
 
-from hasim.cib import Cib, Element, parse_xml
-from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
+from hasim.core.cib import Cib, Element, parse_xml
+from hasim.core.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 
 __all__ = ["BASE", "generate_change"]
 

@@ -7,8 +7,8 @@ import shlex
 from dataclasses import dataclass
 from pathlib import Path
 
-from hasim.cib import Cib, Dialect, Element, parse_xml
-from hasim.cib.cluster_connection import PacemakerdStatus
+from hasim.core.cib import Cib, Dialect, Element, parse_xml
+from hasim.core.cib.cluster_connection import PacemakerdStatus
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles

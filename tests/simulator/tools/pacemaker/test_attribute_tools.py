@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from tests.simulator.tools.pacemaker.harness import NOW, compare_with_real, run_tool, tutorial_cib
 
 SEQUENCES = {

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from tests.support import require_program
 
 CIB = (

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import parse_xml
-from hasim.cib.edits.elements import XPathError, select
+from hasim.core.cib import parse_xml
+from hasim.core.cib.edits.elements import XPathError, select
 from tests.simulator.tools.pacemaker.harness import compare_with_real, run_tool, tutorial_cib
 
 DUMMY = '<primitive id="d" class="ocf" provider="pacemaker" type="Dummy"/>'

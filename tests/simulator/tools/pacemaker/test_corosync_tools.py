@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.stack import Simulation
 from hasim.simulator.tools.runtime.shell_runner import run_line
 from tests.support import require_shared

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.core.scheduler.model import Node
 from hasim.simulator.tools.common.hash_order import sort_in_hash_order
 from hasim.simulator.tools.pacemaker.crm_resource.program import find_active_nodes

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles
 from hasim.simulator.tools.pacemaker.crm_verify import crm_verify

@@ -12,7 +12,7 @@ import tempfile
 from difflib import unified_diff
 from pathlib import Path
 
-from hasim.cib import Unsupported, write_xml
+from hasim.core.cib import Unsupported, write_xml
 from hasim.simulator.tools.common.cib_file import MemoryFiles
 from tests.support.pcs_fuzzer import generate_sequence
 from tests.support.pcs_oracle import PcsOutput, RealPcs, run_simulated

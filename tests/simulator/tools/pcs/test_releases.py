@@ -11,7 +11,7 @@ from textwrap import dedent
 import pytest
 
 from hasim import Session
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.importers.config import parse_config
 from hasim.simulator.tools.completion import NodeCompletionSource, complete
 from hasim.simulator.tools.equivalents import is_equivalent_config

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.tools.common.cib_file import CibFile
 from tests.simulator.tools.pacemaker.harness import run_tool
 from tests.support import oracle_cache, require_program

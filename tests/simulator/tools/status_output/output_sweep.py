@@ -17,7 +17,7 @@ from pathlib import Path
 import hypothesis
 from hypothesis import Phase, given, settings
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from tests.simulator.tools.pacemaker.cib_changes import mutate_cib
 from tests.simulator.tools.status_output.crm_mon_oracle import OPTION_SETS, diff_output, fill_in_names
 from tests.support import ROOT, list_recordings

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.cib import Dialect, Unsupported
+from hasim.core.cib import Dialect, Unsupported
 from hasim.simulator.tools.common.cib_file import CibFile
 from tests.simulator.tools.pacemaker.harness import NOW, FakeLiveCluster, compare_with_real, run_tool, tutorial_cib
 from tests.support import RECORDINGS, list_recordings

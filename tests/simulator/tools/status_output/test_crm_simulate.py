@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib
 from hasim.cli import main
+from hasim.core.cib import Cib
 from hasim.simulator.tools.common.options import UsageError, parse_args
 from hasim.simulator.tools.pacemaker.crm_simulate.options import TOOL, SimulateOptions
 from tests.support import ROOT, list_recordings

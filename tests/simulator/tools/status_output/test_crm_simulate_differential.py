@@ -16,7 +16,7 @@ from pathlib import Path, PurePath
 
 import pytest
 
-from hasim.cib import Element, parse_xml
+from hasim.core.cib import Element, parse_xml
 from tests.simulator.tools.pacemaker import tool_sequences
 from tests.simulator.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools, normalize_output
 from tests.support import oracle_cache, require_program, require_shared

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.packages import manager
 from hasim.simulator.linux.packages.manager import Package
 from hasim.simulator.linux.programs.installers import transaction

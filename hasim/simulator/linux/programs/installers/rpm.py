@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import normalize_path
 from hasim.simulator.linux.packages import manager
 from hasim.simulator.linux.packages.config_files import RELEASES

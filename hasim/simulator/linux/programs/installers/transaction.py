@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.packages import manager
 from hasim.simulator.linux.packages.catalog import get_catalog
 from hasim.simulator.linux.packages.distributions import get_package_name, list_entries

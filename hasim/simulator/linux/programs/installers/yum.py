@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.packages import manager
 from hasim.simulator.linux.packages.distributions import GROUPS

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.machine import ZoneSettings
 from hasim.simulator.linux.network import firewall

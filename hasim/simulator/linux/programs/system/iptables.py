@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.network import firewall
 from hasim.simulator.linux.network.packet_filter import FilterRule, parse_rule
 from hasim.simulator.linux.network.reachability import resolve

@@ -7,7 +7,7 @@ from hashlib import md5
 from itertools import groupby
 from operator import itemgetter
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, split_lines

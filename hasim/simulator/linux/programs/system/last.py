@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.machine import Boot
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import command, getopt, parse_integer

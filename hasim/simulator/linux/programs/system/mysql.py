@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.network.reachability import ConnectFailure, ServerConnection, connect_server, resolve
 from hasim.simulator.linux.process import TERM, Process, kill
 from hasim.simulator.linux.programs.machine_context import MachineContext

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 from ipaddress import ip_network
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.simulator.linux.events import NetworkChanged
 from hasim.simulator.linux.machine import InterfaceAddress, NetworkInterface
 from hasim.simulator.linux.network.hosts_file import find_host_entry, is_address

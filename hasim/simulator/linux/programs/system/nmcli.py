@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from hashlib import md5
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.machine import NetworkInterface
 from hasim.simulator.linux.network.interface_limits import reject_changed_settings, reject_other_interface
 from hasim.simulator.linux.programs.machine_context import MachineContext

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import normalize_path
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect, find_machine, resolve
 from hasim.simulator.linux.packages.executables import POSTGRES_SETUP_PROGRAMS, POSTGRES_VERSIONS

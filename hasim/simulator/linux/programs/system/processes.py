@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.simulator.linux.events import FreezeRequested
 from hasim.simulator.linux.process import SIGNALS, STOP, TERM, Process
 from hasim.simulator.linux.process import kill as send

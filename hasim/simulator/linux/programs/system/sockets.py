@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.simulator.linux.machine import COROSYNC_PORT
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.simulator.linux.process import Process

@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 import re
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import FileSystem, FileType, normalize_path
 from hasim.simulator.linux.network.reachability import SSH_PORT, ConnectFailure, connect_ssh, resolve
 from hasim.simulator.linux.programs.machine_context import MachineContext, MachineFiles

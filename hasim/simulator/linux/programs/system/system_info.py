@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Dialect, Unsupported
+from hasim.core.cib import Dialect, Unsupported
 from hasim.simulator.linux.filesystem import FileType, normalize_path
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.machine import Machine

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.simulator.linux import power
 from hasim.simulator.linux.filesystem import FileType
 from hasim.simulator.linux.network import firewall

@@ -5,7 +5,7 @@ File permissions are not enforced, so a command that is run as another user only
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.accounts import GROUP, PASSWD, SHADOW, read_table, with_entry, with_password
 from hasim.simulator.linux.network.hosts_file import find_host_entry
 from hasim.simulator.linux.programs.machine_context import MachineContext

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.events import DomainShutdownDue
 from hasim.simulator.linux.process import CONT, STOP, kill
 from hasim.simulator.linux.programs.machine_context import MachineContext

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
-from hasim.cib import Unsupported, is_number
+from hasim.core.cib import Unsupported, is_number
 from hasim.util.posix_regex import PatternError, PosixRegex, RegexSyntax, compile_regex
 
 _BASIC = RegexSyntax(basic=True, leading="itself", controls=True)

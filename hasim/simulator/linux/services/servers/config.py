@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.shell.globbing import expand_pathnames, is_pattern

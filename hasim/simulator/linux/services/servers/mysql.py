@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from hasim.cib import is_number
+from hasim.core.cib import is_number
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.filesystem import FileSystem, normalize_path
 from hasim.simulator.linux.machine import Machine

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import ClassVar
 
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import can_reach_peer
 from hasim.simulator.linux.process import TERM, Process, kill, spawn

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.simulator.linux.network.interface_limits import reject_other_interface
 from hasim.simulator.linux.network.reachability import can_ping, resolve
 from hasim.simulator.stack.corosync.conf import AUTHKEY, PATH, ConfError, read_conf

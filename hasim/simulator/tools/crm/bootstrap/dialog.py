@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.duration import parse_duration
 from hasim.i18n.notices import format_notice
 from hasim.simulator.tools.common.options import Option, ParsedArgs, UsageError, format_usage, parse_args
 from hasim.simulator.tools.crm.command_tree import CommandError

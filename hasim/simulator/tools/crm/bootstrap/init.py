@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Callable
 from functools import partial
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.network.hosts_file import is_address
 from hasim.simulator.tools import csync2
 from hasim.simulator.tools.common.options import load_options

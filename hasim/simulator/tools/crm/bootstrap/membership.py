@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 
-from hasim.cib import Cib, Unsupported
+from hasim.core.cib import Cib, Unsupported
 from hasim.simulator.linux.kernel_modules import WATCHDOGS
 from hasim.simulator.linux.machine import COROSYNC_PORT
 from hasim.simulator.linux.network.firewall import describe_bypass

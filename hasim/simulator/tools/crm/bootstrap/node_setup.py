@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.accounts import check_password, with_password
 from hasim.simulator.stack.corosync import conf
 from hasim.simulator.stack.sbd import state as sbd

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.network.firewall import describe_bypass
 from hasim.simulator.linux.network.reachability import find_machine, resolve
 from hasim.simulator.stack.sbd.state import read_settings, read_sysconfig

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.tools.crm.arguments import parse_simulation_options
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.configure.level import LEVEL

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from hasim.cib import Cib, Element
-from hasim.cib.edits.patchset import PatchError, apply_patchset, create_patchset
-from hasim.cib.schema.integrity import find_schema_violations
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.patchset import PatchError, apply_patchset, create_patchset
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.simulator.tools.crm.configure.selection import build_partial_cib
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib, Key

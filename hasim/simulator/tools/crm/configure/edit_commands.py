@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element, Unsupported
+from hasim.core.cib import Element, Unsupported
 from hasim.simulator.linux.programs.registry import lookup
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.configure import selection

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.shell.tty import EditRequest
 from hasim.simulator.tools.crm.configure import selection
 from hasim.simulator.tools.crm.configure.commit import commit_pending

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.configure.commit import store
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
 from hasim.simulator.tools.crm.language.ids import make_id

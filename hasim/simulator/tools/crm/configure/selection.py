@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language import constraint_references
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
 from hasim.simulator.tools.crm.language.formatter.clauses import FormatContext

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 from functools import cache
 
-from hasim.cib import Element, Unsupported
+from hasim.core.cib import Element, Unsupported
 from hasim.data import load_toml, split_toml
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.machine import Machine

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.object_kinds import CONSTRAINT_REFERENCES, CONSTRAINT_TAGS, REFERENCE_TAG
 from hasim.simulator.tools.crm.language.parser.cursor import ParseContext
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from hasim.cib import Element, write_xml_line
+from hasim.core.cib import Element, write_xml_line
 from hasim.i18n.notices import format_notice
 from hasim.simulator.tools.crm.language import constraint_references, object_kinds
 from hasim.simulator.tools.crm.language.agents import get_agent, get_agent_name, is_imported_stub

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from hasim.cib import Cib, Dialect, Element
+from hasim.core.cib import Cib, Dialect, Element
 from hasim.simulator.tools.crm.language import constraint_references
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
 from hasim.simulator.tools.crm.language.object_index import CibObject, ObjectIndex

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.data import load_toml
 from hasim.simulator.tools.crm.language.object_kinds import COMMENT_TAG, ID_SUFFIXES, REFERENCE_TAG
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.cib import CibError, Element, parse_xml
+from hasim.core.cib import CibError, Element, parse_xml
 from hasim.simulator.tools.crm.language import create
 from hasim.simulator.tools.crm.language.delete import delete, erase
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element, write_xml
-from hasim.cib.xml import round_trip_value
+from hasim.core.cib import Element, write_xml
+from hasim.core.cib.xml import round_trip_value
 from hasim.simulator.tools.crm.language.object_kinds import (
     BY_TAG,
     CHILD_TAGS,

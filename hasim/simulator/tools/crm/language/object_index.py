@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import cached_property
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.object_kinds import (
     BY_TAG,
     CHILD_TAGS,

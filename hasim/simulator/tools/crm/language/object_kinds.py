@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.data import load_toml
 
 

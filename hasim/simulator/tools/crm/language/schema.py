@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib.schema.enumerations import list_allowed_values, parse_schema_version
+from hasim.core.cib.schema.enumerations import list_allowed_values, parse_schema_version
 
 _OP_ATTRIBUTES = (
     "id",

@@ -5,8 +5,8 @@ from __future__ import annotations
 import posixpath
 import re
 
-from hasim.cib import Cib, CibError, Unsupported
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Cib, CibError, Unsupported
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.registry import lookup
 from hasim.simulator.stack.daemons.cibstore import create_empty_cib
 from hasim.simulator.tools.common.shadow_cib import get_shadow_path, list_shadow_names

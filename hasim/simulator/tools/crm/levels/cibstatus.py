@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, CibError, write_xml
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Cib, CibError, write_xml
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.data import load_toml
 from hasim.simulator.tools.common.shadow_cib import get_shadow_path
 from hasim.simulator.tools.crm.arguments import parse_simulation_options

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.stack.corosync.conf import PATH
 from hasim.simulator.tools.crm.bootstrap.corosync_setup import load_conf
 from hasim.simulator.tools.crm.bootstrap.init import init_cluster

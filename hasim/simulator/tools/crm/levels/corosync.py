@@ -9,8 +9,8 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from hasim.cib import Unsupported
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Unsupported
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.editing import edit_file
 from hasim.simulator.linux.shell.tty import TERMINAL_HINT
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel

@@ -37,7 +37,7 @@ LEVEL.command("off", "[resource]", help="disable maintenance mode for a resource
 @LEVEL.command("action", "resource action [ssh]")
 def run_action(shell: CrmShell, arguments: list[str]) -> bool:
     """Run an agent action manually while its resource is in maintenance mode: ``action RESOURCE ACTION [ssh]``."""
-    from hasim.cib import Unsupported
+    from hasim.core.cib import Unsupported
     from hasim.simulator.tools.crm.language.object_kinds import RESOURCE_TAGS
 
     draft = shell.get_draft()

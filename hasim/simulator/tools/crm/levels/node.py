@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Cib, Element
-from hasim.cib.cluster_connection import NotConnectedError
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.registry import lookup
 from hasim.simulator.tools.crm.arguments import get_node_id, is_known_node, manage_attribute, validate_names
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.stack.agents import is_stub
 from hasim.simulator.stack.support.agent_notices import describe_stub
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.core.failcount import format_name
 from hasim.simulator.tools.crm.arguments import (
     find_usage_error,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from hasim.cib import Dialect, Unsupported
+from hasim.core.cib import Dialect, Unsupported
 from hasim.simulator.tools.common.options import ParsedArgs, UsageError, parse_args
 from hasim.simulator.tools.common.tool_spec import load_tool
 

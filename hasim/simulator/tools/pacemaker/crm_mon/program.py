@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib import Dialect, Element, write_xml
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.xml import escape_non_ascii
+from hasim.core.cib import Dialect, Element, write_xml
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.xml import escape_non_ascii
 from hasim.core.scheduler.model import WorkingSet
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import program

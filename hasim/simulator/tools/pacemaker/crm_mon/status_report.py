@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 from hasim.core.scheduler.model import Node, WorkingSet
 from hasim.simulator.tools.pacemaker.crm_mon.options import MonitorOptions
 from hasim.simulator.tools.pacemaker.fencing_history import FencingHistory

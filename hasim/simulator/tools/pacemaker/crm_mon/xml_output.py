@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from hasim.cib import Element, HistoryEntry
-from hasim.cib.duration import parse_duration
-from hasim.cib.value_parsing import parse_integer
-from hasim.cib.xml import escape_like_pacemaker
+from hasim.core.cib import Element, HistoryEntry
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import parse_integer
+from hasim.core.cib.xml import escape_like_pacemaker
 from hasim.core.failcount import FailCount, get_fail_count
 from hasim.core.scheduler.model import FailedOperation, Node, Primitive
 from hasim.simulator.tools.common.xml_output import format_boolean

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.duration import parse_duration
 from hasim.core.scheduler.model import FailedOperation, Node, Primitive, Resource
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.hash_order import sort_in_hash_order

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import Element
-from hasim.cib.score import format_score
+from hasim.core.cib import Element
+from hasim.core.cib.score import format_score
 from hasim.core.scheduler.model import Colocation, Resource, Role
 from hasim.core.scheduler.unpack.colocation import unpack_colocation
 from hasim.simulator.tools.common.working_set import add_constraints

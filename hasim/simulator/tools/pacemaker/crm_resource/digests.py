@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element, HistoryEntry
-from hasim.cib.duration import parse_duration
-from hasim.cib.nvset import unpack_nvpairs
+from hasim.core.cib import Element, HistoryEntry
+from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.scheduler.configured_operations import find_operation, read_op_options
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import cached_property
 
-from hasim.cib import Cib, Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.core.scheduler.model import Clone, Node, Resource, Role, WorkingSet
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from datetime import datetime
 
-from hasim.cib import Cib, Element
-from hasim.cib.dates import add_period, parse_date
-from hasim.cib.schema.integrity import find_schema_violations
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.dates import add_period, parse_date
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.model import Clone, Group, Node, Resource
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.pacemaker.crm_resource.invocation import (

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
-from hasim.cib.edits.nvpairs import NvpairMatch, delete_pair, find_pairs, set_pair
-from hasim.cib.schema.integrity import find_schema_violations
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.nvpairs import NvpairMatch, delete_pair, find_pairs, set_pair
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.model import Clone, Group, Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.simulator.tools.common.exit_codes import ToolError

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Cib, Dialect
-from hasim.cib.cluster_connection import MissingCibFileError, NotConnectedError
+from hasim.core.cib import Cib, Dialect
+from hasim.core.cib.cluster_connection import MissingCibFileError, NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.options import ParsedArgs

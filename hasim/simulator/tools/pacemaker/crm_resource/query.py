@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from hasim.cib import CDATA, Element, HistoryEntry, Unsupported, write_xml
+from hasim.core.cib import CDATA, Element, HistoryEntry, Unsupported, write_xml
 from hasim.core.scheduler.history.sorting import find_active_range, sort_by_age
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, Role

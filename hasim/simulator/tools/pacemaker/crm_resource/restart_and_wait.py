@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from hasim.cib.duration import parse_duration, read_duration
-from hasim.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
+from hasim.core.cib.duration import parse_duration, read_duration
+from hasim.core.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.configured_operations import read_op_options

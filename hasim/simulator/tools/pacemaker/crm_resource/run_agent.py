@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
-from hasim.cib import Element, Unsupported
-from hasim.cib.duration import parse_duration
+from hasim.core.cib import Element, Unsupported
+from hasim.core.cib.duration import parse_duration
 from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.graph import format_meta_attributes
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from hasim.cib import Element, write_xml
+from hasim.core.cib import Element, write_xml
 from hasim.core.scheduler.actions.action import Action, make_key, make_notify_key
 from hasim.core.scheduler.actions.flags import IF_ON_SAME_NODE_OR_TARGET, IN_GRAPH, NONE, OPTIONAL, PSEUDO
 from hasim.core.scheduler.decision import Decision

@@ -9,11 +9,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from hasim.cib import Cib, CibError, Element, Unsupported
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.dates import parse_date
-from hasim.cib.schema.enumerations import find_invalid_values
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import Cib, CibError, Element, Unsupported
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.dates import parse_date
+from hasim.core.cib.schema.enumerations import find_invalid_values
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.decision import Decision, decide

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from hasim.cib import Dialect, Element
-from hasim.cib.score import format_score
+from hasim.core.cib import Dialect, Element
+from hasim.core.cib.score import format_score
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.decision import Decision

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.core.roles import Role
 from hasim.core.scheduler.summary import ResourceRow, TransitionSummary
 from hasim.core.scheduler.working_set import WorkingSet

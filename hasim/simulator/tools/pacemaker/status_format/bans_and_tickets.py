@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from hasim.cib import INFINITY
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import INFINITY
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.scheduler.model import Location, Node, NodeScore, Role, Ticket, WorkingSet
 from hasim.simulator.tools.common.hash_order import sort_in_hash_order
 from hasim.simulator.tools.pacemaker.status_format.display_options import DisplayOptions

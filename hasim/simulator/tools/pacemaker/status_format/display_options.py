@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import HistoryEntry
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import HistoryEntry
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.scheduler.model import FailedOperation, WorkingSet
 from hasim.simulator.tools.pacemaker.status_format.display_options import DisplayOptions
 from hasim.simulator.tools.pacemaker.status_format.labels import (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Dialect, HistoryEntry
+from hasim.core.cib import Dialect, HistoryEntry
 from hasim.core.scheduler.model import Primitive, Role
 from hasim.simulator.stack.agents.ocf import find_result_text
 

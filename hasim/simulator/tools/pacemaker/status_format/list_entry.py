@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.cib import Dialect
+from hasim.core.cib import Dialect
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.cib import INFINITY
-from hasim.cib.score import parse_score
+from hasim.core.cib import INFINITY
+from hasim.core.cib.score import parse_score
 from hasim.core.scheduler.model import Node, NodeKind, Primitive, WorkingSet
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.simulator.tools.pacemaker.status_format.display_options import DisplayOptions

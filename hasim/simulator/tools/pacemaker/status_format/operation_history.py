@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Element, HistoryEntry
-from hasim.cib.value_parsing import parse_integer
+from hasim.core.cib import Element, HistoryEntry
+from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.failcount import FailCount, get_fail_count
 from hasim.core.scheduler.history.sorting import compare_age, merge_sort
 from hasim.core.scheduler.model import Group, Node, Primitive, Resource, ResourceHistory, WorkingSet

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.core.scheduler import model
 from hasim.simulator.tools.common.xml_output import format_boolean
 from hasim.simulator.tools.pacemaker.status_format.collectives import (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, CibError, Unsupported, parse_xml, write_xml
+from hasim.core.cib import Cib, CibError, Unsupported, parse_xml, write_xml
 from hasim.simulator.linux.shell.tty import TERMINAL_HINT, EditRequest
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError

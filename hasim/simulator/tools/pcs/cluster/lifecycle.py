@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from functools import partial
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.stack.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM
 from hasim.simulator.stack.daemons.controller import find_dc
 from hasim.simulator.stack.world import Simulation

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.stack.corosync.conf import ConfSection
 from hasim.simulator.tools.pcs.cluster import corosync_conf
 from hasim.simulator.tools.pcs.cluster.config import push, read_conf

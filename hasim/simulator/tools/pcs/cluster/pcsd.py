@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.accounts import check_password
 from hasim.simulator.linux.network.firewall import describe_bypass

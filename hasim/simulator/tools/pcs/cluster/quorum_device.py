@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.linux.network.reachability import resolve
 from hasim.simulator.stack.corosync.conf import ConfSection
 from hasim.simulator.stack.corosync.qdevice import QDEVICE, QDEVICE_PROGRAM

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.core.scheduler.remote import is_connection
 from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations

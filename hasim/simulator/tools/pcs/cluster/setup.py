@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.network.hosts_file import is_address
 from hasim.simulator.linux.network.reachability import resolve

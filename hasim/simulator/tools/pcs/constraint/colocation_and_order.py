@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import split_option
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated
 from hasim.simulator.tools.pcs.constraint import validation

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from hasim.cib import Cib, Element
-from hasim.cib.dates import add_period, parse_date
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.dates import add_period, parse_date
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.tools.pcs.quoting import format_pairs, quote_if_needed
 from hasim.simulator.tools.pcs.roles import format_attribute_value, modernize_role
 

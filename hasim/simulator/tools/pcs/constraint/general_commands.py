@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated
 from hasim.simulator.tools.pcs.constraint.config_text import (
     format_colocation,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Cib, Element, Unsupported
+from hasim.core.cib import Cib, Element, Unsupported
 from hasim.simulator.tools.pcs.arguments import parse_resource_reference
 from hasim.simulator.tools.pcs.cib_edits import replace_child
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated
 from hasim.simulator.tools.pcs.constraint.config_text import format_ticket

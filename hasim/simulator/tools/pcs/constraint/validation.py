@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import split_option
 from hasim.simulator.tools.pcs.errors import PcsError
 from hasim.simulator.tools.pcs.ids import collect_used_ids, find_id_error

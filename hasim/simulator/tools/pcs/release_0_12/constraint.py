@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from hasim.cib import Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.tools.pcs.arguments import parse_resource_reference
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.config_text import indent_lines

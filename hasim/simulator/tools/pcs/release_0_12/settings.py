@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.tools.pcs.alert import format_alerts
 from hasim.simulator.tools.pcs.cluster.corosync_conf import load_corosync_conf
 from hasim.simulator.tools.pcs.cluster.quorum import format_quorum

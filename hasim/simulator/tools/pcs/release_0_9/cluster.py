@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.tools.pcs.cluster import lifecycle, node, pcsd, remote
 from hasim.simulator.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes
 from hasim.simulator.tools.pcs.cluster.pcsd_client import (

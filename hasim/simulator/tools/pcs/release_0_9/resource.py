@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.config_text import format_bundle, get_pairs, indent_lines
 from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs import node
 from hasim.simulator.tools.pcs.alert import format_alerts
 from hasim.simulator.tools.pcs.arguments import parse_assignments, parse_resource_reference

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import make_nvset, set_values_in_first_set
 from hasim.simulator.tools.pcs.command_registry import command

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.pcs.config_text import find_container
 from hasim.simulator.tools.pcs.error_messages import (
     format_invalid_options,

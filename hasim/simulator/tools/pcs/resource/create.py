@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib import Cib, Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.i18n.notices import format_notice
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.simulator.tools.pcs.cib_edits import make_nvset, replace_child, update_nvset

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.cib import Cib, Element, Unsupported
+from hasim.core.cib import Cib, Element, Unsupported
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import update_nvset
 from hasim.simulator.tools.pcs.command_registry import command

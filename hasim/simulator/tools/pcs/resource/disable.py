@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.errors import PcsUsageError
 from hasim.simulator.tools.pcs.invocation import Invocation, format_quoted_list

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
-from hasim.cib.schema.integrity import find_schema_violations
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.simulator.tools.pcs import lookup
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError

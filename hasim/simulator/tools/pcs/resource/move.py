@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from hasim.cib import Cib, Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.tools.common.cib_file import CibFile
 from hasim.simulator.tools.pacemaker.crm_resource.program import find_active_nodes

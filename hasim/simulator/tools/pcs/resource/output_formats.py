@@ -7,8 +7,8 @@ import shlex
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from hasim.cib import Element
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Element
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.tools.pcs.config_text import (
     find_container,
     get_bundle_pairs,

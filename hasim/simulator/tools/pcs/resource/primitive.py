@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from hasim.cib import Cib, Element
-from hasim.cib.duration import read_duration
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.duration import read_duration
 from hasim.i18n.notices import format_notice
 from hasim.simulator.tools.crm.language.agents import AgentAction
 from hasim.simulator.tools.pcs.cib_edits import make_nvset

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.invocation import Invocation
 from hasim.simulator.tools.pcs.lookup import find_any_resource, find_defining_element, find_parent, list_members

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.cib_edits import update_nvset
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.errors import PcsError, PcsExit

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from hasim.cib import Cib, Element
-from hasim.cib.duration import read_duration
-from hasim.cib.score import INFINITY, parse_score
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.duration import read_duration
+from hasim.core.cib.score import INFINITY, parse_score
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.failcount import parse_name
 from hasim.core.resource import Group
 from hasim.core.scheduler.resource_attributes import iter_ancestry

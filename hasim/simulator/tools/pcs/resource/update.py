@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib import Cib, Element
-from hasim.cib.duration import read_duration
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.duration import read_duration
 from hasim.simulator.tools.pcs.arguments import parse_assignments, parse_option_pairs
 from hasim.simulator.tools.pcs.cib_edits import replace_child, set_values
 from hasim.simulator.tools.pcs.command_registry import command

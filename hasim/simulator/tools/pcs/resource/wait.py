@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.duration import parse_duration
 from hasim.simulator.tools.pcs.errors import PcsError
 from hasim.simulator.tools.pcs.invocation import Invocation
 from hasim.simulator.tools.pcs.releases import PcsRelease

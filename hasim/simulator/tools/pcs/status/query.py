@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 
-from hasim.cib import Element, Unsupported, parse_xml
-from hasim.cib.value_parsing import is_true
+from hasim.core.cib import Element, Unsupported, parse_xml
+from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.tools.pcs.cib_edits import get_value
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.errors import PcsError, PcsExit, PcsUsageError

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.cib.cluster_connection import NotConnectedError
-from hasim.cib.value_parsing import parse_boolean
+from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.scheduler.model import Node
 from hasim.simulator.tools.common.working_set import unpack_working_set
 from hasim.simulator.tools.pcs.cib_edits import get_value

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.cib import Unsupported
+from hasim.core.cib import Unsupported
 from hasim.simulator.tools.crm.language.agents import format_agent_hint, list_agent_names
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations
 from hasim.simulator.tools.pcs.command_registry import command, register_unsupported

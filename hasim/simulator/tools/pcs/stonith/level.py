@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from hasim.cib import Cib, Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, split_option
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.config_text import indent_lines

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from hasim.cib.duration import parse_duration
+from hasim.core.cib.duration import parse_duration
 from hasim.simulator.linux.storage.device_paths import explain_missing_disk
 from hasim.simulator.stack.sbd.disk import MESSAGES
 from hasim.simulator.stack.sbd.state import DEFAULT_WATCHDOG_SECONDS, PATH, parse_devices, read_sysconfig

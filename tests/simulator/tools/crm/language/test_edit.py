@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.cib import Cib, Dialect, Element, write_xml
+from hasim.core.cib import Cib, Dialect, Element, write_xml
 from hasim.simulator.tools.crm.language.create import create
 from hasim.simulator.tools.crm.language.delete import delete, erase, rename
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from hasim.cib import Cib, Element, write_xml
+from hasim.core.cib import Cib, Element, write_xml
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
 from hasim.simulator.tools.crm.language.formatter.configuration import format_configuration
 from hasim.simulator.tools.crm.language.load import METHODS, load

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.cib import Cib
+from hasim.core.cib import Cib
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
 from hasim.simulator.tools.crm.language.formatter.configuration import format_configuration
 from hasim.simulator.tools.crm.language.load import load

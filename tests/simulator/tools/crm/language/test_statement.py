@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.cib import write_xml
+from hasim.core.cib import write_xml
 from hasim.simulator.tools.crm.language.parser.cursor import ParseContext, StatementSyntaxError
 from hasim.simulator.tools.crm.language.parser.statement import parse_line
 from hasim.simulator.tools.crm.language.schema import CibSchema

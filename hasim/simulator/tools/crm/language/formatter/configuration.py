@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.constraint_references import resolve_members, resolve_set_ids
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
 from hasim.simulator.tools.crm.language.formatter.clauses import FormatContext

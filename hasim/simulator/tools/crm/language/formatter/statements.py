@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.formatter import clauses
 from hasim.simulator.tools.crm.language.formatter.clauses import FormatContext
 from hasim.simulator.tools.crm.language.object_kinds import CHILD_TAGS, COMMENT_TAG, ObjectKind

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.data import load_toml
 from hasim.simulator.tools.crm.language.object_kinds import ACL_RIGHTS
 from hasim.simulator.tools.crm.language.parser.cursor import TokenCursor

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.object_kinds import TERMINATORS
 from hasim.simulator.tools.crm.language.parser.cursor import TokenCursor
 from hasim.simulator.tools.crm.language.parser.rules import parse_rules

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 
-from hasim.cib import CibError, Element, parse_xml
+from hasim.core.cib import CibError, Element, parse_xml
 from hasim.simulator.tools.crm.language.object_kinds import BY_TAG, DEFAULTS_TAGS
 from hasim.simulator.tools.crm.language.parser.attributes import parse_attribute_sets, parse_pairs
 from hasim.simulator.tools.crm.language.parser.cursor import TokenCursor

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.parser.cursor import StatementSyntaxError, TokenCursor
 from hasim.simulator.tools.crm.language.parser.resources import parse_value_and_suffix
 from hasim.simulator.tools.crm.language.parser.rules import ROLE, parse_rules

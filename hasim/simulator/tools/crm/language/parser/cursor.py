@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
-from hasim.cib import Dialect, Element
+from hasim.core.cib import Dialect, Element
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
 from hasim.simulator.tools.crm.language.parser.tokenizer import Token
 from hasim.simulator.tools.crm.language.schema import CibSchema

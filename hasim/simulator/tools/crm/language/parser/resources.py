@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.agents import find_providers
 from hasim.simulator.tools.crm.language.object_kinds import REFERENCE_TAG
 from hasim.simulator.tools.crm.language.parser.attributes import (

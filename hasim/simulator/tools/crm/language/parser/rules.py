@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.object_kinds import BINARY_OPERATIONS, DATE_FIELDS, UNARY_OPERATIONS
 from hasim.simulator.tools.crm.language.parser.cursor import TokenCursor
 from hasim.simulator.tools.crm.language.parser.scores import SCORE, parse_score

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from hasim.cib import Element
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language.parser import acl, cluster_settings, constraints, resources
 from hasim.simulator.tools.crm.language.parser.cursor import ParseContext, StatementSyntaxError, TokenCursor
 from hasim.simulator.tools.crm.language.parser.tokenizer import Token, tokenize

@@ -1,0 +1,211 @@
+"""Patchsets in version 2 of Pacemaker's XML format, and the digests that Pacemaker uses to compare CIBs.
+
+Elements are identified by tag and id. Deletions come first, followed by the other changes in document order.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterator
+
+from hasim.core.cib import Element, write_xml
+from hasim.core.cib.value_parsing import is_number
+
+_VERSION = ("admin_epoch", "epoch", "num_updates")
+
+
+class PatchError(Exception):
+    """The patch cannot be applied to the document. The message is the path of the change that failed."""
+
+
+def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Element | None:
+    """Return the patch from `old` to `new`, or None if they are equal.
+
+    Version attributes are ignored unless `versions` is true.
+    """
+    if not versions:
+        old, new = (root.with_attributes(dict.fromkeys(_VERSION)) for root in (old, new))
+    changes = [*_iter_deletions(old, new, f"/{new.tag}"), *_iter_changes(old, new, f"/{new.tag}")]
+    if not changes:
+        return None
+    head = (Element("version", {}, (_version("source", old), _version("target", new))),) if versions else ()
+    return Element("diff", {"format": "2"}, (*head, *changes))
+
+
+def _version(tag: str, root: Element) -> Element:
+    return Element(tag, {name: root.get(name) or "0" for name in _VERSION})
+
+
+def _path(parent: str, element: Element) -> str:
+    return f"{parent}/{element.tag}" + (f"[@id='{element.id}']" if element.id else "")
+
+
+def _match(element: Element, others: tuple[Element, ...]) -> Element | None:
+    return next(
+        (candidate for candidate in others if candidate.tag == element.tag and candidate.id == element.id), None
+    )
+
+
+def _iter_deletions(old: Element, new: Element, path: str) -> Iterator[Element]:
+    for child in old.children:
+        kept = _match(child, new.children)
+        if kept is None:
+            yield Element("change", {"operation": "delete", "path": _path(path, child)})
+        else:
+            yield from _iter_deletions(child, kept, _path(path, child))
+
+
+def _iter_changes(old: Element, new: Element, path: str) -> Iterator[Element]:
+    if old.attributes != new.attributes or list(old.attributes) != list(new.attributes):
+        listed = tuple(_iter_attribute_changes(old, new))
+        result = Element("change-result", {}, (new.with_children(()),))
+        if listed:
+            yield Element("change", {"operation": "modify", "path": path}, (Element("change-list", {}, listed), result))
+    moved = _find_moved(old, new)
+    for position, child in enumerate(new.children):
+        before = _match(child, old.children)
+        if before is None:
+            yield Element("change", {"operation": "create", "path": path, "position": str(position)}, (child,))
+            continue
+        yield from _iter_changes(before, child, _path(path, child))
+        if position in moved:
+            yield Element("change", {"operation": "move", "path": _path(path, child), "position": str(position)})
+
+
+def _iter_attribute_changes(old: Element, new: Element) -> Iterator[Element]:
+    """Yield the changed or reordered attributes, followed by the removed attributes."""
+    positions = {name: index for index, name in enumerate(old.attributes)}
+    for index, (name, value) in enumerate(new.attributes.items()):
+        if old.get(name) != value or positions[name] != index:
+            yield Element("change-attr", {"name": name, "operation": "set", "value": value})
+    for name in old.attributes:
+        if name not in new.attributes:
+            yield Element("change-attr", {"name": name, "operation": "unset"})
+
+
+def _find_moved(old: Element, new: Element) -> set[int]:
+    """Return the indices in `new` of the children that moved relative to the others."""
+    skipped_old = {index for index, child in enumerate(old.children) if _match(child, new.children) is None}
+    skipped_new = {index for index, child in enumerate(new.children) if _match(child, old.children) is None}
+    moved = set()
+    for index, child in enumerate(new.children):
+        if index in skipped_new:
+            continue
+        before = next(
+            n for n, candidate in enumerate(old.children) if (candidate.tag, candidate.id) == (child.tag, child.id)
+        )
+        old_place = sum(n not in skipped_old for n in range(before))
+        new_place = sum(n not in skipped_new for n in range(index))
+        if old_place == new_place:
+            continue
+        moved.add(index)
+        if old_place > new_place:
+            skipped_old.add(before)
+        else:
+            skipped_new.add(index)
+    return moved
+
+
+def source_version(patch: Element) -> tuple[int, int, int] | None:
+    """Return the CIB version that a patch applies to, or None if it has none."""
+    source = patch.find("version", "source")
+    if source is None:
+        return None
+    admin_epoch, epoch, num_updates = (int(source.get(name) or 0) for name in _VERSION)
+    return admin_epoch, epoch, num_updates
+
+
+def apply_patchset(root: Element, patch: Element) -> Element:
+    """Apply a patch to a document. Raise PatchError if the patch does not match the document."""
+    moves = []
+    for change in patch.all("change"):
+        if change.get("operation") in ("create", "move"):
+            moves.append(change)
+        else:
+            root = _apply(root, change)
+    for change in moves:
+        root = _apply(root, change)
+    return root
+
+
+_STEP = re.compile(r"/([\w-]+)(?:\[@id=(?:'([^']*)'|\"([^\"]*)\")\])?")
+
+
+def _apply(root: Element, change: Element) -> Element:
+    steps = [(match[1], match[2] or match[3] or "") for match in _STEP.finditer(change.get("path") or "")]
+    operation = change.get("operation")
+    if not steps or steps[0][0] != root.tag:
+        raise PatchError(change.get("path") or "")
+    changed = _at(root, steps[1:], change, operation or "")
+    if changed is None:
+        raise PatchError(change.get("path") or "")
+    return changed
+
+
+def _at(element: Element, steps: list[tuple[str, str]], change: Element, operation: str) -> Element | None:
+    """Apply a change to the descendant at the path `steps`. Return None if the element itself is deleted."""
+    if not steps:
+        return _apply_change(element, change, operation)
+    tag, id = steps[0]
+    children = list(element.children)
+    index = next((n for n, candidate in enumerate(children) if candidate.tag == tag and candidate.id == id), None)
+    if index is None:
+        if operation == "delete":
+            return element
+        raise PatchError(change.get("path") or "")
+    if operation == "move" and len(steps) == 1:
+        child = children.pop(index)
+        children.insert(_position(change, len(children)), child)
+        return element.with_children(children)
+    changed = _at(children[index], steps[1:], change, operation)
+    children[index : index + 1] = [changed] if changed is not None else []
+    return element.with_children(children)
+
+
+def _position(change: Element, number: int) -> int:
+    text = change.get("position") or ""
+    return min(int(text), number) if is_number(text) else number
+
+
+def _apply_change(element: Element, change: Element, operation: str) -> Element | None:
+    if operation == "delete":
+        return None
+    if operation == "create":
+        at = _position(change, len(element.children))
+        return element.with_children([*element.children[:at], *change.children[:1], *element.children[at:]])
+    if operation == "modify":
+        result = change.first("change-result")
+        if result is None or not result.children:
+            raise PatchError(change.get("path") or "")
+        wanted = result.children[0].attributes
+        return Element(element.tag, dict(wanted), element.children, element.text)
+    return element
+
+
+_IGNORED_ATTRIBUTES = ("crm-debug-origin", "cib-last-written", "update-origin", "update-client", "update-user")
+"""Attributes that record only the author and time of the last change."""
+
+
+def on_disk_digest(root: Element) -> str:
+    """Compute the digest that is stored next to the CIB file."""
+    return _md5(f" {_serialize(root)}\n")
+
+
+def versioned_digest(root: Element) -> str:
+    """Compute the digest that is sent with a CIB, ignoring comments and change metadata."""
+    return _md5(_serialize(_filter_element(root)))
+
+
+def _md5(text: str) -> str:
+    return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
+
+
+def _serialize(element: Element) -> str:
+    return write_xml(element, 0, builtin_writer=True).replace("\n", "")
+
+
+def _filter_element(element: Element) -> Element:
+    changes = dict.fromkeys(name for name in _IGNORED_ATTRIBUTES if name in element.attributes)
+    children = tuple(_filter_element(child) for child in element.children if not child.tag.startswith("#"))
+    return element.with_attributes(changes).with_children(children)
