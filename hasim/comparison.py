@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Generic
 
 from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import display_text
-from hasim.replay.alternative import AlternativeBuilder
 from hasim.replay.dataframes import build_frame
+from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.serialization import ReplayT
 from hasim.views import comparison
 from hasim.views.differences import ResourceSummary

@@ -18,25 +18,25 @@ from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay import serialization
-from hasim.replay.admin_node import choose_viewpoint
-from hasim.replay.board_actions import get_movable, get_resource, is_placed
-from hasim.replay.config_editor import ConfigEditor, pause_before_kill
-from hasim.replay.config_summary import (
+from hasim.replay.dataframes import build_frame
+from hasim.replay.editing.config_editor import ConfigEditor, pause_before_kill
+from hasim.replay.editing.config_summary import (
     ConstraintSummary,
     ResourceSummary,
     Summaries,
     summarize_constraints,
     summarize_resources,
 )
-from hasim.replay.dataframes import build_frame
-from hasim.replay.fault_arguments import build_fault, build_partition_faults
-from hasim.replay.inputs import CLUSTER_KEY, DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
-from hasim.replay.node_states import NodeStateReader
+from hasim.replay.editing.settings import check_setting_name, convert_settings, get_settings
+from hasim.replay.files.share_link import decode_link, encode_link
+from hasim.replay.history.node_states import NodeStateReader
+from hasim.replay.log.admin_node import choose_viewpoint
+from hasim.replay.log.board_actions import get_movable, get_resource, is_placed
+from hasim.replay.log.fault_arguments import build_fault, build_partition_faults
+from hasim.replay.log.inputs import CLUSTER_KEY, DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
+from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay, ReplayMismatch
 from hasim.replay.serialization import ReplayError
-from hasim.replay.settings import check_setting_name, convert_settings, get_settings
-from hasim.replay.share_link import decode_link, encode_link
-from hasim.replay.steps import Step
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import index_resources
@@ -1175,7 +1175,7 @@ class Session(Replay):
         [[5.0, 0.0, 0.0, 0.0]]
         """
         from hasim.explain.live.reactions import describe_triggers
-        from hasim.replay.outage_phases import PHASES
+        from hasim.replay.history.outage_phases import PHASES
 
         timeline = self.timeline()
         rows = []
@@ -1215,7 +1215,7 @@ class Session(Replay):
         >>> round(session.availability("web"), 3)
         0.999
         """
-        from hasim.replay.timeline import sum_periods
+        from hasim.replay.history.timeline import sum_periods
 
         timeline = self.timeline()
         seconds = sum_periods(timeline.list_unavailable_periods(self._select_services(resource)))
@@ -1423,7 +1423,7 @@ class Session(Replay):
         []
         """
         from hasim.comparison import Comparison
-        from hasim.replay.alternative import AlternativeBuilder, SettingChange
+        from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
         from hasim.views.comparison import create_quorum_trial
 
         builder = AlternativeBuilder(self, [SettingChange(name, value, resource) for name, value in settings.items()])

@@ -18,11 +18,11 @@ from hasim.analysis.random_failures import Design, FailureModel, measure_run, pr
 from hasim.core.errors import SessionError, check_name
 from hasim.i18n import translate
 from hasim.i18n.display import display_text, format_duration
-from hasim.replay.alternative import AlternativeBuilder, SettingChange
 from hasim.replay.dataframes import build_frame
-from hasim.replay.outage_phases import PHASES
+from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.history.outage_phases import PHASES
+from hasim.replay.history.timeline import Downtime
 from hasim.replay.serialization import ReplayT
-from hasim.replay.timeline import Downtime
 from hasim.views.progress import ProgressLine
 from hasim.views.study import YEAR_SECONDS, StudyRow, describe_model, describe_row, format_settings
 

@@ -13,7 +13,7 @@ from hasim.course.lessons.compiled import COMPILED_FOLDER, COMPILED_SUFFIX
 from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, list_gradable_ids
 from hasim.course.questions.question import is_correct
 from hasim.course.questions.quiz import Question
-from hasim.replay.autosave_journal import FIRST_ANSWER_KEY
+from hasim.replay.files.autosave_journal import FIRST_ANSWER_KEY
 
 PATH = Path(__file__).parents[1] / "tests" / "course" / "grading" / "saved_attempts.json"
 

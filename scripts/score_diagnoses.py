@@ -31,7 +31,7 @@ from hasim import Session
 from hasim.core.cib import write_xml_line
 from hasim.core.cib.secrets import mask_text
 from hasim.explain.explanation import Explanation
-from hasim.replay.inputs import RunAction
+from hasim.replay.log.inputs import RunAction
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.status import http_client
 from hasim.simulator.stack.status.cluster_status import get_current_cib

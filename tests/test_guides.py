@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from hasim import Session
-from hasim.replay.admin_node import read_resources
+from hasim.replay.log.admin_node import read_resources
 from tests.support.guides import GUIDES, GuideError, parse_guide, play_guide, read_guide
 from tests.support.snapshots import Snapshots
 

@@ -24,7 +24,7 @@ def test_core_imports_no_heavy_libraries(statement: str) -> None:
 def test_autosave_does_not_import_simulator() -> None:
     assert not [
         name
-        for name in list_imported_modules("import hasim, hasim.replay.autosave_journal")
+        for name in list_imported_modules("import hasim, hasim.replay.files.autosave_journal")
         if name.startswith("hasim.simulator.linux")
     ]
 

@@ -21,7 +21,7 @@ from hasim.core.cib.score import parse_score
 from hasim.core.cib.value_parsing import is_true
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
-from hasim.replay.inputs import SessionInput
+from hasim.replay.log.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
 from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.stack.status.cluster_status import get_current_cib

@@ -12,7 +12,7 @@ from hasim.analysis.faults import Disturbance, build_inputs, iter_major_faults, 
 from hasim.analysis.trace_search import FaultTrace
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import join_sentences, translate
-from hasim.replay.inputs import SessionInput
+from hasim.replay.log.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
 from hasim.simulator.stack.settle import is_busy
 from hasim.simulator.stack.status import http_client

@@ -12,7 +12,7 @@ from hasim.analysis.faults import Disturbance, build_inputs
 from hasim.analysis.state_key import compute_state_key
 from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.dependencies import find_stranded_addresses
-from hasim.replay.inputs import SessionInput
+from hasim.replay.log.inputs import SessionInput
 from hasim.replay.sandbox import Sandbox
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name

@@ -24,7 +24,7 @@ from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference
-from hasim.replay.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
+from hasim.replay.log.inputs import INCOMPLETE_KEY, SessionInput, format_session_file
 from hasim.replay.replay import Replay
 from hasim.simulator.stack.settle import is_busy
 from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unsimulated_settings

@@ -13,16 +13,16 @@ from typing import Final, Literal, NamedTuple
 
 from hasim.core.errors import SessionError, VerbError
 from hasim.i18n import translate
-from hasim.replay.admin_node import read_resources
-from hasim.replay.config_editor import ConfigEditor
-from hasim.replay.inputs import INITIAL_KEY, MAX_WAIT_SECONDS, SessionInput, format_session_file, parse_session_file
-from hasim.replay.node_states import NodeStateReader
+from hasim.replay.editing.config_editor import ConfigEditor
+from hasim.replay.editing.settings import read_property
+from hasim.replay.history.node_states import NodeStateReader
+from hasim.replay.history.state_sampling import StateSample, StateSampler
+from hasim.replay.history.timeline import Downtime
+from hasim.replay.log.admin_node import read_resources
+from hasim.replay.log.inputs import INITIAL_KEY, MAX_WAIT_SECONDS, SessionInput, format_session_file, parse_session_file
+from hasim.replay.log.steps import SETUP_KEY
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
-from hasim.replay.settings import read_property
-from hasim.replay.state_sampling import StateSample, StateSampler
-from hasim.replay.steps import SETUP_KEY
-from hasim.replay.timeline import Downtime
 from hasim.simulator.linux.services.unitfile import list_boot_units
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import find_kill_targets

@@ -18,7 +18,7 @@ from hasim._version import __version__
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
-from hasim.replay.inputs import SessionInput
+from hasim.replay.log.inputs import SessionInput
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import dumps, loads
 from hasim.simulator.stack.status.http_client import stop_client

@@ -12,7 +12,7 @@ from itertools import combinations
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, ServiceVerdict
 from hasim.analysis.faults import ALL_NODES, Disturbance
 from hasim.analysis.state_space import EventPath, InjectionRunner, InjectionSummary
-from hasim.replay.inputs import SessionInput
+from hasim.replay.log.inputs import SessionInput
 
 
 @dataclass(frozen=True, slots=True)

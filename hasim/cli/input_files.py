@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import escape_control_characters, print_error, report_read_errors, show_progress
 from hasim.host_files import read_text
-from hasim.replay.autosave_journal import drop_partial_line
-from hasim.replay.share_link import decode_link, is_link
+from hasim.replay.files.autosave_journal import drop_partial_line
+from hasim.replay.files.share_link import decode_link, is_link
 from hasim.session import Session, SessionError
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from hasim.course.variants import select_variant
-from hasim.replay.board_actions import find_board_action
+from hasim.replay.log.board_actions import find_board_action
 from hasim.replay.terminal.shell_input import split_commands
 
 Solution = str | Mapping[str, Any] | Sequence[str | Mapping[str, Any]]

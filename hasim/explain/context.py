@@ -8,7 +8,7 @@ from functools import cached_property
 from hasim.core.scheduler import Decision
 from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts
 from hasim.explain.scheduling.what_if import WhatIfScheduler
-from hasim.replay.episodes import Fencing, Outcome, list_fencings, list_outcomes
+from hasim.replay.history.episodes import Fencing, Outcome, list_fencings, list_outcomes
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import read_cib_status, unpack_cached

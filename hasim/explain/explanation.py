@@ -24,7 +24,7 @@ from hasim.explain.statement import (
 )
 from hasim.i18n import get_template, join_sentences, translate
 from hasim.i18n.display import display_text, truncate
-from hasim.replay.effects import Effect
+from hasim.replay.history.effects import Effect
 
 MAX_HEADLINE_LENGTH = 240
 """The maximum length of the causes in the first line, in characters."""
@@ -55,7 +55,7 @@ class Reaction:
         A sentence that names the deciding setting or constraint, or "" if that is not known.
     settings : tuple of str
         The Pacemaker options that decided.
-    triggers : tuple of hasim.replay.effects.Effect
+    triggers : tuple of hasim.replay.history.effects.Effect
         What set it off. A single trigger is stated as the cause, and several only as what came before.
     """
 

@@ -16,10 +16,10 @@ from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.i18n.notices import translate_notices
 from hasim.plotting.rendering import render_plot
-from hasim.replay.inputs import FaultAction, InputAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.replay.log.inputs import FaultAction, InputAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import dumps, mask_secrets
-from hasim.replay.steps import Step
 from hasim.replay.terminal.shell_input import format_prompt
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack import World

@@ -43,9 +43,9 @@ from hasim.importers.scheduler_forecast import (
     simulate_startup,
 )
 from hasim.importers.status_text import list_status_nodes
-from hasim.replay.digests import recompute_digests
-from hasim.replay.inputs import INCOMPLETE_KEY
-from hasim.replay.masking import strip_cib
+from hasim.replay.files.digests import recompute_digests
+from hasim.replay.files.masking import strip_cib
+from hasim.replay.log.inputs import INCOMPLETE_KEY
 from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, list_members
 from hasim.replay.scenarios.sbd import validate_sbd_variables

@@ -14,7 +14,7 @@ from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_commands import extract_script
 from hasim.importers.pcs_config import RESOURCE_LINE
 from hasim.importers.status_text import split_status
-from hasim.replay.share_link import is_link
+from hasim.replay.files.share_link import is_link
 
 MAX_BYTES: Final = 8 * 1024 * 1024
 """The input size limit, which is over ten times a CIB with hundreds of resources on dozens of nodes."""

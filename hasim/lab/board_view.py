@@ -25,8 +25,8 @@ from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
 from hasim.lab.widgets.terminal_slot import TerminalSlot
 from hasim.lab.widgets.toolbar import AutosaveBar, LectureBar, Toolbar
-from hasim.replay.admin_node import read_resources
-from hasim.replay.autosave_journal import has_same_start
+from hasim.replay.files.autosave_journal import has_same_start
+from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.stack import World
 from hasim.views.cluster import Selection
 

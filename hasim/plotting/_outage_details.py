@@ -9,7 +9,7 @@ from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.plotting._time_scale import TimeScale
 from hasim.plotting.rendering import OutageDetails, PhaseDetails
-from hasim.replay.timeline import Timeline
+from hasim.replay.history.timeline import Timeline
 from hasim.views.timeline_series import ClientSeries
 
 

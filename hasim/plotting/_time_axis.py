@@ -37,9 +37,9 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks
 from hasim.plotting._time_scale import Span, TimeScale
-from hasim.replay.actions import Action
+from hasim.replay.history.actions import Action
+from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import Timeline
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.views.timeline_series import (
     CONFLICTS,

@@ -8,7 +8,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeAlias, overload
 
 from hasim.core.errors import check_name
-from hasim.replay.admin_node import choose_viewpoint
+from hasim.replay.log.admin_node import choose_viewpoint
 from hasim.simulator.stack.status.viewpoint import append_viewpoint
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import select_primitives
@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     from matplotlib.axes import Axes
     from matplotlib.figure import Figure
 
+    from hasim.replay.history.timeline import Timeline
     from hasim.replay.replay import Replay
-    from hasim.replay.timeline import Timeline
 
 PLOT_KINDS = ("placement", "failcounts", "history", "constraints", "transition", "scores")
 _VIEWPOINT_KINDS = ("constraints", "transition", "scores")

@@ -22,8 +22,8 @@ from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Rule, Scene
 from hasim.plotting._time_axis import KeyEntry, measure_label
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, fit_time
 from hasim.plotting.failcounts import LaneChart, LaneState, measure_names
+from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import Timeline
 from hasim.views.alt_text import describe_failcounts
 from hasim.views.timeline_series import build_resource_series
 

@@ -43,8 +43,8 @@ from hasim.plotting._time_axis import (
 )
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, compress_time
 from hasim.plotting.rendering import OutageDetails
+from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import WEBSITE, Timeline
 from hasim.views.alt_text import describe_failcounts
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import abbreviate_list, format_fail_count

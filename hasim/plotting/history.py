@@ -34,8 +34,8 @@ from hasim.plotting._time_axis import (
     set_time_axis,
     shorten_node_names,
 )
+from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import Timeline
 from hasim.views.alt_text import describe_history
 from hasim.views.timeline_series import PlacementSegment, StepSeries, build_client_series, build_placement_series
 

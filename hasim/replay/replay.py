@@ -12,9 +12,10 @@ from hasim._version import __version__
 from hasim.core.cib import Cib
 from hasim.core.errors import check_name
 from hasim.i18n.display import display_text
-from hasim.replay.autosave_journal import has_same_start
-from hasim.replay.board_actions import resolve_input
-from hasim.replay.inputs import (
+from hasim.replay.files.autosave_journal import has_same_start
+from hasim.replay.files.masking import mask_header
+from hasim.replay.log.board_actions import resolve_input
+from hasim.replay.log.inputs import (
     CLOCK_KEY,
     JOINED_KEY,
     InputAction,
@@ -27,9 +28,7 @@ from hasim.replay.inputs import (
     parse_input,
     parse_session_file,
 )
-from hasim.replay.masking import mask_header
-from hasim.replay.scenarios import build_initial_world
-from hasim.replay.steps import (
+from hasim.replay.log.steps import (
     Step,
     count_initial,
     count_joined,
@@ -38,6 +37,7 @@ from hasim.replay.steps import (
     run_setup_steps,
     run_step,
 )
+from hasim.replay.scenarios import build_initial_world
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.status import cluster_status
 from hasim.simulator.stack.status.cluster_status import ClusterStatus
@@ -46,9 +46,9 @@ from hasim.simulator.tools.equivalents.verbs import CRM
 from hasim.simulator.tools.runtime.shell_runner import CommandResult
 
 if TYPE_CHECKING:
-    from hasim.replay.episodes import Episode
-    from hasim.replay.state_sampling import StateSampler
-    from hasim.replay.timeline import Timeline, TimelineBuilder
+    from hasim.replay.history.episodes import Episode
+    from hasim.replay.history.state_sampling import StateSampler
+    from hasim.replay.history.timeline import Timeline, TimelineBuilder
     from hasim.simulator.engine import EventRecord
 
 
@@ -568,7 +568,7 @@ class Replay:
     @contextmanager
     def _sample_inputs(self) -> Iterator[None]:
         """Sample the inputs of a ``with`` block while they run, so that the timeline need not replay them."""
-        from hasim.replay.state_sampling import StateSampler
+        from hasim.replay.history.state_sampling import StateSampler
 
         outer = self._sampler
         self._sampler = outer or StateSampler()
@@ -892,7 +892,7 @@ class Replay:
 
         Returns
         -------
-        hasim.replay.timeline.Timeline
+        hasim.replay.history.timeline.Timeline
             Times are simulated seconds.
 
         Examples
@@ -900,7 +900,7 @@ class Replay:
         >>> Session("tutorial").timeline().services
         ('web',)
         """
-        from hasim.replay.timeline import TimelineBuilder
+        from hasim.replay.history.timeline import TimelineBuilder
 
         self._timeline = self._timeline or TimelineBuilder()
         if not self._setup_steps and (count := count_initial(self._steps)):
@@ -909,7 +909,7 @@ class Replay:
 
     def _list_episodes(self, moment: int | None = None) -> tuple[Episode, ...]:
         """Return the episodes of the history after the initial configuration, optionally of the first inputs only."""
-        from hasim.replay.episodes import list_episodes
+        from hasim.replay.history.episodes import list_episodes
 
         steps = self._steps[:moment]
         count = count_initial(steps)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
-from hasim.replay.board_actions import INPUT_KEYS, find_board_action, resolve_input
-from hasim.replay.inputs import RunAction, SessionInput, SettleAction, parse_input
+from hasim.replay.log.board_actions import INPUT_KEYS, find_board_action, resolve_input
+from hasim.replay.log.inputs import RunAction, SessionInput, SettleAction, parse_input
+from hasim.replay.log.steps import Step, run_step
 from hasim.replay.serialization import ReplayT
-from hasim.replay.steps import Step, run_step
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.tools.runtime.shell_runner import CommandResult
 

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from hasim.core.errors import SessionError
-from hasim.replay.inputs import AUTOSAVE_KEY, format_session_file, parse_session_file
-from hasim.replay.masking import mask_header, mask_inputs
+from hasim.replay.files.masking import mask_header, mask_inputs
+from hasim.replay.log.inputs import AUTOSAVE_KEY, format_session_file, parse_session_file
+from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
-from hasim.replay.steps import Step
 from hasim.simulator.stack.status import cluster_status
 from hasim.util.execution_budget import BudgetExceeded, WorkLimitExceeded, limit_execution, limit_work, spend
 

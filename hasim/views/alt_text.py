@@ -8,8 +8,8 @@ from typing import Final
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
-from hasim.replay.actions import Action
-from hasim.replay.timeline import Timeline
+from hasim.replay.history.actions import Action
+from hasim.replay.history.timeline import Timeline
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
 from hasim.views.labels import abbreviate_list, format_fail_count

@@ -10,12 +10,12 @@ from hasim.core.cib.score import format_score
 from hasim.explain.cause import format_names
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate
-from hasim.replay.actions import Action
-from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
-from hasim.replay.outage_phases import PHASES
+from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
+from hasim.replay.editing.settings import has_fence_device, read_setting
+from hasim.replay.history.actions import Action
+from hasim.replay.history.outage_phases import PHASES
+from hasim.replay.history.timeline import Timeline
 from hasim.replay.serialization import ReplayT
-from hasim.replay.settings import has_fence_device, read_setting
-from hasim.replay.timeline import Timeline
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
     TOLERANCE_SECONDS,

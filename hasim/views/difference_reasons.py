@@ -17,11 +17,11 @@ from hasim.explain.live.subject import explain_subject
 from hasim.explain.statement import SITUATION
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration
-from hasim.replay.alternative import AlternativeBuilder, SettingChange
-from hasim.replay.episodes import Episode, Outcome
+from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.editing.settings import read_setting
+from hasim.replay.history.episodes import Episode, Outcome
+from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
-from hasim.replay.settings import read_setting
-from hasim.replay.timeline import Timeline
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed

@@ -9,9 +9,9 @@ from math import inf
 from typing import Any, Final, Literal, NamedTuple
 
 from hasim.core.cib import INFINITY
-from hasim.replay.alternative import AlternativeBuilder
+from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.history.timeline import OutageInterval, Timeline
 from hasim.replay.replay import Replay
-from hasim.replay.timeline import OutageInterval, Timeline
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import MonitorFailureRecord

@@ -12,7 +12,7 @@ from typing import Final
 
 from hasim.core.cib import INFINITY
 from hasim.core.cib.value_parsing import parse_boolean
-from hasim.replay.settings import has_fence_device
+from hasim.replay.editing.settings import has_fence_device
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
 from hasim.simulator.linux.storage.mounting import CLUSTER_TYPES

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from hasim.replay.state_sampling import StateSampler
-from hasim.replay.steps import Step
-from hasim.replay.timeline import find_service_spans
+from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.history.timeline import find_service_spans
+from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 
 

@@ -10,7 +10,7 @@ from hasim.analysis.availability_estimate import AvailabilityEstimate
 from hasim.analysis.random_failures import FailureModel
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, format_duration
-from hasim.replay.alternative import NODE_COUNT, SettingChange
+from hasim.replay.editing.alternative import NODE_COUNT, SettingChange
 from hasim.views.comparison import format_change
 
 YEAR_SECONDS: Final = 365 * UNIT_SECONDS["days"]

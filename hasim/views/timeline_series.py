@@ -12,9 +12,9 @@ from typing import Final, Generic, NamedTuple, Self, TypeVar
 
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import format_duration
-from hasim.replay.actions import Action
-from hasim.replay.episodes import Episode
-from hasim.replay.timeline import WEBSITE, PlacementInterval, Timeline
+from hasim.replay.history.actions import Action
+from hasim.replay.history.episodes import Episode
+from hasim.replay.history.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.simulator.stack.status.records import FailCountRecord
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView

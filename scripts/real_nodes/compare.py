@@ -11,8 +11,8 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
-from hasim.replay.inputs import parse_input
-from hasim.replay.steps import run_step
+from hasim.replay.log.inputs import parse_input
+from hasim.replay.log.steps import run_step
 from hasim.session import Session
 from hasim.simulator.stack import World
 from scripts.real_nodes.cluster_state import read_cluster_state, read_configuration

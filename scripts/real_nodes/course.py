@@ -21,8 +21,8 @@ from hasim.course.lessons.project import build_sample_project
 from hasim.course.lessons.registry import get_table, require_id
 from hasim.course.variants import select_variant
 from hasim.export.script import FILE_NAME, export_script
-from hasim.replay.inputs import FORMAT_VERSION, JOINED_KEY
-from hasim.replay.steps import SETUP_KEY
+from hasim.replay.log.inputs import FORMAT_VERSION, JOINED_KEY
+from hasim.replay.log.steps import SETUP_KEY
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, PROFILES
 from scripts import ROOT
 from scripts.real_nodes.compare import RESULT_KEYS

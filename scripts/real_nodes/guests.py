@@ -20,7 +20,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from hasim.replay.inputs import DISK_FAULTS
+from hasim.replay.log.inputs import DISK_FAULTS
 from hasim.simulator.linux.storage.disks import DEFAULT_SIZE_MIB, DISKS, INITIAL_TABLES, SHARED_DISKS, SYSTEM
 from hasim.simulator.linux.storage.layout import BY_ID
 from hasim.simulator.stack import World

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from hasim.core.errors import SessionError
-from hasim.replay.inputs import DISK_FAULTS, FaultAction, RunAction, SettleAction, parse_input
+from hasim.replay.log.inputs import DISK_FAULTS, FaultAction, RunAction, SettleAction, parse_input
 from scripts.real_nodes.hosts import ADDRESS_POOL, ADDRESSES, FAULTS
 
 SCENARIOS = ("tutorial", "two-servers", "bare")

@@ -22,8 +22,8 @@ from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_fa
 from hasim.analysis.state_key import compute_state_key
 from hasim.core.cib import Cib
 from hasim.importers import parse_config
-from hasim.replay.inputs import SessionInput
-from hasim.replay.steps import run_step
+from hasim.replay.log.inputs import SessionInput
+from hasim.replay.log.steps import run_step
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.settle import SETTLE_TIMEOUT_MS
 from hasim.simulator.stack.status.records import TransitionRecord

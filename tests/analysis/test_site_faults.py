@@ -12,7 +12,7 @@ from hasim.analysis.faults import Disturbance, build_inputs, find_sites, iter_ma
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
 from hasim.importers import parse_config
-from hasim.replay.inputs import FaultAction, SettleAction
+from hasim.replay.log.inputs import FaultAction, SettleAction
 from hasim.session import Session
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.world import World

@@ -13,8 +13,8 @@ from typing import Any
 import pytest
 
 from hasim.replay import replay
-from hasim.replay.inputs import SessionInput
-from hasim.replay.steps import Step
+from hasim.replay.log.inputs import SessionInput
+from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 
 _world_cache: dict[str, World] = {}

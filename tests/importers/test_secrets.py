@@ -13,9 +13,9 @@ from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, parse_config
 from hasim.importers.scheduler_forecast import forecast_transition
 from hasim.lab.widgets.config_upload import ConfigUpload, render_import_notes
-from hasim.replay.digests import PLACEHOLDER_DIGEST, recompute_digests
-from hasim.replay.masking import strip_cib
-from hasim.replay.share_link import decode_link
+from hasim.replay.files.digests import PLACEHOLDER_DIGEST, recompute_digests
+from hasim.replay.files.masking import strip_cib
+from hasim.replay.files.share_link import decode_link
 from hasim.session import Session
 from tests.support import list_recordings
 from tests.support.cib_xml import cib, primitive

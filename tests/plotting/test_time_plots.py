@@ -15,8 +15,8 @@ from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.history import plot_history
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure, render_moments
-from hasim.replay.actions import Action
-from hasim.replay.timeline import Timeline
+from hasim.replay.history.actions import Action
+from hasim.replay.history.timeline import Timeline
 from hasim.simulator.stack.faults.injection import FAULTS
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT

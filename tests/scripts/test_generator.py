@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.replay.inputs import parse_input
-from hasim.replay.steps import run_step
+from hasim.replay.log.inputs import parse_input
+from hasim.replay.log.steps import run_step
 from hasim.session import Session
 from scripts.real_nodes.compare import read_state
 from scripts.real_nodes.session_generator import generate_session

@@ -8,7 +8,7 @@ from math import inf
 import pytest
 
 from hasim import Cluster, Session
-from hasim.replay.state_sampling import StateSampler
+from hasim.replay.history.state_sampling import StateSampler
 from hasim.simulator.stack.daemons import transition_engine
 
 HOUR_SECONDS = 3600

@@ -12,7 +12,7 @@ import pytest
 
 from hasim import INFINITY, Cluster, Session
 from hasim.lab import Board
-from hasim.replay.settings import get_settings, read_setting
+from hasim.replay.editing.settings import get_settings, read_setting
 
 VALUES = {
     "migration_threshold": (1, INFINITY),

@@ -26,7 +26,7 @@ import pytest
 from hasim import Session
 from hasim.course.lessons import checkpoints
 from hasim.plotting.accessor import PlotAccessor
-from hasim.replay.admin_node import read_resources
+from hasim.replay.log.admin_node import read_resources
 from hasim.session import SessionError
 from hasim.simulator.linux.services.unitfile import list_units
 from tests import support

@@ -15,7 +15,7 @@ from hasim import Cluster, Session
 from hasim import study as study_module
 from hasim.analysis.availability_estimate import estimate_availability
 from hasim.analysis.random_failures import FailureModel, measure_run
-from hasim.replay.inputs import FaultAction
+from hasim.replay.log.inputs import FaultAction
 from hasim.study import FailureStudy
 
 HOUR, DAY = 3600, 86_400

@@ -7,7 +7,7 @@ import pytest
 from hasim import Session
 from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
-from hasim.replay.admin_node import read_resources
+from hasim.replay.log.admin_node import read_resources
 from hasim.session import SessionError, VerbError
 from tests.support.client_outages import find_client_outages
 

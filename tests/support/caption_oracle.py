@@ -7,7 +7,7 @@ from typing import Any
 from hasim.i18n import LANGUAGES
 from hasim.i18n.display import measure_width
 from hasim.lab import kernel
-from hasim.replay.steps import Step
+from hasim.replay.log.steps import Step
 from hasim.session import Session
 from hasim.simulator.stack import World
 from hasim.views.animation import ClusterAnimation, build_animation

@@ -14,7 +14,7 @@ import networkx as nx
 
 from hasim.core.cib import Cib, Element
 from hasim.data import load_toml
-from hasim.replay.steps import Step
+from hasim.replay.log.steps import Step
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.status.cluster_status import find_running, get_node_cib, read_statuses
 from hasim.simulator.stack.status.http_client import OK, probe_website

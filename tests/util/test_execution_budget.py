@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.core.errors import SessionError
-from hasim.replay.share_link import encode_link
+from hasim.replay.files.share_link import encode_link
 from hasim.replay.terminal.shell_input import is_complete_command
 from hasim.session import Session
 from tests.support.machines import in_folder, run_shell

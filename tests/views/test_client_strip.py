@@ -8,7 +8,7 @@ import pytest
 from hasim import Cluster, Session
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons.compiled import LESSONS
-from hasim.replay.timeline import WEBSITE
+from hasim.replay.history.timeline import WEBSITE
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.views.alt_text import describe_history
 from hasim.views.cluster_builder import build_cluster_view

@@ -9,8 +9,8 @@ from hasim import Session
 from hasim.course.goals import queries
 from hasim.course.questions.measurements import measure_outage
 from hasim.i18n.display import format_seconds
-from hasim.replay.state_sampling import StateSampler
-from hasim.replay.timeline import ServiceSpan
+from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.history.timeline import ServiceSpan
 from hasim.views.animation import build_animation, build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.score_overlay import build_score_overlay

@@ -2,7 +2,7 @@
 
 Agent metadata does not mark secret parameters. They are recognized by their name or by the form of their value, such
 as ``password=...`` in mount options, credentials in a URL, or the arguments of a command line. Sessions go further
-and keep only the values that the simulation reads; see `hasim.replay.masking`.
+and keep only the values that the simulation reads; see `hasim.replay.files.masking`.
 
 All patterns run in linear time, because the input is untrusted.
 """

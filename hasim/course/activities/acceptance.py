@@ -15,12 +15,12 @@ from hasim.core.cib.duration import read_duration
 from hasim.course.activities.task import Task
 from hasim.course.goals.conditions import FaultTrial
 from hasim.i18n import translate
-from hasim.replay.actions import describe_action
-from hasim.replay.alternative import COMMAND, AlternativeBuilder, SettingChange
-from hasim.replay.config_editor import ConfigEditor
+from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange
+from hasim.replay.editing.config_editor import ConfigEditor
+from hasim.replay.editing.settings import FENCE_DELAY_SECONDS
+from hasim.replay.history.actions import describe_action
+from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.sandbox import hide_history, simulate
-from hasim.replay.settings import FENCE_DELAY_SECONDS
-from hasim.replay.state_sampling import StateSampler
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.primitive_lookup import list_primitives, read_parameters
 

@@ -35,8 +35,8 @@ from hasim.course.lessons.notebooks import find_lessons_folder, find_sources_fol
 from hasim.course.lessons.registry import register_activities
 from hasim.course.lessons.setup_errors import create_session, find_broken_line, list_causes
 from hasim.host_files import read_text
-from hasim.replay.inputs import RunAction
-from hasim.replay.steps import Step
+from hasim.replay.log.inputs import RunAction
+from hasim.replay.log.steps import Step
 from hasim.session import Session, SessionError
 
 Recorder = Callable[[Lesson, Edition, Sequence[tuple[str, str]]], Generator[tuple[RecordedCell, Session], None, None]]

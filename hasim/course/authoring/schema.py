@@ -25,7 +25,7 @@ from hasim.course.solutions import list_items
 from hasim.course.variants import TOOLS, Table, build_variant
 from hasim.data import load_toml
 from hasim.i18n import LANGUAGES
-from hasim.replay import inputs
+from hasim.replay.log import inputs
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.support.settings import SettingScope
 

@@ -20,10 +20,10 @@ from hasim.course.questions.question import is_correct
 from hasim.course.questions.quiz import Question
 from hasim.course.solutions import Solution
 from hasim.course.variants import TOOLS, Table
-from hasim.replay.admin_node import read_resources
-from hasim.replay.inputs import RunAction
+from hasim.replay.log.admin_node import read_resources
+from hasim.replay.log.inputs import RunAction
+from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
-from hasim.replay.steps import Step
 from hasim.session import Session
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.support.settings import SETTINGS

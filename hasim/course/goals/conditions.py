@@ -38,7 +38,7 @@ from hasim.data import load_toml
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
-from hasim.replay.inputs import RunAction
+from hasim.replay.log.inputs import RunAction
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session

@@ -10,8 +10,8 @@ from typing import Final, NamedTuple
 from unicodedata import normalize
 
 from hasim.course.errors import ExerciseError
-from hasim.replay.inputs import RunAction
-from hasim.replay.steps import Step
+from hasim.replay.log.inputs import RunAction
+from hasim.replay.log.steps import Step
 from hasim.simulator.linux.programs.system.timespec import parse_log_time
 from hasim.simulator.linux.time_formats import find_time_of_day
 from hasim.simulator.stack.world import World

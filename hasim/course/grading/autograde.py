@@ -20,7 +20,7 @@ from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions
 from hasim.course.questions.quiz import Question
 from hasim.course.variants import Table
 from hasim.i18n import translate
-from hasim.replay.autosave_journal import (
+from hasim.replay.files.autosave_journal import (
     ATTEMPT_KEY,
     FIRST_ANSWER_KEY,
     RESULT_KEY,
@@ -28,7 +28,7 @@ from hasim.replay.autosave_journal import (
     VERSION_KEY,
     drop_partial_line,
 )
-from hasim.replay.inputs import (
+from hasim.replay.log.inputs import (
     CHECKSUM_KEY,
     SOLUTION_KEY,
     RunAction,
@@ -38,7 +38,7 @@ from hasim.replay.inputs import (
     format_session_file,
     parse_session_file,
 )
-from hasim.replay.steps import Step
+from hasim.replay.log.steps import Step
 from hasim.session import Session, SessionError
 
 MAX_INPUTS = 5_000

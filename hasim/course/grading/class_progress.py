@@ -11,7 +11,7 @@ from hasim.course.grading.autograde import MAX_INPUTS, SessionGrade
 from hasim.course.lessons.progress import Progress
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
-from hasim.replay.autosave_journal import parse_journal
+from hasim.replay.files.autosave_journal import parse_journal
 
 _MAX_CELL_WIDTH, _MAX_PROBLEM_WIDTH = 40, 120
 """The maximum widths of a cell and of a problem description, in terminal columns."""

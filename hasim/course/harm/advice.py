@@ -17,7 +17,7 @@ from hasim.course.harm.survey import Aspect, Survey, apply_inputs
 from hasim.course.solutions import is_wait
 from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import format_seconds
-from hasim.replay.inputs import RunAction
+from hasim.replay.log.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached

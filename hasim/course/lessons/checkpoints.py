@@ -15,9 +15,9 @@ from typing import Any, Final
 
 from hasim.core.cib import Element
 from hasim.course.lessons.cell_kinds import CellKind, classify_cell
-from hasim.replay.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
+from hasim.replay.log.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
+from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import Sandbox, simulate
-from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import find_running, get_node_cib, read_statuses

@@ -21,8 +21,8 @@ from hasim.course.lessons.checkpoints import (
     summarize_status,
 )
 from hasim.course.questions.question import ClusterQuestion, list_correct_choices
-from hasim.replay.autosave_journal import ACCEPTED_KEY, has_same_start
-from hasim.replay.steps import Step
+from hasim.replay.files.autosave_journal import ACCEPTED_KEY, has_same_start
+from hasim.replay.log.steps import Step
 from hasim.session import Session
 
 

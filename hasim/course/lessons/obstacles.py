@@ -10,7 +10,7 @@ from hasim.course.activities.task import Task
 from hasim.course.lessons.continuation import rewind
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.course.solutions import is_wait
-from hasim.replay.autosave_journal import WARNED_KEY
+from hasim.replay.files.autosave_journal import WARNED_KEY
 from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session, SessionError
 

@@ -10,7 +10,7 @@ from hasim.course.learner.record import NotebookRecord
 from hasim.course.lessons.checkpoints import parse_cells
 from hasim.course.lessons.compiled import get_lesson
 from hasim.export.script import ClusterScript, NoClusterError, export_script
-from hasim.replay.autosave_journal import has_same_start, parse_journal
+from hasim.replay.files.autosave_journal import has_same_start, parse_journal
 from hasim.session import Session, SessionError
 
 PROJECT: Final = get_lesson(10)

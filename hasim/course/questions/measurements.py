@@ -6,7 +6,7 @@ from math import inf
 from typing import Final
 
 from hasim.core.cib import INFINITY
-from hasim.replay.timeline import PlacementInterval
+from hasim.replay.history.timeline import PlacementInterval
 from hasim.session import Session
 from hasim.simulator.stack.status.records import FenceSuccessRecord, PanicRecord, WatchdogRecord
 from hasim.simulator.stack.status.service_availability import ServicePartKind

@@ -17,7 +17,7 @@ from hasim.explain.explanation import Explanation, add_statements, select_statem
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import translate
-from hasim.replay.episodes import Fencing, Outcome
+from hasim.replay.history.episodes import Fencing, Outcome
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import unpack_cached

@@ -22,8 +22,8 @@ from hasim.explain.explanation import Explanation, Reaction, describe_links
 from hasim.explain.live.history import describe_fencing_reason, format_time, to_epoch
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.i18n import has_message, translate
-from hasim.replay.effects import Effect
-from hasim.replay.episodes import NODE_LOSSES, Episode, Fencing, Outcome
+from hasim.replay.history.effects import Effect
+from hasim.replay.history.episodes import NODE_LOSSES, Episode, Fencing, Outcome
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, unpack_cached

@@ -11,9 +11,9 @@ from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
 from hasim.lab.model.user_actions import UserAction
 from hasim.lab.widgets.card import Card, CardField, CardForm
-from hasim.replay.inputs import RunAction
+from hasim.replay.log.inputs import RunAction
+from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import hide_history
-from hasim.replay.steps import Step
 from hasim.simulator.linux.time_formats import find_time_of_day
 
 

@@ -23,7 +23,7 @@ from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.model.score_subject import follow_constraints
 from hasim.lab.notebook import display_markdown, find_variable_name
 from hasim.lab.record import read_done_keys
-from hasim.replay.autosave_journal import has_same_start
+from hasim.replay.files.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
 
 

@@ -24,7 +24,7 @@ from hasim.lab.board import Board
 from hasim.lab.model.lecture import ScriptRows, parse_scenes
 from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.html_fragments import render_download_link
-from hasim.replay.inputs import parse_session_file
+from hasim.replay.log.inputs import parse_session_file
 from hasim.session import Session
 
 _PAGE_HEAD = (

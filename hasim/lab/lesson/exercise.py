@@ -42,8 +42,8 @@ from hasim.lab.widgets.card import (
     render_warnings,
 )
 from hasim.lab.widgets.html_fragments import render_download_link
-from hasim.replay.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
-from hasim.replay.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
+from hasim.replay.files.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
+from hasim.replay.log.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
 from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session
 

@@ -54,7 +54,7 @@ from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.lab.widgets.toolbar import NOTE_STYLE
 from hasim.plotting.rendering import RENDER_LOCK
-from hasim.replay.autosave_journal import OPEN_STEP_KEY, has_same_start
+from hasim.replay.files.autosave_journal import OPEN_STEP_KEY, has_same_start
 from hasim.session import Session, SessionError
 
 IDLE_DELAY_SECONDS: Final = 1.5

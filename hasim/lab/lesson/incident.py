@@ -31,8 +31,8 @@ from hasim.lab.widgets.card import (
     CardAction,
     render_note,
 )
-from hasim.replay.autosave_journal import ATTEMPT_KEY
-from hasim.replay.inputs import SOLUTION_KEY
+from hasim.replay.files.autosave_journal import ATTEMPT_KEY
+from hasim.replay.log.inputs import SOLUTION_KEY
 
 MAX_EVIDENCE_LINES: Final = 5
 

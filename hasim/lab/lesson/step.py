@@ -43,11 +43,11 @@ from hasim.lab.widgets.card import (
     render_warnings,
 )
 from hasim.plotting.rendering import RENDER_LOCK
-from hasim.replay.autosave_journal import has_same_start
-from hasim.replay.board_actions import resolve_input
-from hasim.replay.inputs import ECHO_KEY, SOLUTION_KEY, RunAction
+from hasim.replay.files.autosave_journal import has_same_start
+from hasim.replay.log.board_actions import resolve_input
+from hasim.replay.log.inputs import ECHO_KEY, SOLUTION_KEY, RunAction
+from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import hide_history, simulate
-from hasim.replay.steps import Step
 from hasim.session import Session, SessionError
 
 TRIAL_DELAY_SECONDS: Final = 1.0

@@ -16,8 +16,8 @@ from hasim.lab.lesson.answer_form import AnswerForm, format_answer, is_answer
 from hasim.lab.panels.terminal import TerminalPane
 from hasim.lab.panels.terminal_messages import TerminalMessage
 from hasim.lab.widgets.card import Card
-from hasim.replay.inputs import SettleAction, WaitAction
-from hasim.replay.steps import Step
+from hasim.replay.log.inputs import SettleAction, WaitAction
+from hasim.replay.log.steps import Step
 from hasim.replay.terminal import RunningMode
 from hasim.replay.terminal.state import to_plain_text
 from hasim.replay.terminal.terminal import MAX_OUTPUT_LENGTH

@@ -24,9 +24,9 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.notebook import get_cell_id, get_parent_message
 from hasim.lab.record import RECORD
-from hasim.replay import autosave_journal
-from hasim.replay.inputs import CHECKSUM_KEY
-from hasim.replay.steps import SETUP_KEY
+from hasim.replay.files import autosave_journal
+from hasim.replay.log.inputs import CHECKSUM_KEY
+from hasim.replay.log.steps import SETUP_KEY
 from hasim.session import ReplayError, Session, SessionError
 
 ProgressCallback = Callable[[int, int], None]

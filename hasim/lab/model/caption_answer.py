@@ -13,8 +13,8 @@ from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.reactions import Clause, ReactionExplainer, describe_trigger
 from hasim.explain.summary import summarize_explanation
 from hasim.i18n import has_message, join_sentences, translate
-from hasim.replay.effects import Effect
-from hasim.replay.episodes import NODE_LOSSES
+from hasim.replay.history.effects import Effect
+from hasim.replay.history.episodes import NODE_LOSSES
 from hasim.session import Session, SessionError
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_only_monitoring

@@ -11,7 +11,7 @@ from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import find_web_server, list_killable, list_movable
 from hasim.lab.model.partition_choices import MAX_ENUMERATED_NODES, list_partitions
-from hasim.replay.partitions import Sides, read_sides
+from hasim.replay.log.partitions import Sides, read_sides
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, get_parent_disk
 from hasim.simulator.stack.daemons.freezing import can_freeze_corosync
 from hasim.views.cluster import Selection

@@ -19,10 +19,10 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
-from hasim.replay.board_actions import FREEZE_SBD_COMMAND, choose_installed_tools
-from hasim.replay.config_editor import pause_before_kill
-from hasim.replay.inputs import CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
-from hasim.replay.partitions import find_partition_changes
+from hasim.replay.editing.config_editor import pause_before_kill
+from hasim.replay.log.board_actions import FREEZE_SBD_COMMAND, choose_installed_tools
+from hasim.replay.log.inputs import CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
+from hasim.replay.log.partitions import find_partition_changes
 from hasim.session import CommandResult, Session, SessionError, Step
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_busy

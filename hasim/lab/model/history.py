@@ -2,7 +2,7 @@
 
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, format_duration
-from hasim.replay.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
+from hasim.replay.log.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.replay.terminal.shell_input import format_prompt
 from hasim.session import Step
 from hasim.simulator.stack import World

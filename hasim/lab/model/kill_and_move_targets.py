@@ -1,7 +1,7 @@
 """Queries for the resources of a session that can be killed or moved."""
 
 from hasim.core.resource import Primitive
-from hasim.replay.admin_node import read_resources
+from hasim.replay.log.admin_node import read_resources
 from hasim.session import Session
 from hasim.simulator.linux.process import Process
 from hasim.simulator.stack.faults.kill_commands import find_kill_targets

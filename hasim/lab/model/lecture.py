@@ -23,8 +23,8 @@ from hasim.i18n.notices import translate_notices
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.replay.autosave_journal import has_same_start
-from hasim.replay.inputs import FaultAction, SettleAction, WaitAction, parse_input, parse_session_file
+from hasim.replay.files.autosave_journal import has_same_start
+from hasim.replay.log.inputs import FaultAction, SettleAction, WaitAction, parse_input, parse_session_file
 from hasim.session import Session
 
 SCENE_KEYS = ("note", "hide")

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from hasim.replay.partitions import Sides
+from hasim.replay.log.partitions import Sides
 
 MAX_ENUMERATED_NODES: Final = 5
 """Five nodes can be partitioned in 51 ways, and six in 202."""

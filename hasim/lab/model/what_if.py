@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 from hasim.comparison import Comparison
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.replay.alternative import (
+from hasim.replay.editing.alternative import (
     COMMAND,
     NODE_COUNT,
     AlternativeBuilder,
@@ -18,7 +18,7 @@ from hasim.replay.alternative import (
     list_possible_values,
     read_first_values,
 )
-from hasim.replay.settings import read_setting
+from hasim.replay.editing.settings import read_setting
 from hasim.session import Session, SessionError
 from hasim.views.comparison import ENFORCE_QUORUM, create_quorum_trial, format_change, format_setting, format_value
 

@@ -20,7 +20,7 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.state import CAPTION
 from hasim.lab.widgets.base import PANEL_STYLE, render_more
 from hasim.lab.widgets.remedy_picker import RemedyPicker
-from hasim.replay.settings import get_settings
+from hasim.replay.editing.settings import get_settings
 from hasim.session import Session
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.viewpoint import find_viewpoint

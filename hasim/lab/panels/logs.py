@@ -8,7 +8,7 @@ import ipywidgets as widgets
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, ClickableHtml, add_description, set_options
-from hasim.replay.steps import find_last_group
+from hasim.replay.log.steps import find_last_group
 from hasim.session import Session
 from hasim.simulator.linux.filesystem import FileType
 from hasim.simulator.linux.machine import Machine

@@ -13,8 +13,8 @@ from hasim.lab.model.autosave import describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import PANEL_STYLE, create_button
 from hasim.lab.widgets.html_fragments import render_download_link
-from hasim.replay.autosave_journal import drop_partial_line
-from hasim.replay.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
+from hasim.replay.files.autosave_journal import drop_partial_line
+from hasim.replay.files.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
 from hasim.session import ReplayError, Session
 
 MAX_MEBIBYTES = 16

@@ -20,7 +20,7 @@ from hasim.lab.panels.terminal_messages import (
     TerminalState,
 )
 from hasim.lab.widgets.frontend_widget import STATIC, FrontendWidget, create_json_trait
-from hasim.replay.inputs import ECHO_KEY, RunAction
+from hasim.replay.log.inputs import ECHO_KEY, RunAction
 from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
 
 MODE_NAMES = {PromptMode: "prompt", RunningMode: "running", EditorMode: "editor", ClosedMode: "closed"}

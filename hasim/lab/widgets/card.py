@@ -13,7 +13,7 @@ from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.lab.widgets.static_copy import StaticCopy
-from hasim.replay.steps import Step
+from hasim.replay.log.steps import Step
 from hasim.views.palette import THEME
 
 CardStatus = Literal["open", "done", "skipped"]

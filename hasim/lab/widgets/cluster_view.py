@@ -11,7 +11,7 @@ import traitlets
 
 from hasim.lab.notebook import CELL, wait_for_delivery
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
-from hasim.replay.steps import Step, find_last_group
+from hasim.replay.log.steps import Step, find_last_group
 from hasim.session import Session
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack import World

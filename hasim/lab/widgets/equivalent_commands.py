@@ -13,7 +13,7 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import find_variable_name
 from hasim.lab.widgets.base import create_label
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
-from hasim.replay.inputs import FaultAction, RunAction, WriteAction
+from hasim.replay.log.inputs import FaultAction, RunAction, WriteAction
 from hasim.session import Session, Step
 from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.stack import World

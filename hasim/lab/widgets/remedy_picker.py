@@ -14,7 +14,7 @@ from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options
-from hasim.replay.admin_node import require_admin_node
+from hasim.replay.log.admin_node import require_admin_node
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.tools.equivalents.verbs import CRM
 from hasim.views.palette import THEME

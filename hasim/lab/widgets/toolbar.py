@@ -20,7 +20,7 @@ from hasim.lab.model.kill_and_move_targets import (
     list_movable,
 )
 from hasim.lab.widgets.base import ClickHandler, ObservingView, create_button, set_disabled, set_options
-from hasim.replay.admin_node import read_resources
+from hasim.replay.log.admin_node import read_resources
 from hasim.session import SessionError
 from hasim.views.palette import THEME
 from hasim.views.session_protocol import find_scheduler_input

@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from typing import Any
 
-from hasim.replay.handlers import register_subsystems
 from hasim.replay.scenarios.bare_servers import build_bare
+from hasim.replay.scenarios.handlers import register_subsystems
 from hasim.replay.scenarios.header_validation import parse_header
 from hasim.replay.scenarios.imported import build_imported
 from hasim.replay.scenarios.running_cluster import build_tutorial, build_two_servers

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
-from hasim.replay.inputs import ECHO_KEY, InputAction, RunAction, WriteAction
+from hasim.replay.log.inputs import ECHO_KEY, InputAction, RunAction, WriteAction
 from hasim.replay.terminal.modes import ClosedMode, EditorMode, PromptMode, RunningMode, TerminalMode
 from hasim.replay.terminal.shell_input import (
     LineCompletion,
@@ -49,8 +49,8 @@ from hasim.simulator.tools.crm.message_writer import format_columns
 from hasim.simulator.tools.runtime.shell_runner import format_connection_lost, render_live_output, run_line
 
 if TYPE_CHECKING:
+    from hasim.replay.log.steps import Step
     from hasim.replay.replay import Replay
-    from hasim.replay.steps import Step
 
 MAX_OUTPUT_LENGTH = 20_000
 """The number of characters above which the middle of a command's output is omitted."""

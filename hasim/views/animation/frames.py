@@ -10,7 +10,7 @@ from typing import Final
 
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration, measure_width
-from hasim.replay.steps import Step, replay_snapshots
+from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.records import MembershipRecord
 from hasim.views.animation.events import (

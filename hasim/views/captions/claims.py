@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
-from hasim.replay.effects import Effect
+from hasim.replay.history.effects import Effect
 from hasim.views.captions.context import CaptionContext, abbreviate, format_nodes
 
 CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1

@@ -15,7 +15,7 @@ from typing import Final
 
 from hasim.i18n import join_sentences
 from hasim.i18n.display import measure_width
-from hasim.replay.steps import Step
+from hasim.replay.log.steps import Step
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim

@@ -7,9 +7,9 @@ from dataclasses import dataclass, replace
 from itertools import dropwhile
 from typing import Final
 
-from hasim.replay.effects import list_effects
-from hasim.replay.episodes import Episode, list_episodes
-from hasim.replay.steps import Step, replay_snapshots
+from hasim.replay.history.effects import list_effects
+from hasim.replay.history.episodes import Episode, list_episodes
+from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord
 from hasim.views.captions.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim

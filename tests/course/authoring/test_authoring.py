@@ -16,7 +16,7 @@ from hasim.course.lessons.demos import build_demo
 from hasim.course.lessons.registry import isolate_registry, register_activities
 from hasim.lab import exercise, incident
 from hasim.lab.lesson.incident import IncidentPanel
-from hasim.replay.board_actions import BOARD_ACTIONS
+from hasim.replay.log.board_actions import BOARD_ACTIONS
 
 LESSON = '''\
 ```{lesson}

@@ -9,7 +9,7 @@ from hasim.cli import main
 from hasim.course import get_exercise, grade_submissions, load_task
 from hasim.course.grading.feedback_pages import name_pages
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
-from hasim.replay.autosave_journal import ATTEMPT_KEY
+from hasim.replay.files.autosave_journal import ATTEMPT_KEY
 
 TASK, INCIDENT = "failover/bring-back", "incidents/no-failover"
 CLEANUP, MOVE, CLEAR = "crm resource cleanup web", "crm resource move web node1 force", "crm resource clear web"

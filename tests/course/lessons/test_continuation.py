@@ -22,9 +22,9 @@ from hasim.course.lessons.checkpoints import RecordedCell
 from hasim.course.lessons.continuation import ClusterProgress, Credit, Entry, Keep, Reset
 from hasim.course.questions.question import ClusterQuestion, list_correct_choices
 from hasim.course.questions.quiz import parse_question
-from hasim.replay.autosave_journal import ACCEPTED_KEY
-from hasim.replay.inputs import SessionInput
-from hasim.replay.steps import Step, run_step
+from hasim.replay.files.autosave_journal import ACCEPTED_KEY
+from hasim.replay.log.inputs import SessionInput
+from hasim.replay.log.steps import Step, run_step
 from hasim.simulator.stack import World
 from tests.support.cib_strategies import make_settings
 

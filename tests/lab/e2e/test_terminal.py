@@ -8,7 +8,7 @@ from scripts import browser
 from tests.lab.e2e.test_layout import find_violations
 from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import READ_EDITOR, PaneDriver
-from tests.session.terminal import article
+from tests.replay.terminal import article
 
 pytestmark = pytest.mark.browser
 

@@ -20,7 +20,7 @@ from hasim.lab.magics import shell
 from hasim.lab.model import autosave
 from hasim.lab.panels.shortcuts import HANDLED_KEYS
 from hasim.lab.record import RECORD
-from hasim.replay.steps import _clear_shell_histories
+from hasim.replay.log.steps import _clear_shell_histories
 from tests.lab.board_inspection import get_widget_states
 from tests.lab.card_layout import find_problems
 from tests.lab.lab_page import LabPage

@@ -11,7 +11,7 @@ from hasim.lab import demo, open_playground
 from hasim.lab.magics.shell import on
 from hasim.lab.model.relations import describe_constraint
 from hasim.lab.widgets.cluster_builder import RemovableList
-from hasim.replay.settings import get_settings, read_setting
+from hasim.replay.editing.settings import get_settings, read_setting
 from hasim.views.comparison import format_value
 from tests.support import ROOT
 

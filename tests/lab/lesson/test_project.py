@@ -15,7 +15,7 @@ from hasim.course.lessons.registry import get_table
 from hasim.lab.lesson.exercise import ProjectPanel, identify_attempt
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.record import RECORD
-from hasim.replay.inputs import SOLUTION_KEY
+from hasim.replay.log.inputs import SOLUTION_KEY
 from hasim.replay.sandbox import hide_history
 from tests.support.lesson_kernel import LessonKernel, open_kernel, read_code_cells
 

@@ -16,7 +16,7 @@ import pytest
 from hasim.lab import Board
 from hasim.lab.model import autosave as autosave_module
 from hasim.lab.model.autosave import is_prefix_of
-from hasim.replay import autosave_journal
+from hasim.replay.files import autosave_journal
 from hasim.session import Session
 
 pytestmark = [

@@ -8,8 +8,8 @@ import pytest
 from hasim import Session
 from hasim.i18n import split_sentences
 from hasim.lab.model.caption_answer import explain_caption
-from hasim.replay.effects import Effect
-from hasim.replay.inputs import FaultAction, RunAction
+from hasim.replay.history.effects import Effect
+from hasim.replay.log.inputs import FaultAction, RunAction
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative
 from tests.support.lesson_cards import DEMOS, LESSON_NAMES, Card, list_cards, list_scenes

@@ -7,7 +7,7 @@ from hasim.i18n import LANGUAGES
 from hasim.lab import Board
 from hasim.lab.model.context_menu import list_menu_items
 from hasim.lab.model.kill_and_move_targets import choose_move_target
-from hasim.replay.partitions import find_partition_changes, read_sides
+from hasim.replay.log.partitions import find_partition_changes, read_sides
 from hasim.views.cluster import Selection
 from tests.support.caption_oracle import check_narration
 

@@ -11,7 +11,7 @@ from hasim.core.cib import Cib, Element
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.history import describe_input
 from hasim.lab.model.user_actions import create_power_action, create_run_action
-from hasim.replay.inputs import RunAction
+from hasim.replay.log.inputs import RunAction
 from hasim.replay.terminal.shell_input import split_commands
 from hasim.session import Session
 from hasim.simulator.stack.faults.targets import build_break_command, build_signal_command

@@ -10,7 +10,7 @@ import pytest
 from hasim.lab import Board
 from hasim.lab.magics import predict
 from hasim.lab.panels.what_if import ComparisonReply, WhatIfPanel
-from hasim.replay.alternative import AlternativeBuilder
+from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.session import Session
 
 pytestmark = pytest.mark.slow

@@ -14,8 +14,8 @@ from hasim import Session
 from hasim.analysis import OutageSearch
 from hasim.importers import parse_config
 from hasim.importers.import_notes import ASSUMPTION_KEYS, INCOMPLETE_KEYS
-from hasim.replay.inputs import parse_input
-from hasim.replay.steps import run_step
+from hasim.replay.log.inputs import parse_input
+from hasim.replay.log.steps import run_step
 from hasim.simulator.stack.status.cluster_status import get_node_cib
 from hasim.simulator.stack.support.settings import (
     NEWER_NAMES,

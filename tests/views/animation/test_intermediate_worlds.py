@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from hasim.replay.steps import replay_snapshots
+from hasim.replay.log.steps import replay_snapshots
 from hasim.session import Session
 
 INPUTS = (

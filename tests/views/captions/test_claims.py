@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from hasim.course.lessons import checkpoints
-from hasim.replay.steps import Step
+from hasim.replay.log.steps import Step
 from hasim.session import Session
 from hasim.simulator.stack import World
 from hasim.views.captions.headline import compose_headline

@@ -15,7 +15,7 @@ from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.live.reactions import is_current
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
-from hasim.replay.episodes import Episode, Outcome
+from hasim.replay.history.episodes import Episode, Outcome
 from hasim.session import Session
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.records import TransitionRecord

@@ -9,7 +9,7 @@ from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.scheduling.reason_text import TIMED_OUT
 from hasim.i18n.display import format_seconds
-from hasim.replay.outage_phases import OutagePhases, split_outage
+from hasim.replay.history.outage_phases import OutagePhases, split_outage
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 

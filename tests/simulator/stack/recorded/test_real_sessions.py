@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
-from hasim.replay.inputs import parse_input
-from hasim.replay.steps import Step, run_step
+from hasim.replay.log.inputs import parse_input
+from hasim.replay.log.steps import Step, run_step
 from hasim.session import Session
 from tests.support import ROOT
 

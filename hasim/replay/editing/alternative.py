@@ -1,0 +1,498 @@
+"""Repeat what the user did in a session on a cluster with other settings."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import combinations, count
+from typing import Any, Final, Generic, NamedTuple
+
+from hasim.core.cib import Cib
+from hasim.core.cib.edits.nvpairs import find_pairs
+from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
+from hasim.core.resource import Bundle, Clone
+from hasim.i18n import translate
+from hasim.replay.editing.config_editor import REPEATABLE_VERBS, ConfigEditor
+from hasim.replay.editing.settings import Setting, check_setting_name, get_settings, read_setting
+from hasim.replay.history.actions import Action, describe_action, find_action_steps, read_skipped
+from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.log.admin_node import read_resources
+from hasim.replay.log.inputs import (
+    CALL_KEY,
+    DEFAULTS_KEY,
+    INITIAL_KEY,
+    INSTANT_KEY,
+    JOINED_KEY,
+    SKIPPED_KEY,
+    RunAction,
+    parse_input,
+)
+from hasim.replay.log.partitions import is_link_fault
+from hasim.replay.log.steps import SETUP_KEY, Step, count_initial
+from hasim.replay.replay import Replay
+from hasim.replay.scenarios.header_validation import MAX_NODES
+from hasim.replay.serialization import ReplayT
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.faults.kill_commands import build_kill_command, find_kill_targets
+from hasim.simulator.stack.settle import SETTLE_TIMEOUT_MS, is_busy, is_only_monitoring
+from hasim.simulator.stack.status.records import OperationResultRecord
+from hasim.simulator.stack.status.service_availability import IGNORED_DIRECTORIES
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+
+NODE_COUNT: Final = Setting("node_count", "property", "nodelist", "nodes", 1, MAX_NODES, typical=(2, 3, 4, 5))
+"""The setting that only an alternative has, because a session cannot gain machines."""
+COMMAND: Final = "command"
+"""The name of the change whose value is a shell line, which runs before the user's first action."""
+_CLUSTER_COMMAND: Final = re.compile(r"\s*(crm|pcs) (configure|resource|constraint|property|stonith|node \w+ \w)")
+"""The commands that mean the same on every node."""
+
+
+class SettingChange(NamedTuple):
+    """A new value of a setting for one resource, or for all if `resource` is None."""
+
+    name: str
+    value: Any
+    resource: str | None = None
+
+
+class SkippedAction(NamedTuple):
+    """An action of the original session that was not possible in the alternative, and the translated reason."""
+
+    action: Action
+    reason: str
+
+
+class AlignedAction(NamedTuple):
+    """An action of the original session, with the states of both sessions just before it."""
+
+    action: Action
+    original: World
+    alternative: World
+
+
+def get_alternative_settings() -> dict[str, Setting]:
+    """Return the settings that an alternative can change, by name."""
+    return {**get_settings(), NODE_COUNT.name: NODE_COUNT}
+
+
+def choose_nodes(nodes: Sequence[str], total: int) -> list[str]:
+    """Return the first `total` nodes, adding new names if there are fewer.
+
+    >>> choose_nodes(["web1", "web2"], 3), choose_nodes(["ash", "elm"], 3)
+    (['web1', 'web2', 'web3'], ['ash', 'elm', 'node3'])
+    """
+    prefix = nodes[-1].rstrip("0123456789") if nodes[-1][-1].isdigit() else "node"
+    names, numbers = list(nodes[:total]), count(len(nodes) + 1)
+    while len(names) < total:
+        if (name := f"{prefix}{next(numbers)}") not in names:
+            names.append(name)
+    return names
+
+
+def list_possible_values(session: Replay, name: str) -> list[Any]:
+    """Return the typical values of a setting that can apply to a session, without simulating anything."""
+    values = get_alternative_settings()[name].typical or (None, *session.nodes)
+    if name == NODE_COUNT.name:
+        return [total for total in values if not _find_node_count_obstacle(session, total)]
+    return list(values)
+
+
+def _find_node_count_obstacle(session: Replay, total: int) -> str:
+    """Return the translated reason why a session cannot start with this many nodes, or "" if it can."""
+    if total == len(session.nodes):
+        return ""
+    if session.scenario == "bare":
+        return translate("what_if.nodes_by_hand", session.lang)
+    header = session.header
+    names_machines = any(header.get(key) for key in ("cib", "remotes", "addresses", "power_switch", "domains"))
+    # An added node would lack whatever was installed on each of the others.
+    prepared = {getattr(step.input.action, "node", None) for step in session.setup_steps} - {None}
+    words = re.findall(r"[\w.-]+", f"{header.get('configure', '')} {json.dumps(header.get(SETUP_KEY))}")
+    if names_machines or len(prepared) > 1 or set(words).intersection(session.nodes[total:]):
+        return translate("what_if.nodes_fixed", session.lang)
+    return ""
+
+
+def read_first_values(session: Replay, name: str, resource: str | None = None) -> dict[str, Any]:
+    """Return the values that an alternative replaces: those of `read_setting` at the start or at each creation."""
+    if name == NODE_COUNT.name:
+        return {"": len(session.nodes)}
+    worlds = [session.initial_world, *(step.world for step in session.history)]
+    values: dict[str, Any] = {}
+    previous = None
+    for index in range(count_initial(session.history), len(worlds)):
+        is_incomplete = index < len(session.history) and session.history[index].input.is_instant
+        viewpoint = find_viewpoint(worlds[index])
+        if viewpoint and not is_incomplete and viewpoint.cib.configuration is not previous:
+            previous = viewpoint.cib.configuration
+            values = read_setting(worlds[index], name, resource) | values
+    return values
+
+
+class AlternativeBuilder(Generic[ReplayT]):
+    """Build the alternative one input at a time, so that a caller can show progress, cancel, and continue.
+
+    Parameters
+    ----------
+    original : Session
+        The session to repeat. It is not changed.
+    changes : sequence of SettingChange
+        The settings that are in force from the start, or from the creation of their resource, even if a later
+        command changes them. One of them can be a `COMMAND`.
+    logs : bool, default True
+        Whether the machines write logs. Without them, the alternative is built faster, but must only be plotted.
+
+    Attributes
+    ----------
+    alternative : Session
+        The inputs repeated so far.
+    commands : list of str
+        The commands that made the changes.
+    actions : list of AlignedAction
+        The user's actions. Simultaneous cuts and repairs count as one.
+    skipped : list of SkippedAction
+        The actions that were not possible.
+    overrides : dict of SettingChange to str
+        The first command of the user that would have overridden each change.
+
+    Raises
+    ------
+    SessionError
+        If a change is invalid or cannot be applied to this cluster.
+    """
+
+    def __init__(self, original: ReplayT, changes: Sequence[SettingChange], *, logs: bool = True) -> None:
+        self.original, self._lang = original, original.lang
+        nodes = list(original.nodes)
+        for change in changes:
+            self._check_names(change)
+            if change.name == NODE_COUNT.name:
+                nodes = choose_nodes(original.nodes, NODE_COUNT.convert(change.value, (), self._lang))
+        self.changes = [self._convert(change, nodes) for change in changes]
+        self.commands: list[str] = []
+        self.actions: list[AlignedAction] = []
+        self.skipped: list[SkippedAction] = []
+        self.overrides: dict[SettingChange, str] = {}
+        self._added_nodes, self._removed_nodes = nodes[len(original.nodes) :], original.nodes[len(nodes) :]
+        # The primitives, or "" for a property, for which each change has come into force.
+        self._covered: dict[SettingChange, set[str]] = {
+            each: set() for each in self.changes if each.name in get_settings()
+        }
+        self._pending_commands = [each.value for each in self.changes if each.name == COMMAND]
+        self._checked_configuration: object = None
+        self._failure = ""
+        self._sampler = StateSampler(logs=logs)
+        self._repeated: list[Step] = []
+        self._initial_count = count_initial(original.history)
+        self.alternative = self._create_start(nodes)
+        self.alternative._sampler = self._sampler
+
+    def _check_names(self, change: SettingChange) -> None:
+        try:
+            check_setting_name(change.name, [*get_alternative_settings(), COMMAND], self._lang)
+        except UnknownNameError as error:
+            raise UnknownNameError(translate("what_if.use_command", self._lang, error=error)) from None
+        if change.resource is not None:
+            check_name("resource", change.resource, self.original.timeline().resources, self._lang)
+
+    def _convert(self, change: SettingChange, nodes: Sequence[str]) -> SettingChange:
+        if change.name != COMMAND:
+            setting = get_alternative_settings()[change.name]
+            return change._replace(value=setting.convert(change.value, nodes, self._lang))
+        if not isinstance(change.value, str) or not change.value.strip():
+            raise SessionError(translate("what_if.invalid_command", self._lang, value=change.value))
+        return SettingChange(COMMAND, change.value)
+
+    @property
+    def can_continue(self) -> bool:
+        """Whether `build` can catch up with the original, because none of the repeated inputs has been undone."""
+        history, done = self.original.history, len(self._repeated)
+        if len(history) < done or count_initial(history) != self._initial_count:
+            return False
+        return not done or history[done - 1] is self._repeated[-1]
+
+    def build(self) -> Iterator[tuple[int, int]]:
+        """Repeat the remaining actions, yielding the inputs done and their total after each. Raises SessionError."""
+        history = self.original.history
+        if len(self._repeated) == self._initial_count:
+            self._finish_start()
+        while (index := len(self._repeated)) < len(history):
+            positions = find_action_steps(history, index)
+            before = history[index - 1].world if index else self.original.initial_world
+            steps = history[index : positions.stop]
+            self._repeat(before, steps, describe_action(before, history, positions, self._sampler))
+            self._repeated += steps
+            if index >= self._initial_count:
+                self._apply_changes(steps)
+            elif len(self._repeated) >= self._initial_count:
+                self._finish_start()
+            yield len(self._repeated), len(history)
+        for change, covered in self._covered.items():
+            if not covered:
+                key = "what_if.no_resource" if self.alternative.cib() else "session.cluster_down"
+                raise self._refuse(change.name, self._failure or translate(key, self._lang))
+
+    def _refuse(self, name: str, reason: str) -> SessionError:
+        label = translate(f"setting.name.{name}", self._lang)
+        return SessionError(translate("what_if.not_applicable", self._lang, setting=label, reason=reason))
+
+    def _create_start(self, nodes: list[str]) -> ReplayT:
+        original = self.original
+        if tuple(nodes) == original.nodes:
+            start = original.fork()
+            start.seek(self._initial_count)
+            if any(self._affects_first_placement(change, start.world) for change in self._covered):
+                start.seek(0)
+            self._repeated = list(start.history)
+            return start.fork()
+        if obstacle := _find_node_count_obstacle(original, len(nodes)):
+            raise self._refuse(NODE_COUNT.name, obstacle)
+        try:
+            start = original.from_header({**original.header, "nodes": nodes})
+        except ValueError:
+            raise self._refuse(NODE_COUNT.name, translate("what_if.nodes_fixed", self._lang)) from None
+        start.tools = original.tools
+        return start
+
+    @staticmethod
+    def _affects_first_placement(change: SettingChange, world: World) -> bool:
+        """Return whether the cluster must be built again, because its resources could have started elsewhere."""
+        values = read_setting(world, change.name, change.resource).values()
+        return change.name in ("stickiness", "preferred_node") and any(value != change.value for value in values)
+
+    # Settings
+
+    def _finish_start(self) -> None:
+        """Make the changes to the initial cluster, and let it react."""
+        session = self.alternative
+        start = len(session.history)
+        self._apply_changes(())
+        while self._pending_commands:
+            self._run_command(self._pending_commands.pop(0))
+            self._apply_changes(())
+        if len(session.history) > start and (seconds := _measure_reaction(session.world)):
+            session.apply({"wait": seconds, INITIAL_KEY: True, JOINED_KEY: True})
+
+    def _run_command(self, line: str) -> None:
+        """Run a line on one node. If it edits only that node's files, such as corosync.conf, run it on every node."""
+        session, before = self.alternative, self.alternative.world
+        editor = ConfigEditor(session, {INSTANT_KEY: True, JOINED_KEY: True, INITIAL_KEY: True})
+        viewpoint = find_viewpoint(before)
+        node = viewpoint.node if viewpoint else session.nodes[0]
+        editor.run(node, line)
+        self.commands.append(line)
+        machines = session.world.machines
+        edited = [
+            name
+            for name, machine in before.machines.items()
+            if not machine.files.has_same_entries(machines[name].files, *IGNORED_DIRECTORIES)
+        ]
+        cib = session.cib(node)
+        is_configured = viewpoint and cib and cib.configuration != viewpoint.cib.configuration
+        if edited == [node] and not is_configured:
+            for other in session.nodes:
+                if other != node and machines[other].on:
+                    editor.run(other, line)
+
+    def _apply_changes(self, steps: Sequence[Step]) -> None:
+        """Bring the changes into force after the steps of an action or, without steps, for the initial cluster."""
+        session, cib = self.alternative, self.alternative.cib()
+        if cib is None or not cib.root.get("dc-uuid") or cib.configuration is self._checked_configuration:
+            return
+        start = len(session.history)
+        editor = ConfigEditor(session, {INSTANT_KEY: True, JOINED_KEY: True} | ({} if steps else {INITIAL_KEY: True}))
+        try:
+            editor.commit(self._extend_host_map(cib))
+            for change in sorted(self._covered, key=lambda each: each.name != "fencing"):  # "suicide" depends on it.
+                self._apply_change(editor, change, steps)
+            self._checked_configuration = editor.cib.configuration
+        except VerbError as error:  # A cluster that is still forming may accept the command later.
+            self._failure = str(error)
+        self.commands += _list_lines(session.history[start:])
+
+    def _apply_change(self, editor: ConfigEditor, change: SettingChange, steps: Sequence[Step]) -> None:
+        values = read_setting(self.alternative.world, change.name, change.resource)
+        differing = {name for name, value in values.items() if value != change.value}
+        # An instant command comes from an earlier alternative, not from the user.
+        if steps and not steps[0].input.is_instant and differing & self._covered[change]:
+            line = "".join(_list_lines(self._repeated)[-1:])
+            if re.search(r"\b(crm|pcs|cibadmin)", line):  # Otherwise, another node's CIB has replaced the changed one.
+                self.overrides.setdefault(change, line)
+        if differing:
+            editor.configure(change.resource, {change.name: change.value})
+        self._covered[change] = set(values) or self._covered[change]
+
+    def _replace_settings(self, call: Mapping[str, Any], steps: Sequence[Step]) -> dict[str, Any]:
+        """Return the settings of a call that creates or configures a resource, with the changes in their place."""
+        settings, target = dict(call["settings"]), call["target"]
+        for change in self._covered:
+            is_property = get_settings()[change.name].scope == "property"
+            if not is_property and change.resource not in (None, target):
+                continue
+            actual = read_setting(steps[-1].world, change.name, target).values()
+            if all(value == change.value for value in actual):
+                continue
+            if call["verb"] == "create" and not is_property:
+                settings[change.name] = change.value
+            elif change.name in settings:
+                settings[change.name] = change.value
+                if not steps[0].input.is_initial:
+                    self.overrides.setdefault(change, "; ".join(_list_lines(steps)))
+        return settings
+
+    def _extend_host_map(self, cib: Cib) -> Cib:
+        """Connect the added nodes to the power switch, because the cluster would otherwise wait for them forever."""
+        devices = [each for each in cib.resources.all("primitive") if each.get("type") == "fence_apc"]
+        for device in devices[:1]:
+            for match in find_pairs(device, "instance_attributes", "pcmk_host_map"):
+                missing = [node for node in self._added_nodes if f"{node}:" not in match.value]
+                outlets = [f"{node}:{self.alternative.nodes.index(node) + 1}" for node in missing]
+                cib = cib.edit(match.pair, match.pair.with_attributes({"value": ";".join([match.value, *outlets])}))
+        return cib
+
+    # Actions
+
+    def _repeat(self, before: World, steps: Sequence[Step], action: Action | None) -> None:
+        """Repeat the steps of one action. If that is not possible, let their time pass instead."""
+        session, first = self.alternative, steps[0]
+        inputs = [step.input.to_json() for step in steps]
+        if skipped := read_skipped(first.input):  # It may be possible again.
+            inputs = [skipped["input"], *skipped.get("more", ())]
+        if action:
+            self.actions.append(AlignedAction(action, before, session.world))
+        start = len(session.history)
+        try:
+            if self._repeat_call(inputs[0], steps):
+                return
+            if is_link_fault(first) and session.nodes != self.original.nodes:
+                self._repeat_partition(steps)
+            elif action and _is_resource_kill(before, action):
+                self._repeat_kill(inputs[0], action)
+            else:
+                for data in inputs:
+                    self._repeat_input(data, before, must_succeed=action is not None and not first.result.exit)
+        except SessionError as error:
+            session.seek(start)
+            placeholder: dict[str, Any] = {"wait": (steps[-1].world.time - before.time) / 1000, **first.input.metadata}
+            if action:
+                fields = {"name": action.verb, "targets": list(action.targets), "input": inputs[0], "more": inputs[1:]}
+                placeholder[SKIPPED_KEY] = fields
+                self.skipped.append(SkippedAction(action, str(error)))
+            session.apply(placeholder)
+
+    def _repeat_call(self, data: dict[str, Any], steps: Sequence[Step]) -> bool:
+        """Make the call behind an input again, and return False if its commands can be repeated as they are."""
+        session = self.alternative
+        if CALL_KEY not in data:
+            return False
+        recorded = parse_input(data, [*steps[0].world.machines, data.get("at", "")])
+        call = dict(recorded.call)
+        verb = call.get("verb")
+        if verb not in (*REPEATABLE_VERBS, "pause") or steps[0].result.exit:
+            return False
+        for node in self._removed_nodes:
+            if verb not in ("kill", "pause") and node in (call["target"], call.get("node")):
+                raise VerbError(translate("what_if.no_node", self._lang, node=node))
+        if verb in ("kill", "pause"):
+            call |= self._follow_resource(call)
+        elif verb in ("create", "configure"):
+            call["settings"] = self._replace_settings(call, steps)
+        metadata = {key: value for key, value in recorded.metadata.items() if key not in (CALL_KEY, DEFAULTS_KEY)}
+        editor, start = ConfigEditor(session, metadata), len(session.history)
+        if verb == "pause":
+            editor.pause(call)
+        else:
+            editor.perform(call)
+        if call.get("settings") != recorded.call.get("settings"):
+            self.commands += _list_lines(session.history[start:])
+        return True
+
+    def _follow_resource(self, call: Mapping[str, Any]) -> dict[str, str]:
+        """Return the node for a kill if it names one on which the resource does not run here. A clone stays put."""
+        resource = read_resources(self.alternative.world).get(call["target"])
+        if resource is None or isinstance(resource.top, Clone | Bundle) or not call.get("node"):
+            return {}
+        nodes = [target.node for target in find_kill_targets(self.alternative.world, resource)]
+        return {"node": nodes[0]} if nodes and call["node"] not in nodes else {}
+
+    def _repeat_kill(self, data: Mapping[str, Any], action: Action) -> None:
+        """Kill the same resources wherever they now run, with the user's own command if it has that effect there."""
+        session, world = self.alternative, self.alternative.world
+        known = read_resources(world)
+        resources = [known[name] for name in action.targets if name in known]
+        targets = [target for resource in resources for target in find_kill_targets(world, resource)]
+        if not targets:
+            raise VerbError(translate("session.not_running", self._lang, resource=action.targets[0]))
+        node = data["at"] if any(target.node == data.get("at") for target in targets) else targets[0].node
+        for candidate in dict.fromkeys([data.get("at"), node]):  # The command may reach its node through ssh.
+            if candidate in world.machines:
+                step = session.apply({**data, "at": candidate})
+                effect = describe_action(world, [step], range(1), self._sampler)
+                if effect and (effect.verb, effect.targets) == (action.verb, action.targets):
+                    if candidate == node or "ssh " in data["run"]:
+                        return
+                session.seek(len(session.history) - 1)
+        if action.verb == "freeze":
+            raise VerbError(translate("what_if.no_effect", self._lang))
+        # For example, the command has a process ID that is not valid here.
+        commands = [build_kill_command(world, target) for target in targets if target.node == node]
+        pauses = re.findall(r"\bsleep [\d.]+[smh]?", data.get("run", ""))
+        session.apply({**data, "at": commands[0][0], "run": "; ".join([*(line for _, line in commands), *pauses])})
+
+    def _repeat_input(self, data: dict[str, Any], before: World, *, must_succeed: bool) -> None:
+        session = self.alternative
+        if _CLUSTER_COMMAND.match(data.get("run", "")) and find_viewpoint(before, data["at"]):
+            if not find_viewpoint(session.world, data["at"]) and (viewpoint := find_viewpoint(session.world)):
+                data = {**data, "at": viewpoint.node}
+        for node in self._removed_nodes:
+            if node in (data.get("at"), data.get("node"), *data.get("between", ())):
+                raise VerbError(translate("what_if.no_node", self._lang, node=node))
+        if DEFAULTS_KEY in data:
+            changed = {each.name: each.value for each in self._covered if each.resource is None}
+            defaults = {name: changed.get(name, value) for name, value in data[DEFAULTS_KEY].items()}
+            data = {**data, DEFAULTS_KEY: defaults}
+        result = session.apply(data).result
+        if must_succeed and result.exit:
+            raise VerbError((result.stderr or result.stdout or str(result)).strip().splitlines()[-1])
+
+    def _repeat_partition(self, steps: Sequence[Step]) -> None:
+        """Repeat the link faults between the remaining nodes. Added nodes join the largest side, or the last one."""
+        session, original = self.alternative, steps[-1].world
+        faults = [step.input.to_json() for step in steps]
+        possible = [fault for fault in faults if set(fault["between"]).isdisjoint(self._removed_nodes)]
+        for fault in possible or faults:
+            self._repeat_input(fault, original, must_succeed=False)
+        for number, link in enumerate(original.network.links):
+            cut_counts = {node: sum(node in pair for pair in link.cuts) for node in reversed(original.nodes)}
+            model = min(cut_counts, key=cut_counts.__getitem__)
+            for old, new in combinations(session.nodes, 2):
+                is_apart = frozenset((old, model)) in link.cuts
+                is_cut = frozenset((old, new)) in session.world.network.links[number].cuts
+                if new in self._added_nodes and is_apart != is_cut:
+                    fault = {"fault": "cut" if is_apart else "heal", "between": [old, new], JOINED_KEY: True}
+                    session.apply(fault | ({"link": number} if number else {}))
+
+
+def _is_resource_kill(before: World, action: Action) -> bool:
+    """Return whether an action killed or froze resources, as opposed to a daemon of the cluster."""
+    if action.verb not in ("kill", "freeze") or not action.targets:
+        return False
+    return set(action.targets) <= read_resources(before).keys()
+
+
+def _list_lines(steps: Sequence[Step]) -> list[str]:
+    return [step.input.action.line for step in steps if isinstance(step.input.action, RunAction)]
+
+
+def _measure_reaction(world: World) -> float:
+    """Return the seconds that the cluster needs for the operations that a new configuration requires, or 0 for none.
+
+    A needless wait would shift the failures in relation to the monitors, and change the downtime for a reason that has
+    nothing to do with the setting.
+    """
+    sim = Simulation(world)
+    while is_busy(sim) and not is_only_monitoring(sim) and sim.time < world.time + SETTLE_TIMEOUT_MS:
+        sim.step()
+    has_operations = any(isinstance(record, OperationResultRecord) for record in sim.records)
+    return (sim.time - world.time) / 1000 if has_operations else 0

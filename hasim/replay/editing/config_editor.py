@@ -1,0 +1,194 @@
+"""Clicks and method calls, recorded as the commands that an administrator would type."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import Any
+
+from hasim.core import configuration
+from hasim.core.cib import Cib
+from hasim.core.errors import SessionError, VerbError
+from hasim.i18n import translate
+from hasim.replay.editing.config_summary import summarize_constraints
+from hasim.replay.editing.settings import (
+    Setting,
+    add_fence_device,
+    convert_settings,
+    get_settings,
+    has_fence_device,
+    read_property,
+    write_setting,
+)
+from hasim.replay.log.admin_node import require_admin_node
+from hasim.replay.log.board_actions import (
+    build_command,
+    choose_installed_tools,
+    get_movable,
+    is_placed,
+    list_kill_targets,
+)
+from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, DEFAULTS_KEY, JOINED_KEY, PAUSE_KEY, SettleAction
+from hasim.replay.replay import Replay
+from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_kill, measure_time_to_mid_interval
+from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW
+
+_TARGET_ROLE = Setting("target_role", "meta", "target-role")
+_SETTINGS_WITHOUT_CIB_DEFAULT = ("monitor_interval", "preferred_node")
+REPEATABLE_VERBS = ("kill", "cleanup", "move", "unmove", "standby", "online", "create", "configure")
+"""The verbs of `ConfigEditor.perform`, whose commands depend on the state or the settings of the cluster."""
+
+
+def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
+    """In a `Cluster`, wait until a resource is halfway between two monitors, unless the user has chosen the moment.
+
+    Settling ends just after a monitor, so the downtime would otherwise always be the longest possible one.
+    """
+    has_settled = all(isinstance(step.input.action, SettleAction) for step in session.history[-1:])
+    if session.header.get(CLUSTER_KEY) and has_settled:
+        with suppress(SessionError):  # The kill reports that there is no target.
+            ConfigEditor(session, {}).pause({"verb": "pause", "target": resource, "node": node})
+
+
+class ConfigEditor:
+    """An editor that adds inputs with the given metadata to a session. Its methods raise SessionError."""
+
+    def __init__(self, session: Replay, metadata: Mapping[str, Any]) -> None:
+        self._session = session
+        self.metadata = dict(metadata)
+        self._call: Mapping[str, Any] = {}
+        self._has_begun = False
+
+    def begin(self, call: Mapping[str, Any]) -> None:
+        """Mark the following commands as the inputs of one call."""
+        self._call, self._has_begun = call, False
+
+    def perform(self, call: Mapping[str, Any]) -> None:
+        """Record the commands for a call with one of the `REPEATABLE_VERBS`."""
+        session, verb, target = self._session, call["verb"], call["target"]
+        self.begin(call)
+        if verb == "kill":
+            for victim in list_kill_targets(session.world, target, call.get("node"), session.lang):
+                if can_kill(session.world, victim):  # Killing an earlier target may have stopped this one.
+                    self.run(*build_kill_command(session.world, victim))
+        elif verb == "create":
+            self._create_resource(target, convert_settings(call["settings"], session.nodes, session.lang))
+        elif verb == "configure":
+            self.configure(target, convert_settings(call["settings"], session.nodes, session.lang))
+        else:
+            self._administer(call)
+
+    def _administer(self, call: Mapping[str, Any]) -> None:
+        world, lang = self._session.world, self._session.lang
+        command = build_command(world, call, lang)
+        try:
+            self.run(*command)
+        except VerbError:
+            resource, node = call["target"], call.get("node", "")
+            if call["verb"] == "move" and is_placed(get_movable(world, resource, lang), node):
+                raise VerbError(translate("session.already_there", lang, resource=resource, node=node)) from None
+            raise
+
+    def pause(self, call: Mapping[str, Any]) -> None:
+        """Wait until the target of a call is halfway between two monitors."""
+        session = self._session
+        victims = list_kill_targets(session.world, call["target"], call.get("node"), session.lang)
+        seconds = measure_time_to_mid_interval(session.world, victims[0])
+        session.apply({"wait": seconds, PAUSE_KEY: True, CALL_KEY: call, **self.metadata})
+
+    def run(self, node: str, command: str) -> None:
+        """Run a command. If it fails, raise VerbError and record nothing."""
+        session = self._session
+        result = session.apply({"at": node, "run": command, **self._create_metadata()}).result
+        if result.exit:
+            session.seek(len(session.history) - 1)
+            output = (result.stderr or result.stdout).strip()
+            fields = {"command": command, "node": node, "status": result.exit, "output": output}
+            raise VerbError(translate("session.command_failed", session.lang, **fields))
+
+    def _create_metadata(self) -> dict[str, Any]:
+        if not self._call:
+            return self.metadata
+        if self._has_begun:
+            return {CALL_KEY: True, **self.metadata, JOINED_KEY: True}
+        self._has_begun = True
+        return {CALL_KEY: self._call, **self.metadata}
+
+    @property
+    def cib(self) -> Cib:
+        """The CIB of the partition in which the administrator works."""
+        cib = self._session.cib()
+        if cib is None:
+            raise VerbError(translate("session.cluster_down", self._session.lang))
+        return cib
+
+    def commit(self, cib: Cib) -> None:
+        """Run the commands that produce the configuration of `cib`."""
+        session = self._session
+        node = require_admin_node(session.world, session.lang)
+        tools = choose_installed_tools(session.world, node, self._call.get("tools") or session.tools or CRM)
+        if tools == CRM and read_property(cib, "fencing") and not has_fence_device(cib):
+            tools = LOW  # crmsh refuses to commit such a configuration, even if the change is unrelated.
+        language = CommandLanguage.LOW_LEVEL if tools == LOW else CommandLanguage(tools)
+        for command in generate_commands(self.cib, cib, language, session.world.dialect):
+            self.run(node, command.line)
+
+    def settle(self) -> None:
+        """Let the cluster react."""
+        self._session.apply({"settle": True, "quick": True, **self._create_metadata()})
+
+    def configure(self, resource: str | None, values: Mapping[str, Any]) -> None:
+        """Apply validated settings to a resource, or else to all resources."""
+        if resource is not None:
+            configuration.get_resource_element(self.cib, resource, self._session.lang)
+        elif defaults := {name: values[name] for name in _SETTINGS_WITHOUT_CIB_DEFAULT if name in values}:
+            self.metadata[DEFAULTS_KEY] = defaults
+        # Without a device, Pacemaker would refuse to start resources, so it must exist first.
+        if values.get("fencing") and not has_fence_device(self.cib):
+            self.commit(add_fence_device(self.cib, self._session.world))
+        cib = self.cib
+        for name, value in values.items():
+            cib = write_setting(cib, get_settings()[name], value, resource)
+        is_suicidal = read_property(cib, "no_quorum_policy") == "suicide"
+        if is_suicidal and not read_property(cib, "fencing") and values.keys() & {"no_quorum_policy", "fencing"}:
+            raise VerbError(translate("setting.suicide", self._session.lang))
+        self.commit(cib)
+
+    def _create_resource(self, id: str, values: dict[str, Any]) -> None:
+        """Add a resource, which does not start before its constraints exist."""
+        interval = values.pop("monitor_interval", configuration.MONITOR_SECONDS)
+        cib = configuration.add_primitive(self.cib, id, {}, self._session.lang, interval)
+        for name, value in values.items():
+            cib = write_setting(cib, get_settings()[name], value, id)
+        if cib.constraints != self.cib.constraints:
+            self.commit(write_setting(cib, _TARGET_ROLE, "Stopped", id))
+            cib = write_setting(self.cib, _TARGET_ROLE, "Started", id)
+        self.commit(cib)
+
+    def remove_resource(self, id: str) -> None:
+        """Delete a resource and its constraints. The members of a top-level group are kept."""
+        lang = self._session.lang
+        element = configuration.get_resource_element(self.cib, id, lang)
+        if element in self.cib.resources.all("group"):
+            self._remove_references({id})
+            others = [top for top in self.cib.resources.children if top.id != id]
+            self.commit(self.cib.with_section(self.cib.resources.with_children([*others, *element.all("primitive")])))
+            return
+        for parent in reversed(list(self.cib.resources.walk())):
+            is_only_member = list(parent.all("primitive", "group")) == [element]
+            if is_only_member and parent.tag != "resources":  # A group or clone cannot be empty.
+                element = parent
+        # Otherwise, stopping the resource would also stop those that depend on it.
+        self._remove_references({part.id for part in element.walk()})
+        self.commit(write_setting(self.cib, _TARGET_ROLE, "Stopped", element.id))
+        self.settle()  # crmsh does not delete a running resource.
+        self.commit(self.cib.edit(configuration.get_resource_element(self.cib, element.id, lang), None))
+
+    def _remove_references(self, resources: set[str]) -> None:
+        ids = []
+        for constraint in summarize_constraints(self.cib):
+            # A resource set that still links other resources only loses a member, which the tools take care of.
+            if resources.intersection(constraint.resources) and len(set(constraint.resources) - resources) < 2:
+                ids.append(constraint.id)
+        self.commit(configuration.remove_constraints(self.cib, ids))

@@ -1,0 +1,99 @@
+"""Read-only descriptions of the resources and constraints of a session."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple, TypeVar
+
+from hasim.core.cib import Cib
+from hasim.core.cib.score import parse_score
+from hasim.core.errors import check_name
+from hasim.replay.editing.settings import get_settings, read_resource_setting
+from hasim.replay.log.admin_node import read_resources
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+
+
+class ResourceSummary(NamedTuple):
+    """A resource and its effective settings, which `Session.configure` describes and changes.
+
+    `kind` is "primitive", "group", "clone", or "bundle". `members` lists the resources that it directly contains.
+
+    Examples
+    --------
+    >>> Session("tutorial").resources["web"].members
+    ('vip', 'httpd')
+    """
+
+    id: str
+    kind: str
+    members: tuple[str, ...]
+    migration_threshold: int
+    failure_timeout: int
+    monitor_interval: int | None
+    stickiness: int
+    preferred_node: str | None
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        advice = f"; call configure({self.id!r}, {name}={value!r}) on the cluster" if name in get_settings() else ""
+        raise AttributeError(f"{name} is read-only{advice}")
+
+
+class ConstraintSummary(NamedTuple):
+    """A constraint, whose `kind` is "location", "colocation", "order", or "ticket".
+
+    `resources` are in the order of the arguments of `Session.add_colocation` and `Session.add_order`, or in that of
+    the constraint's resource sets. `node` and `score` are None if the constraint has none or uses rules.
+
+    Examples
+    --------
+    >>> Session("tutorial").constraints[0]
+    ConstraintSummary(id='web_location', kind='location', resources=('web',), node=None, score=None)
+    """
+
+    id: str
+    kind: str
+    resources: tuple[str, ...]
+    node: str | None
+    score: int | None
+
+
+Summary = TypeVar("Summary", ResourceSummary, ConstraintSummary)
+
+
+class Summaries(tuple[Summary, ...]):
+    """A tuple whose items can also be looked up by ID."""
+
+    def __getitem__(self, key: Any) -> Any:
+        if not isinstance(key, str):
+            return super().__getitem__(key)
+        by_id = {item.id: item for item in self}
+        check_name("id", key, by_id, "en")
+        return by_id[key]
+
+    def __contains__(self, key: object) -> bool:
+        return any(key in (item, item.id) for item in self)
+
+
+def summarize_resources(world: World) -> Summaries[ResourceSummary]:
+    """Return the configured resources, with each group or clone before its members."""
+    cib = get_current_cib(world) or Cib.empty()
+    names = [name for name, setting in get_settings().items() if setting.scope != "property"]
+    summaries = []
+    for id, resource in read_resources(world).items():
+        if cib.by_id(id) is not None:
+            members = tuple(child.id for child in resource.element.all("primitive", "group"))
+            values = {name: read_resource_setting(cib, resource, name) for name in names}
+            summaries.append(ResourceSummary(id, type(resource).__name__.lower(), members, **values))
+    return Summaries(summaries)
+
+
+def summarize_constraints(cib: Cib | None) -> Summaries[ConstraintSummary]:
+    """Return the constraints in the order of the configuration."""
+    summaries = []
+    for element in (cib or Cib.empty()).constraints.all("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"):
+        names = [name for key in ("rsc", "with-rsc", "first", "then") if (name := element.get(key))]
+        names += [part.id for part in element.walk() if part.tag == "resource_ref"]
+        score = parse_score(element.get("score")) if element.get("score") else None
+        kind = element.tag.removeprefix("rsc_")
+        summaries.append(ConstraintSummary(element.id, kind, tuple(names), element.get("node"), score))
+    return Summaries(summaries)

@@ -1,0 +1,262 @@
+"""The autosave file: a valid session file that is updated after every input.
+
+New inputs are appended; any other change rewrites the file. Undone inputs and other branches are stored in the
+header under ``kept``. A partial last line, left by a killed process, is dropped on reading. If another process has
+modified the file, writing raises `JournalConflictError` instead of overwriting its session.
+"""
+
+from __future__ import annotations
+
+import json
+import zlib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Protocol
+
+from hasim.replay.log.inputs import AUTOSAVE_KEY, CHECKSUM_KEY, SessionInput, format_session_file, parse_session_file
+
+FIRST_ANSWER_KEY = "first_answer"
+"""The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""
+ATTEMPT_KEY = "attempt"
+"""The header key of the help that a learner has had: the number of hints, and whether the solution was shown."""
+RESULT_KEY = "verdict"
+"""The header key of the last result of Check. It never earns points."""
+OPEN_STEP_KEY = "open_step"
+"""The session header key for the cell id of the unfinished step, and the number of inputs before that step."""
+ACCEPTED_KEY = "accepted"
+"""The header key for hashes of the configurations that correct answers have led to, by lesson position."""
+WARNED_KEY = "warned"
+"""The header key of the steps that passed with a warning: the lengths of the history before and after each, by id."""
+VERSION_KEY, REVISION_KEY = "version", "revision"
+"""The header keys of the version of hasim, and the revision of the exercise, with which an attempt began."""
+LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, WARNED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, RESULT_KEY)
+"""Header keys for a learner's answers and results, which do not affect the initial world."""
+
+
+@dataclass(frozen=True, slots=True)
+class BranchLog:
+    """The applied inputs of a branch, oldest first, and its undone inputs in redo order."""
+
+    name: str
+    done: tuple[SessionInput, ...] = ()
+    undone: tuple[SessionInput, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class SavedState:
+    """All branches of a session, and the learner's predictions as JSON data."""
+
+    header: Mapping[str, Any]
+    current: BranchLog
+    others: tuple[BranchLog, ...] = ()
+    predictions: list[Any] = field(default_factory=list)
+
+    def dumps(self) -> str:
+        """Return the text of the session file."""
+        return format_session_file(self.build_header(), self.current.done)
+
+    def build_header(self) -> dict[str, Any]:
+        """Return the header, including the autosave data."""
+        extra: dict[str, Any] = {}
+        if self.current.undone:
+            extra["undone"] = [session_input.to_json() for session_input in self.current.undone]
+        if self.others:
+            extra["branch"] = self.current.name
+            extra["others"] = [_serialize_branch(other) for other in self.others]
+        if self.predictions:
+            extra["predictions"] = self.predictions
+        return {**self.header, AUTOSAVE_KEY: extra} if extra else dict(self.header)
+
+
+def _serialize_branch(branch: BranchLog) -> dict[str, Any]:
+    done, undone = ([session_input.to_json() for session_input in inputs] for inputs in (branch.done, branch.undone))
+    return {"name": branch.name, "done": done, "undone": undone}
+
+
+@dataclass(frozen=True, slots=True)
+class JournalContents:
+    """A parsed autosave file. `branches` maps names to (applied, undone) inputs as JSON data."""
+
+    header: Mapping[str, Any]
+    current_name: str
+    branches: Mapping[str, tuple[tuple[Any, ...], tuple[Any, ...]]] = field(default_factory=dict)
+    is_truncated: bool = False
+    predictions: tuple[Any, ...] = ()
+    checksums: tuple[Any, ...] = ()
+
+    @property
+    def done(self) -> tuple[Any, ...]:
+        """The applied inputs of the current branch."""
+        return self.branches[self.current_name][0]
+
+    @property
+    def learner_metadata(self) -> dict[str, Any]:
+        """The header entries listed in `LEARNER_KEYS`."""
+        return {name: self.header[name] for name in LEARNER_KEYS if name in self.header}
+
+    @property
+    def input_count(self) -> int:
+        """The number of inputs in all branches, including undone ones."""
+        return sum(len(done) + len(undone) for done, undone in self.branches.values())
+
+
+def drop_partial_line(text: str) -> str:
+    """Remove the last line if it is truncated."""
+    complete, newline, rest = text.rpartition("\n")
+    if not rest.strip():
+        return text
+    try:
+        json.loads(rest)
+    except (ValueError, RecursionError):
+        return complete + newline
+    return text
+
+
+def parse_journal(text: str) -> JournalContents | None:
+    """Parse an autosave file. Return None if the header is truncated, and raise SessionError if it is invalid."""
+    complete = drop_partial_line(text)
+    if not complete.strip():
+        return None
+    header, rows = parse_session_file(complete)
+    extra = header.get(AUTOSAVE_KEY)
+    extra = extra if isinstance(extra, dict) else {}
+    current = str(extra.get("branch", ""))
+    checksums = tuple(data.pop(CHECKSUM_KEY, "") if isinstance(data, dict) else "" for _, data in rows)
+    branches = {current: (tuple(data for _, data in rows), _get_list(extra, "undone"))}
+    for other in _get_list(extra, "others"):
+        if isinstance(other, dict):
+            branches.setdefault(str(other.get("name", "")), (_get_list(other, "done"), _get_list(other, "undone")))
+    session_header = {name: value for name, value in header.items() if name != AUTOSAVE_KEY}
+    return JournalContents(
+        session_header, current, branches, complete != text, _get_list(extra, "predictions"), checksums
+    )
+
+
+def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
+    value = data.get(name, [])
+    return tuple(value) if isinstance(value, list) else ()
+
+
+def has_same_start(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
+    """Return whether two headers describe the same initial world."""
+    ignored = ("lang", VERSION_KEY, REVISION_KEY, *LEARNER_KEYS, AUTOSAVE_KEY)
+    return {k: v for k, v in first.items() if k not in ignored} == {k: v for k, v in second.items() if k not in ignored}
+
+
+class JournalConflictError(Exception):
+    """Another process has modified the autosave file."""
+
+
+class Storage(Protocol):
+    """An interface for reading and writing text by path. All methods raise OSError on failure."""
+
+    def read(self, path: str) -> str:
+        """Return the text at `path`."""
+
+    def write(self, path: str, text: str) -> None:
+        """Replace the text at `path` atomically."""
+
+    def append(self, path: str, text: str) -> None:
+        """Append to the text at `path`. A crash may leave a partial write."""
+
+
+class AutosaveJournal:
+    """An autosave file. After an OSError, the next `save` rewrites it completely."""
+
+    def __init__(self, path: str, storage: Storage) -> None:
+        self.path = path
+        self._storage = storage
+        self._header: dict[str, Any] | None = None
+        self._done: tuple[SessionInput, ...] = ()
+        self._signature: tuple[int, int] | None = None
+        """The length and checksum of the file at the last read or write, or None if the file did not exist."""
+
+    def save(self, state: SavedState) -> None:
+        """Update the file. Raises JournalConflictError if it has changed since it was last read or written."""
+        signature = self._read_signature()
+        if signature is not None and signature != self._signature:
+            raise JournalConflictError(self.path)
+        header = state.build_header()
+        previous, self._header = self._header, None  # The header is unknown until the file has been written.
+        try:
+            if signature is not None and previous == header and _starts_with(state.current.done, self._done):
+                self._append(
+                    "".join(session_input.to_line() for session_input in state.current.done[len(self._done) :]),
+                    signature,
+                )
+            else:
+                self._write(state.dumps())
+        except OSError:
+            self._signature = self._read_signature()
+            raise
+        self._header, self._done = header, state.current.done
+
+    def _append(self, text: str, signature: tuple[int, int]) -> None:
+        if text:
+            self._storage.append(self.path, text)
+            self._signature = compute_signature(text, signature)
+
+    def _write(self, text: str) -> None:
+        self._storage.write(self.path, text)
+        self._signature = compute_signature(text)
+
+    def _read_signature(self) -> tuple[int, int] | None:
+        """Return the signature of the file, or None if it does not exist."""
+        try:
+            return compute_signature(self._storage.read(self.path))
+        except FileNotFoundError:
+            return None
+
+    def read(self) -> JournalContents | None:
+        """Parse the file; return None if it is missing or empty. Raises OSError or SessionError."""
+        try:
+            text = self._storage.read(self.path)
+        except FileNotFoundError:
+            return None
+        self._signature = compute_signature(text)
+        return parse_journal(text)
+
+    def back_up(self) -> str:
+        """Copy the file to a sibling path and return that path, reusing an identical backup if one exists.
+
+        The original file can then be overwritten.
+        """
+        text = self._storage.read(self.path)
+        self._signature = compute_signature(text)
+        for name in iter_sibling_paths(self.path, "earlier"):
+            try:
+                if self._storage.read(name) == text:
+                    return name
+            except FileNotFoundError:
+                self._storage.write(name, text)
+                return name
+        raise OSError(f"{self.path}: too many earlier sessions are saved in this folder; delete some")
+
+    def save_to_sibling(self, state: SavedState) -> AutosaveJournal:
+        """Save to an unused sibling path and return its journal. Raises OSError."""
+        for name in iter_sibling_paths(self.path, "other"):
+            journal = AutosaveJournal(name, self._storage)
+            try:
+                journal.save(state)
+            except JournalConflictError:
+                continue
+            return journal
+        raise OSError(f"{self.path}: too many other sessions are saved in this folder; delete some")
+
+
+def compute_signature(text: str, prefix: tuple[int, int] = (0, 0)) -> tuple[int, int]:
+    """Return the length and CRC-32 of a string. `prefix` is the signature of any text that precedes it."""
+    data = text.encode("utf-8", "surrogatepass")
+    return prefix[0] + len(data), zlib.crc32(data, prefix[1])
+
+
+def iter_sibling_paths(path: str, label: str) -> Iterator[str]:
+    """Yield numbered variants of `path`."""
+    stem, dot, _ = path.rpartition(".hasim.jsonl")
+    for number in range(1, 10_000):
+        yield f"{stem}.{label}-{number}.hasim.jsonl" if dot else f"{path}.{label}-{number}"
+
+
+def _starts_with(inputs: Sequence[SessionInput], prefix: Sequence[SessionInput]) -> bool:
+    """Return whether `inputs` starts with `prefix`, comparing by identity because inputs are never copied."""
+    return len(inputs) >= len(prefix) and all(a is b for a, b in zip(inputs, prefix, strict=False))

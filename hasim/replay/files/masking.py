@@ -1,0 +1,255 @@
+"""Keep secrets out of sessions and their exports.
+
+An imported configuration keeps only the parameter values that the simulation reads. Typed input is free text, so its
+secrets are detected by pattern and replaced when the session is exported.
+"""
+
+from __future__ import annotations
+
+import re
+import warnings
+from collections.abc import Callable, Collection, Mapping, Sequence
+from itertools import count
+from typing import Any, Final, NamedTuple
+
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.secrets import (
+    MASK,
+    Span,
+    find_secrets,
+    is_masked,
+    list_rule_attributes,
+    mask_cib,
+    mask_text,
+    replace_spans,
+    rewrite_attributes,
+)
+from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.errors import SessionError
+from hasim.replay.files.digests import recompute_digests
+from hasim.simulator.linux.accounts import compute_checksum, find_checksums, truncate_hashes
+from hasim.simulator.linux.programs.registry import list_programs
+from hasim.simulator.linux.shell.interpreter import BUILTINS
+from hasim.simulator.stack.agents.storage_prerequisites import PATH_PARAMETERS
+from hasim.simulator.stack.fencing.stubs import HOST_PARAMETERS
+from hasim.simulator.stack.support.settings import NEWER_NAMES, SETTINGS
+
+LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
+    {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score", "node_list"}
+)
+"""Parameters that the simulation reads and that can consist of several words."""
+WORD_PARAMETERS: Final = PATH_PARAMETERS | frozenset(
+    """
+    ip ipaddr nic cidr_netmask netmask broadcast iflabel server addr port reconnect_interval statusurl httpd
+    plug priority type delay login_timeout power_wait random_sleep_range crashdump timeout_bypass
+    name multiplier dampen attempts timeout failure_score pidfile state op_sleep fail_start_on email
+    active_value inactive_value interface bond ping_maxfail notify_delay disable_timeout ssh secure
+    startdelay stopdelay mondelay OCF_CHECK_LEVEL
+    fstype force_clones force_unmount drbd_resource vgname volgrpname lvname vg_access_mode activation_mode tag
+    activate_vgs exclusive
+    fsid clientspec nfs_shared_infodir nfsv4_only wait_for_leasetime_on_stop source_host
+    implementation iqn target_iqn lun path daemon allow_stonith_disabled force_stop image
+    binary pid socket enable_creation unique_clone_address recovery_template
+    pgport repuser master_ip
+    bindir tmpdir pgdba rep_mode system_user SID InstanceName InstanceNumber START_PROFILE IS_ERS AUTOMATED_REGISTER
+    """.split()  # noqa: SIM905
+)
+"""Parameters that the simulation reads and that consist of one word. The fencer also reads all ``pcmk_`` parameters."""
+MAX_REPLAYS: Final = 40
+"""The maximum number of replays used to find the typed values that a session depends on."""
+
+_HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1,3}){3}(/\d\d?)?")
+"""Matches small numbers, durations, and IPv4 addresses.
+
+Addresses stay unmasked because the simulated servers must avoid every address in the configuration.
+"""
+_SECRET_PATH: Final = re.compile(r"secret|(?<!/etc/)passw|token|\.(pw|pass)$")
+_FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
+
+
+def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
+    """Mask all secrets, descriptions, and values of parameters and settings that the simulation does not read.
+
+    Parameters
+    ----------
+    cib : Cib
+        A configuration, with or without a status.
+
+    Returns
+    -------
+    Cib
+        An equivalent CIB for the scheduler and the simulated agents. Masking does not affect which digests match.
+    tuple of str
+        The ids of the changed elements.
+    """
+    masked, secret_ids = mask_cib(cib)
+    referenced = list_rule_attributes(cib)
+    nodes = {node.get("uname") for node in cib.nodes.children}
+    varying = _list_varying_parameters(masked)
+    assigned: dict[str, int] = {}
+
+    def strip(element: Element, attribute: str, ancestors: tuple[str, ...]) -> str:
+        value, name = element.attributes[attribute], element.get("name") or ""
+        if not value or is_masked(value):
+            return value
+        if attribute in _FREE_TEXT_ATTRIBUTES and element.tag != "storage-mapping":
+            return MASK
+        if attribute == "value" and element.tag == "recipient":
+            return value if re.fullmatch(r"[\w./@+-]+", value) else MASK
+        if attribute != "value" or element.tag != "nvpair" or name in referenced or "utilization" in ancestors:
+            return value
+        if "nodes" in ancestors or "status" in ancestors:  # A rule that is added later can read any node attribute.
+            return value if name.startswith("#") else _keep_first_word(value)
+        if ancestors[-1] != "instance_attributes":
+            if _is_setting(name) or value.upper().lstrip("+-") == "INFINITY":
+                return value
+        elif name in LIST_PARAMETERS or name.startswith("pcmk_"):
+            return value
+        elif name in WORD_PARAMETERS:
+            return _keep_first_word(value)
+        if value in nodes or parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value):
+            return value
+        if name not in varying:
+            return MASK
+        return f"{MASK}{assigned.setdefault(value, len(assigned) + 1)}"
+
+    stripped, ids = rewrite_attributes(masked, strip)
+    changed = tuple(dict.fromkeys((*secret_ids, *ids)))
+    return recompute_digests(cib, stripped) if changed and cib.status.children else stripped, changed
+
+
+def _is_setting(name: str) -> bool:
+    """Return whether Pacemaker reads a cluster property or meta-attribute with this name."""
+    name = name.replace("_", "-")
+    known = (*SETTINGS.values(), NEWER_NAMES.values(), ("timestamp-format",))
+    return name not in ("description", "notification-recipient") and any(name in names for names in known)
+
+
+def _keep_first_word(value: str) -> str:
+    first, *rest = value.split(maxsplit=1) or [value]
+    return f"{first} {MASK}" if rest else value
+
+
+def _list_varying_parameters(cib: Cib) -> set[str]:
+    """Return the parameters that rules can change. They need distinct masks because a change causes a restart."""
+    blocks = (block for block in cib.configuration.walk() if block.tag == "instance_attributes" and block.all("rule"))
+    return {pair.get("name") or "" for block in blocks for pair in block.all("nvpair")}
+
+
+def mask_header(header: Mapping[str, Any], *, for_export: bool = False) -> dict[str, Any]:
+    """Mask the configuration in an imported cluster's header. With `for_export`, other scenarios are masked too."""
+    result = dict(header)
+    is_imported = result.get("scenario") == "own"
+    if not is_imported and (not for_export or "exercise" in result):  # An exercise is recognized by its header.
+        return result
+    if isinstance(result.get("cib"), str):
+        original = Cib.parse(result["cib"])
+        cib, _ = strip_cib(original) if is_imported else mask_cib(original)
+        result |= {"cib": cib.text()} if cib.root is not original.root else {}
+    if isinstance(result.get("configure"), str):
+        result["configure"] = mask_text(result["configure"])
+    return result
+
+
+class _Secret(NamedTuple):
+    """A secret in typed input.
+
+    If `is_repeat` is false, this stands for the occurrences that look like a secret. Otherwise, it stands for all other
+    occurrences of the same value.
+    """
+
+    value: str
+    is_repeat: bool
+
+
+def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[Any]], bool]) -> list[Any]:
+    """Replace the secrets in typed commands, replies and files with ``REDACTED1``, ``REDACTED2`` and so on.
+
+    Parameters
+    ----------
+    inputs : sequence of dict
+        The inputs as JSON objects.
+    is_equivalent : callable
+        Replays a list of inputs and returns whether the outcome is the original one. A value that changes the
+        outcome is kept, with a warning.
+
+    Returns
+    -------
+    list of dict
+        The masked inputs. Equal secrets share a placeholder. Unlike asterisks, placeholders are safe in the shell.
+
+    Raises
+    ------
+    SessionError
+        If `MAX_REPLAYS` replays do not suffice.
+    """
+    programs = {*list_programs(), *BUILTINS}
+    inputs = _map_texts(inputs, truncate_hashes)
+    found: dict[str, list[Span]] = {}
+    _map_texts(inputs, lambda text: found.setdefault(text, find_secrets(text, programs)))
+    for row in inputs:  # A file such as those of cibsecret contains nothing but the secret.
+        if (
+            "run" not in row
+            and _SECRET_PATH.search(str(row.get("write")))
+            and (word := re.fullmatch(r"\s*+(.++)\s*+", row.get("text", "")))
+        ):
+            found[word[0]] = [] if is_masked(word[1]) else [word.span(1)]
+    values = list(dict.fromkeys(text[start:end] for text, spans in found.items() for start, end in spans))
+    placeholders = _choose_placeholders(values, {checksum for text in found for checksum in find_checksums(text)})
+
+    def apply(secrets: Collection[_Secret]) -> list[Any]:
+        def replace(value: str, is_repeat: bool) -> str:
+            return placeholders[value] if _Secret(value, is_repeat) in secrets else value
+
+        def mask(text: str) -> str:
+            text = replace_spans(text, found[text], lambda value: replace(value, False))
+            return re.sub(r"""[^\s"'=,;|&<>()]+""", lambda word: replace(word[0], True), text)
+
+        return _map_texts(inputs, mask)
+
+    # A short or plain word, such as the password "hacluster", has other meanings elsewhere.
+    distinctive = [value for value in values if len(value) >= 6 and not re.fullmatch(r"[a-z]+|/.*", value)]
+    pending = [[*(_Secret(value, False) for value in values), *(_Secret(value, True) for value in distinctive)]]
+    accepted: set[_Secret] = set()
+    for _ in range(MAX_REPLAYS + 1):
+        if not any(pending):
+            return apply(accepted)
+        group = pending.pop()
+        if is_equivalent(apply(accepted.union(group))):
+            accepted.update(group)
+        elif len(group) > 1:
+            pending += [group[len(group) // 2 :], group[: len(group) // 2]]
+        elif not group[0].is_repeat:
+            rows = zip(inputs, apply(group), strict=True)
+            number = next(number for number, (row, masked) in enumerate(rows, 1) if row != masked)
+            message = f"input {number} keeps a value that looks like a password, because the replay depends on it"
+            warnings.warn(message, stacklevel=3)
+    raise SessionError("too many commands depend on values that look like passwords; share the session file instead")
+
+
+def _choose_placeholders(values: Sequence[str], checksums: Collection[str]) -> dict[str, str]:
+    """Number the secrets so that each placeholder matches the same password checksums as its secret.
+
+    A password from a hidden prompt is saved as a checksum, which a later ``-p PASSWORD`` has to match.
+    """
+
+    def find_match(password: str) -> str:
+        return checksum if (checksum := compute_checksum(password)) in checksums else ""
+
+    names = (f"REDACTED{number}" for number in count(1))
+    wanted = {value: find_match(value) for value in values}
+    return {value: next(name for name in names if find_match(name) == wanted[value]) for value in values}
+
+
+def _map_texts(inputs: Sequence[dict[str, Any]], convert: Callable[[str], Any]) -> list[Any]:
+    def visit(value: Any) -> Any:
+        if isinstance(value, dict):
+            return {key: visit(item) for key, item in value.items()}
+        return list(map(visit, value)) if isinstance(value, list) else convert(value)
+
+    def has_text(row: dict[str, Any], key: str) -> bool:
+        if "run" in row:
+            return key in ("run", "typed")
+        return "write" in row and key == "text"
+
+    return [{key: visit(value) if has_text(row, key) else value for key, value in row.items()} for row in inputs]

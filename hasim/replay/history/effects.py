@@ -1,0 +1,478 @@
+"""What an input changed: faults, kills, and changes to the configuration, the software, or the power.
+
+The worlds before and after the input are compared. Commands are never interpreted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any, Final
+
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.secrets import mask_value
+from hasim.core.cib.value_parsing import parse_boolean
+from hasim.data import load_table, split_toml
+from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.log.inputs import FaultAction, RunAction
+from hasim.replay.log.partitions import Sides, find_partition_changes
+from hasim.replay.log.steps import Step, replay_snapshots
+from hasim.simulator.linux.events import ShutdownCheckDue
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.stack import World, primitive_lookup
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, get_node_cib, read_statuses
+from hasim.simulator.stack.status.service_availability import read_part
+from hasim.simulator.stack.status.viewpoint import find_viewpoint, is_outside_partition
+from hasim.simulator.stack.support.settings import SettingScope, SettingUse
+from hasim.simulator.tools.equivalents import changes
+from hasim.simulator.tools.equivalents.diff import diff_configurations, is_cli_constraint
+
+MAX_DESCRIBED_CHANGES: Final = 2
+"""The maximum number of configuration changes to describe. Beyond this, none is described."""
+MAX_COMMAND_MS: Final = 3000
+"""The simulated time within which the cluster sees a change that was made at the start of a command line."""
+AUTOMATIC_PROPERTIES: Final = frozenset(
+    {"have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "last-lrm-refresh"}
+)
+"""Properties that the cluster sets itself."""
+SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
+"""The units outside the cluster software that effects mention, with their display names."""
+FREEZES: Final = {
+    "corosync": ("frozen.corosync", "resumed.corosync"),
+    **dict.fromkeys(("httpd", "apache2"), ("frozen", "resumed")),
+}
+"""The programs that effects mention when they hang, with the kinds of effect for SIGSTOP and SIGCONT."""
+SWITCHES: Final = {
+    (changes.AttributeKind.NODE_ATTRIBUTE, "standby"): (False, ("node.standby.off", "node.standby.on")),
+    (changes.AttributeKind.NODE_ATTRIBUTE, "maintenance"): (False, ("node.maintenance.off", "node.maintenance.on")),
+    (changes.AttributeKind.PROPERTY, "maintenance-mode"): (False, ("maintenance.off", "maintenance.on")),
+    (changes.AttributeKind.META, "is-managed"): (True, ("unmanaged.enabled", "managed")),
+}
+"""The Boolean options that have their own effects, with the default value and the keys for false and true."""
+SCOPES: Final = {
+    changes.AttributeKind.PROPERTY: SettingScope.CLUSTER,
+    changes.AttributeKind.RSC_DEFAULT: SettingScope.RESOURCE,
+    changes.AttributeKind.META: SettingScope.RESOURCE,
+    changes.AttributeKind.OP_DEFAULT: SettingScope.OPERATION,
+}
+"""The kinds of attribute whose names Pacemaker defines."""
+WATCHDOG_RESETS: Final = {
+    **dict.fromkeys(("quorum", "alone"), "reset.quorum"),
+    "disks": "reset.disks",
+    **dict.fromkeys(("corosync", "pacemaker", "killed"), "reset.software"),
+}
+"""The kind of effect for each reason why sbd stops feeding the watchdog."""
+
+
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """A change that the cluster may react to. ``caption.<kind>`` is its message.
+
+    Attributes
+    ----------
+    kind : str
+        The type of the change, such as "fault.power-off" or "node.standby.on".
+    resources, nodes : tuple of str
+        What it concerns.
+    values : mapping
+        The other fields of the message. A tuple lists nodes.
+    time : int
+        Simulated milliseconds.
+    event_count : int or None
+        The number of the step's records after which the change is visible, or None for the end of the step.
+    side : str
+        For a configuration change that other running nodes did not receive, a node that did.
+    is_transient : bool
+        Whether the same input also reverted it, as ``pcs resource move`` does with its constraint.
+    """
+
+    kind: str
+    resources: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()
+    values: Mapping[str, Any] = field(default_factory=dict)
+    time: int = 0
+    event_count: int | None = None
+    side: str = ""
+    is_transient: bool = False
+
+
+def list_effects(before: World, steps: Sequence[Step]) -> list[Sequence[Effect]]:
+    """Return the effects of each step. The link faults of a partition have one effect, which the last of them gets."""
+    worlds = [before, *(step.world for step in steps)]
+    effects = [_get_step_effects(world, step) for world, step in zip(worlds, steps, strict=False)]
+    for run, sides in find_partition_changes(steps):
+        if partition := _describe_partition(worlds[run.start], worlds[run.stop], sides):
+            for index in run:
+                effects[index] = ()
+            effects[run[-1]] = (partition,)
+    return effects
+
+
+def classify_reset(record: records.PanicRecord | records.WatchdogRecord) -> str:
+    """Return the kind of effect for a node that has reset itself."""
+    if isinstance(record, records.PanicRecord):
+        return "reset" if record.message is None else "reset.message"
+    return WATCHDOG_RESETS.get(str(record.why), "reset")
+
+
+def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
+    if "effects" not in step._derived:
+        make = partial(Effect, time=before.time, event_count=1 if step.records else None)
+        # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
+        step._derived["effects"] = tuple(_find_changes(before, step, make)) or tuple(_find_kills(before, step, make))
+    effects: Sequence[Effect] = step._derived["effects"]
+    return effects
+
+
+def _find_kills(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Yield the resources that a command took down without the cluster's knowledge, unless a record reports it."""
+    after = step.world
+    if not isinstance(step.input.action, RunAction):
+        return
+    if any(isinstance(record, records.KillRecord) for record in step.records):
+        return
+    was_running = find_running(before)
+    for name, nodes in find_running(after).items():
+        for node in was_running.get(name, ()):
+            if node in nodes or not _has_died(before, after, name, node):
+                continue
+            if not any(node in status.settled.get(name, ()) for status in read_statuses(after).values()):
+                continue  # The cluster has stopped it, or is doing so.
+            time, count = before.time, None
+            if after.time - before.time > MAX_COMMAND_MS:  # The kill may have followed a pause.
+                samples, _ = StateSampler().sample_step(before, step)
+                time = next((round(1000 * each.time) for each in samples if (name, node) not in each.roles), after.time)
+                count = next((count for count, record in enumerate(step.records, 1) if record.time > time), None)
+            yield make("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
+
+
+def _has_died(before: World, after: World, resource: str, node: str) -> bool:
+    """Return whether a resource no longer serves on a machine that stayed on. A daemon outlives its PID file."""
+    old, new, cib = before.machines.get(node), after.machines.get(node), get_current_cib(after)
+    if old is None or new is None or cib is None or not new.on or new.booted != old.booted:
+        return False
+    primitives = (each for each in primitive_lookup.list_primitives(cib) if each.id == resource)
+    parts = (read_part(each, after.stub_agents, ()) for each in primitives)
+    return not any(part.is_serving(new) for part in parts if part)
+
+
+def _find_changes(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe a fault, or the changes to the machines and the configuration."""
+    action, after = step.input.action, step.world
+    if isinstance(action, FaultAction) and _has_effect(before, action, after):
+        yield from _describe_fault(before, action, after, make)
+    yield from _find_restarts(before, step, make)
+    if not isinstance(action, RunAction):
+        return
+    yield from _find_freezes(before, action, after, make)
+    died = {record.node for record in step.records if isinstance(record, records.KillRecord) and record.pid is None}
+    killed = {(record.node, record.process) for record in step.records if isinstance(record, records.KillRecord)}
+    shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
+    for name in after.nodes:
+        if before.machines[name] is not after.machines[name] and name not in shutting_down:
+            for effect in _find_machine_changes(name, before.machines[name], after.machines[name], make):
+                if effect.kind != "service.stopped" or (name, effect.values["service"]) not in killed:
+                    yield effect
+        old, new = before.stacks[name].launcher, after.stacks[name].launcher
+        if name in died:  # The exit has its own record, and systemd may restart the service.
+            continue
+        if (old is None) != (new is None) and after.machines[name].on:
+            yield make("software.started" if old is None else "software.stopped", nodes=(name,))
+        elif old is not None and new is not None and old.pid != new.pid:
+            yield make("software.restarted", nodes=(name,))
+    if quorate := tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name)):
+        yield make("quorum.gained", nodes=quorate)
+    # Each partition has its own CIB, so only copies of the same node can be compared.
+    for name in (viewpoint.node if (viewpoint := find_viewpoint(before)) else action.node, action.node):
+        old_cib, new_cib = (_read_cib(world, name) for world in (before, after))
+        if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
+            side = name if _is_cut_off(after, name) else ""
+            yield from _date_changes(before, step, name, (old_cib, new_cib), partial(make, side=side))
+            break
+
+
+def _find_freezes(before: World, command: RunAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe the programs in `FREEZES` that a command froze or resumed."""
+    for node, old in before.machines.items():
+        new = after.machines[node]
+        if old.processes is new.processes or not new.on or new.booted != old.booted:
+            continue
+        for program, (frozen, resumed) in FREEZES.items():
+            old_pids, new_pids = _find_frozen_pids(old, program), _find_frozen_pids(new, program)
+            if new_pids - old_pids:
+                yield make(frozen, nodes=(node,), values={"process": program})
+            # A resumed process exits if the cluster has tried to stop it, so only the signal tells this from a kill.
+            elif old_pids - new_pids and "CONT" in command.line:
+                yield make(resumed, nodes=(node,), values={"process": program})
+
+
+def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
+    return {process.pid for process in machine.processes.find_by_name(program) if process.stopped}
+
+
+def _describe_partition(before: World, after: World, sides: Sides) -> Effect | None:
+    """Return the effect of simultaneous link faults, or None if they concern one pair of nodes, which they name."""
+    links = zip(before.network.links, after.network.links, strict=True)
+    changed = [(new, pair) for old, new in links for pair in old.cuts ^ new.cuts]
+    if len({pair for _, pair in changed}) < 2:
+        return None
+    make = partial(Effect, time=after.time)
+    if len(sides) > 2:
+        return make("fault.cut.multiple", values={"number": len(sides)})
+    if len(sides) == 2:
+        return make("fault.cut.sides", values={"one": sides[0], "other": sides[1]})
+    if all(link.is_connected(*pair) for link, pair in changed):
+        return make("fault.heal.all")
+    return make("fault.heal.all.masked")
+
+
+def _is_cut_off(world: World, node: str) -> bool:
+    """Return whether another node has a live CIB that the changes on this node do not reach."""
+    rings = {name: ring for name in world.nodes if (ring := world.stacks[name].corosync) and get_node_cib(world, name)}
+    return node in rings and not rings.keys() <= set(rings[node].members)
+
+
+def _date_changes(
+    before: World, step: Step, node: str, cibs: tuple[Cib, Cib], make: Callable[..., Effect]
+) -> Iterator[Effect]:
+    """Describe the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it."""
+    old, new = cibs
+    seen, waiting = old.configuration, _find_config_changes(old, new, make)
+    told: list[Effect] = []
+    for count, record in enumerate(step.records, 1):
+        if not isinstance(record, records.TransitionRecord) or record.cib.configuration is seen:
+            continue
+        if is_outside_partition(record.cib, node):
+            continue
+        seen = record.cib.configuration
+        is_late = record.time - before.time > MAX_COMMAND_MS
+        for effect in _find_config_changes(old, record.cib, make):
+            if effect in told:
+                continue
+            told.append(effect)
+            if effect in waiting:
+                waiting.remove(effect)
+            else:
+                kind = "restart_requested" if effect.kind == "role.stopped" else effect.kind
+                effect = replace(effect, kind=kind, is_transient=True)
+            yield replace(effect, time=record.time, event_count=count) if is_late else effect
+    count, end = len(step.records), step.world.time
+    if waiting and count and end - before.time > MAX_COMMAND_MS:
+        # No transition saw these changes, so they may have followed the last event.
+        last = _read_cib(replay_snapshots(before, step.input, [count]).get(count, step.world), node)
+        visible = _find_config_changes(old, last or new, make)
+        waiting = [effect if effect in visible else replace(effect, time=end, event_count=count) for effect in waiting]
+    yield from waiting
+
+
+def _read_cib(world: World, node: str) -> Cib | None:
+    """Return the live CIB of a node, or else the one on its disk."""
+    return (get_node_cib(world, node) or world.stacks[node].disk) if node in world.stacks else None
+
+
+def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
+    """Return whether a partition gained quorum without a new member, as it does when ``wait_for_all`` is canceled."""
+    old, new = before.stacks[node].corosync, after.stacks[node].corosync
+    return old is not None and new is not None and old.members == new.members and new.quorate and not old.quorate
+
+
+def _describe_fault(before: World, fault: FaultAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that."""
+    where, key, values = fault.where, f"fault.{fault.kind}", {}
+    nodes, link = tuple(where.get("between") or ([where["node"]] if "node" in where else [])), where.get("link") or 0
+    if "host" in where:
+        values["host"] = where["host"]
+        if any(machine.gateway == where["host"] for machine in after.machines.values()):
+            key += ".gateway"
+    elif fault.kind in ("cut", "heal", "unplug", "plug") and before.network.second is not None:
+        values["link"] = link
+        key += ".link"
+    if fault.kind == "heal" and not after.network.links[link].is_connected(*nodes):
+        key = "fault.heal.masked"
+    elif fault.kind in ("unreachable", "reachable"):
+        if not after.machines[nodes[0]].on:
+            return
+        if _can_reach(before, nodes[0], where["host"]) == _can_reach(after, nodes[0], where["host"]):
+            if fault.kind == "unreachable":
+                return
+            key = "fault.reachable.masked"
+    yield make(key, nodes=nodes, values=values)
+
+
+def _can_reach(world: World, node: str, host: str) -> bool:
+    """Return whether the network connects a node to an external host, or to another machine given by its address."""
+    other = world.network.find_machine_name(host)
+    return world.network.is_connected(node, other) if other else world.network.is_host_reachable(node, host)
+
+
+def _find_config_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -> list[Effect]:
+    """Describe the differences between two configurations. `make` constructs the effects."""
+    old, new = _find_parents(before), _find_parents(after)
+    effects = []
+    if removed := tuple(name for name in old if name not in new):
+        effects.append(make("removed", resources=removed))
+    if added := tuple(name for name in new if name not in old):
+        effects.append(make("added", resources=added))
+    nested: dict[str, list[str]] = {}
+    for name, parents in new.items():
+        if name in old and parents and parents[-1] not in old[name]:
+            nested.setdefault(parents[-1], []).append(name)
+    effects += [make("nested", resources=tuple(members), values={"id": id}) for id, members in nested.items()]
+    others = [effect for item in diff_configurations(before, after) if (effect := _describe_change(item, after, make))]
+    can_be_counted = {effect.kind for effect in others} in ({"constraint.added"}, {"constraint.removed"})
+    if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
+        others = [make("changed")]
+    is_told = bool(effects) or any(effect.kind == "operation.set" for effect in others)
+    return effects + [effect for effect in others if effect.kind != "changed" or not is_told]
+
+
+def _find_parents(cib: Cib) -> dict[str, list[str]]:
+    """Return the groups, clones, and bundles around each primitive, outermost first."""
+    parents: dict[str, list[str]] = {each.id: [] for each in cib.resources.walk() if each.tag == "primitive"}
+    for container in cib.resources.walk():
+        if container.tag in ("group", "clone", "master", "bundle"):
+            for member in container.walk():
+                if member.tag == "primitive":
+                    parents[member.id].append(container.id)
+    return parents
+
+
+def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
+    """Return whether a fault changed the state. For example, plugging in a connected cable has no effect."""
+    if fault.kind in ("disk-lost", "disk-found"):
+        return before.storage != after.storage
+    if fault.kind not in ("power-off", "power-on", "broken"):
+        return before.network != after.network
+    if fault.kind == "broken":
+        return not before.machines[fault.where["node"]].broken
+    return (before.machines[fault.where["node"]].power == "off") != (fault.kind == "power-off")
+
+
+def _find_restarts(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe reboots and shutdowns by the user, which take effect some time after the command."""
+    forced = {
+        record.node
+        for record in step.records
+        if isinstance(
+            record, records.FaultRecord | records.FenceSuccessRecord | records.PanicRecord | records.WatchdogRecord
+        )
+    }
+    # A command that fences its own node ends before the result is recorded.
+    forced |= {r.target for r in step.records if isinstance(r, records.FenceRequestRecord) and r.asker == r.target}
+    for name, new in step.world.machines.items():
+        old = before.machines[name]
+        if name in forced or not old.on or (new.on and new.booted == old.booted):
+            continue
+        left_index = next(
+            (i for i, r in enumerate(step.records) if isinstance(r, records.MembershipRecord) and name in r.left), None
+        )
+        key = "machine.off" if new.power == "off" else "machine.restarted"
+        if left_index is None:
+            yield make(key, nodes=(name,))
+        else:
+            yield make(key, nodes=(name,), time=step.records[left_index].time, event_count=left_index + 1)
+
+
+def _find_machine_changes(name: str, old: Machine, new: Machine, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe installed packages, switched interfaces, and started or stopped services."""
+    was_up = {interface.name: interface.up for interface in old.interfaces}
+    for interface in new.interfaces if old.on and new.on and new.booted == old.booted else ():
+        if was_up.get(interface.name, interface.up) != interface.up:
+            yield make(
+                f"interface.{'up' if interface.up else 'down'}", nodes=(name,), values={"device": interface.name}
+            )
+    if new.packages.keys() - old.packages.keys():
+        yield make("packages", nodes=(name,))
+    for unit, service in SERVICES.items():
+        was_active, is_active = (
+            unit in machine.units and machine.units[unit].active == "active" for machine in (old, new)
+        )
+        if was_active != is_active and new.on and new.booted == old.booted:
+            yield make(f"service.{'started' if is_active else 'stopped'}", nodes=(name,), values={"service": service})
+
+
+def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Effect]) -> Effect | None:
+    """Describe one change of an option or a constraint. Any other change is reported without details."""
+    match change:
+        case changes.AttributeChange():
+            return _describe_option(change, after, make)
+        case changes.ObjectCreation("constraints", element) | changes.ObjectDeletion("constraints", element):
+            return _describe_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
+        case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
+            return _describe_constraint(element, make, new=True)
+        case changes.OperationChange(resource, old, new) if new is not None:
+            # An operation with another interval counts as a new one.
+            edited = (
+                dict(new.attributes.items() - old.attributes.items())
+                if old is not None
+                else {"interval": new.get("interval")}
+            )
+            edited.pop("id", None)
+            if len(edited) == 1 and (old is not None or new.get("name") == "monitor"):
+                ((name, value),) = edited.items()
+                values = {"operation": new.get("name"), "name": name, "value": value}
+                return make("operation.set", resources=(resource,), values=values)
+        case changes.ConstraintClearing(resource):
+            return make("cleared", resources=(resource,))
+        case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):
+            return None
+    return make("changed")
+
+
+def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: bool) -> Effect:
+    """Describe an added or removed constraint."""
+    rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
+    resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
+    is_ban = element.id.startswith("cli-ban")
+    # A constraint for the promoted role does not say where the resource runs.
+    if is_cli_constraint(element) and node and element.get("role") in (None, "Started") and (new or is_ban):
+        key = "ban_removed" if not new else "ban" if is_ban else "move_requested"
+        return make(key, resources=(resource,), nodes=(node,))
+    kind = element.tag.removeprefix("rsc_")
+    return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})
+
+
+def _describe_option(change: changes.AttributeChange, after: Cib, make: Callable[..., Effect]) -> Effect | None:
+    """Describe a changed option, or return None if it is not worth mentioning."""
+    kinds, name = changes.AttributeKind, change.name
+    if name in AUTOMATIC_PROPERTIES:
+        return None
+    owner = changes.find_value_owner(after, change.kind, change.owner) if change.owner else None
+    resources = (change.owner,) if change.kind.section == "resources" else ()
+    nodes = ((owner and owner.get("uname")) or change.owner,) if change.kind.section == "nodes" else ()
+    if (change.kind, name) == (kinds.META, "target-role"):
+        old, new = ((value or "").lower() for value in (change.old, change.new))
+        if not new and old != "stopped":
+            return None  # The parent's value applies and has its own effect.
+        if new == "stopped" or (old == "stopped" and new in ("", "started")):
+            return make("role.stopped" if new == "stopped" else "role.started", resources=resources)
+    if switch := SWITCHES.get((change.kind, name)):
+        default, keys = switch
+        was_on, is_on = (default if value is None else parse_boolean(value) for value in (change.old, change.new))
+        if is_on is not None and is_on != (default if was_on is None else was_on):
+            return make(keys[is_on], resources=resources, nodes=nodes)
+    prefix = "resource." if resources else "node." if nodes else ""
+    if change.new is None:
+        return make(f"{prefix}unset", resources=resources, nodes=nodes, values={"name": name})
+    if not _is_known(change, owner):
+        key = "set.unknown_parameter" if change.kind is kinds.PARAMETER else "set.unknown"
+        return make(key, resources=resources, values={"name": name})
+    values = {"name": name, "value": mask_value(name, change.new)}
+    return make(f"{prefix}set", resources=resources, nodes=nodes, values=values)
+
+
+def _is_known(change: changes.AttributeChange, owner: Element | None) -> bool:
+    """Return False if neither Pacemaker nor the OCF agent has an option with this name where it was set."""
+    if scope := SCOPES.get(change.kind):
+        return SettingUse(scope, change.name, change.new or "").find_setting() is not None
+    agent = ":".join(owner.get(part) or "" for part in ("class", "provider", "type")) if owner else ""
+    if (
+        change.kind is not changes.AttributeKind.PARAMETER
+        or not agent.startswith("ocf:")
+        or agent not in split_toml("agents")
+    ):
+        return True
+    known = load_table("agents", agent).get("parameters", ())
+    return not known or change.name in known or change.name.startswith(("trace_", "OCF_", "CRM_"))

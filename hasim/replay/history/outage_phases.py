@@ -1,0 +1,245 @@
+"""The phases of an outage: how long the cluster took to notice it, to fence, and to recover, and how long it waited."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import pairwise
+from operator import attrgetter
+from typing import Final
+
+from hasim.replay.history.effects import Effect
+from hasim.replay.history.episodes import KILLS, QUIET_MS, Episode
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status import records
+from hasim.simulator.stack.status.cluster_status import find_running
+
+PHASES: Final = ("detection", "fencing", "recovery", "waiting")
+"""The phases of an outage. Where they overlap, the time counts for the first."""
+_POWER_LOSSES: Final = ("power-off", "broken", "crash")
+_SCHEDULER_EVENTS: Final = (
+    records.MonitorFailureRecord,
+    records.MembershipRecord,
+    records.DcElectionRecord,
+    records.FenceResultRecord,
+    records.CleanupRecord,
+)
+"""The events after which the cluster is at work until it has computed a transition."""
+
+
+@dataclass(frozen=True, slots=True)
+class OutagePhases:
+    """The seconds that an outage spent in each phase, which add up to its length.
+
+    Attributes
+    ----------
+    detection : float
+        From a failure until the cluster noticed it. A planned stop has none.
+    fencing : float
+        From each request to fence a node until its result.
+    recovery : float
+        Electing a DC, scheduling, and stopping and starting resources.
+    waiting : float
+        The cluster was at rest or not running, so it needed a person, quorum, or a timer.
+    triggers : tuple of Effect
+        What set the outage off. It is empty if that is unknown.
+    detected_by : EventRecord or None
+        The event that ended the detection.
+    is_planned : bool
+        Whether an operation by the cluster began the outage.
+    """
+
+    detection: float = 0.0
+    fencing: float = 0.0
+    recovery: float = 0.0
+    waiting: float = 0.0
+    triggers: tuple[Effect, ...] = ()
+    detected_by: EventRecord | None = None
+    is_planned: bool = False
+
+    @property
+    def seconds(self) -> dict[str, float]:
+        """The length of each phase, in the order of `PHASES`."""
+        return {phase: getattr(self, phase) for phase in PHASES}
+
+
+def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start: float, end: float) -> OutagePhases:
+    """Split the outage of the service that consists of `primitives`, which lasted from `start` to `end` seconds.
+
+    Only the episodes that overlap the outage are read. Any time before the first episode counts as waiting.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> session.standby("node1")
+    >>> timeline = session.timeline()
+    >>> (outage,) = timeline.select_outages(["httpd"])
+    >>> phases = split_outage(timeline.episodes, ["httpd"], outage.start, outage.end)
+    >>> phases.detection, [trigger.kind for trigger in phases.triggers]
+    (0.0, ['node.standby.on'])
+    """
+    start_ms, end_ms = round(start * 1000), round(end * 1000)
+    first = _find_first_episode(episodes, primitives, start_ms)
+    last = bisect_left(episodes, end_ms, key=attrgetter("start"))
+    overlapping = episodes[max(first, 0) : max(last, first + 1)]
+
+    triggers: Sequence[Effect] = ()
+    detected_ms, sign = start_ms, None
+    is_planned = first >= 0 and _is_planned(episodes[first], primitives, start_ms)
+    if is_planned:
+        triggers = _find_plan_triggers(episodes[first], primitives, start_ms)
+    elif first >= 0:
+        earlier = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
+        triggers = [trigger for trigger in earlier if trigger.time == earlier[-1].time]
+        detected_ms, sign = _find_detection(overlapping, primitives, start_ms, end_ms)
+
+    lengths_ms = dict.fromkeys(PHASES, 0)
+    lengths_ms["detection"] = detected_ms - start_ms
+    changes = [change for episode in overlapping for change in _list_activities(episode)]
+    for (since, phase), (until, _) in pairwise([(start_ms, "waiting"), *changes, (end_ms, "")]):
+        lengths_ms[phase] += max(0, min(until, end_ms) - max(since, detected_ms))
+    detection, fencing, recovery, waiting = (length / 1000 for length in lengths_ms.values())
+    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), sign, is_planned)
+
+
+def _find_first_episode(episodes: Sequence[Episode], primitives: Collection[str], start_ms: int) -> int:
+    """Return the index of the episode in which an outage began, or -1 if it began before all of them."""
+    stop = bisect_right(episodes, start_ms, key=attrgetter("start"))
+    # A kill leaves the cluster at rest, so another episode can begin in the same millisecond.
+    for index in range(bisect_left(episodes, start_ms, key=attrgetter("start")), stop):
+        for trigger in episodes[index].triggers:
+            may_have_hit = not trigger.resources or any(name in primitives for name in trigger.resources)
+            if trigger.kind in KILLS and may_have_hit:
+                return index
+    return stop - 1
+
+
+def _acts_on(record: EventRecord, primitives: Collection[str]) -> bool:
+    """Return whether a record is a transition with an action for one of the primitives."""
+    if not isinstance(record, records.TransitionRecord):
+        return False
+    return any(row.resource.partition(":")[0] in primitives for row in record.actions)
+
+
+def _is_planned(episode: Episode, primitives: Collection[str], start_ms: int) -> bool:
+    """Return whether the cluster itself began an outage, by carrying out a transition."""
+    for trigger in episode.triggers:
+        if trigger.time == start_ms and trigger.kind.startswith(("fault.", *KILLS)):
+            return False
+    acting_dcs = set()
+    for record in episode.select(records.TransitionRecord, records.TransitionEndRecord):
+        if record.time <= start_ms and _acts_on(record, primitives):
+            acting_dcs.add(record.node)
+        elif record.time < start_ms:
+            acting_dcs.discard(record.node)
+    return bool(acting_dcs)
+
+
+def _find_plan_triggers(episode: Episode, primitives: Collection[str], start_ms: int) -> list[Effect]:
+    for outcome in episode.outcomes:
+        if outcome.resource in primitives and outcome.decision.time <= start_ms <= outcome.time:
+            return episode.find_triggers(outcome)
+    return [trigger for trigger in episode.triggers if trigger.time <= start_ms]
+
+
+def _find_detection(
+    episodes: Sequence[Episode], primitives: Collection[str], start_ms: int, end_ms: int
+) -> tuple[int, EventRecord | None]:
+    """Return when and by which event the cluster noticed a failure, or else when no node was left to notice it."""
+    hosts = _find_hosts(episodes[0], primitives, start_ms)
+    if not hosts:  # It was not running, so nothing failed.
+        return start_ms, None
+    observers = {node for node, stack in episodes[0].before.stacks.items() if stack.corosync}
+    for record in (record for episode in episodes for record in episode.records):
+        if record.time > end_ms:
+            break
+        if isinstance(record, records.MembershipRecord) and (record.node in hosts or record.time < start_ms):
+            observers.update(record.members)
+        observers.discard(_get_lost_node(record))
+        if record.time < start_ms:
+            continue
+        if _reveals_failure(record, primitives, hosts):
+            return record.time, record
+        if not observers:
+            return record.time, None
+    return (end_ms if observers else start_ms), None
+
+
+def _find_hosts(episode: Episode, primitives: Collection[str], time_ms: int) -> set[str]:
+    """Return the nodes that ran any of the primitives at a time in an episode."""
+    running = find_running(episode.before)
+    hosts = {(name, node) for name in primitives for node in running.get(name, ())}
+    for outcome in episode.outcomes:
+        if outcome.resource in primitives and outcome.time <= time_ms:
+            hosts.discard((outcome.resource, outcome.origin))
+            hosts.add((outcome.resource, outcome.node))
+    return {node for _, node in hosts}
+
+
+def _reveals_failure(record: EventRecord, primitives: Collection[str], hosts: set[str]) -> bool:
+    match record:
+        case records.OperationResultRecord(failed=True):
+            # The connection to a remote node is a resource with the name of that node.
+            return record.resource.partition(":")[0] in primitives or record.resource in hosts
+        case records.MembershipRecord():
+            return not hosts.isdisjoint(record.left)
+        case records.NodeLossRecord():
+            return record.node in hosts
+        case records.FenceRequestRecord() | records.FenceSuccessRecord():
+            return record.target in hosts
+    return _acts_on(record, primitives)
+
+
+def _get_lost_node(record: EventRecord) -> str:
+    """Return the node that an event took down without warning, or ""."""
+    if isinstance(record, records.FaultRecord) and record.fault in _POWER_LOSSES:
+        return record.node
+    if isinstance(record, records.PanicRecord | records.WatchdogRecord):
+        return record.node
+    if isinstance(record, records.FenceSuccessRecord) and record.action != "on":
+        return record.target
+    return ""
+
+
+def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
+    """Yield the milliseconds from which the cluster was fencing, recovering, or waiting."""
+    transitions = episode.select(records.TransitionRecord)
+    requests: set[tuple[str, str]] = set()
+    acting_dcs: set[str] = set()
+    scheduled_at = -1
+    for record in episode.records:
+        if isinstance(record, records.FenceRequestRecord) and record.action != "on":
+            requests.add((record.asker, record.target))
+        elif isinstance(record, records.FenceResultRecord):
+            requests = {(asker, target) for asker, target in requests if target != record.target}
+        elif isinstance(record, records.TransitionRecord):
+            acting_dcs.add(record.node)
+        elif isinstance(record, records.TransitionEndRecord):
+            acting_dcs.discard(record.node)
+        if lost := _get_lost_node(record):  # It never finishes what it has begun.
+            requests = {(asker, target) for asker, target in requests if asker != lost}
+            acting_dcs.discard(lost)
+
+        is_aborted = isinstance(record, records.TransitionEndRecord) and record.end != "complete"
+        if is_aborted or isinstance(record, _SCHEDULER_EVENTS):
+            scheduled_at = max(scheduled_at, _find_next_transition(transitions, record))
+
+        if requests:
+            yield record.time, "fencing"
+        elif acting_dcs or record.time < scheduled_at:
+            yield record.time, "recovery"
+        else:
+            yield record.time, "waiting"
+
+
+def _find_next_transition(transitions: Sequence[records.TransitionRecord], event: EventRecord) -> int:
+    """Return the milliseconds at which the scheduler reacted to an event, or -1 if it did not."""
+    first = bisect_left(transitions, event.time, key=attrgetter("time"))
+    last = bisect_right(transitions, event.time + QUIET_MS, key=attrgetter("time"))
+    for transition in transitions[first:last]:
+        # Each partition has its own DC.
+        if not isinstance(event, records.MembershipRecord) or transition.node in event.members:
+            return transition.time
+    return -1

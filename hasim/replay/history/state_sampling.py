@@ -1,0 +1,374 @@
+"""Sample placement, fail counts and service state at every point in time during a step.
+
+The samples come from the machines and their CIBs, not from event records, so they cannot drift from what the tools
+report. Each step is replayed when its samples are first needed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from operator import is_
+
+from hasim.core.cib import Cib, Element
+from hasim.core.resource import Bundle, Clone
+from hasim.core.roles import Role
+from hasim.replay.history.node_states import NodeStateReader
+from hasim.replay.log.inputs import RunAction, SessionInput
+from hasim.replay.log.steps import Step, apply_within_budget
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.status.cluster_status import (
+    get_current_cib,
+    read_fail_counts,
+    read_thresholds,
+    read_unique_instances,
+    unpack_cached,
+)
+from hasim.simulator.stack.status.http_client import DOUBLE, OK, ClientResponse, find_last_response, probe_website
+from hasim.simulator.stack.status.service_availability import (
+    IGNORED_DIRECTORIES,
+    Service,
+    ServicePart,
+    ServiceState,
+    ServingPrimitives,
+    assess_service,
+    find_website,
+    has_same_resources,
+    read_activity,
+    read_clone_max,
+    read_part,
+    select_required_parts,
+)
+from hasim.util.execution_budget import BudgetPause
+
+_RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
+
+
+@dataclass(frozen=True, slots=True)
+class SampledConfiguration:
+    """The parts of a configuration that sampling needs.
+
+    `resources` has an entry for every resource id, nested ones included. `services` are the top-level resources that
+    have clients, and `disabled` lists the services whose target role is Stopped. `website` is the service that
+    contains the website's server, and `website_services` also has those of its address and any other servers.
+    `members` lists the primitives of each resource. `website_address` is the primitive of the website's address, if
+    that is certain.
+    """
+
+    primitives: tuple[str, ...] = ()
+    parts: tuple[ServicePart, ...] = ()
+    resources: Mapping[str, Service] = field(default_factory=dict)
+    services: tuple[str, ...] = ()
+    disabled: frozenset[str] = frozenset()
+    promotable: frozenset[str] = frozenset()
+    thresholds: Mapping[str, int] = field(default_factory=dict)
+    website: str = ""
+    website_services: tuple[str, ...] = ()
+    members: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    website_address: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class StateSample:
+    """The state from `time` (seconds) until the next sample.
+
+    `roles` and `fail_counts` are keyed by (primitive, node). `down` maps each unavailable resource to the reason, and
+    `providers` maps each available one to its nodes. `response` is None if there is no website. For `node_states`,
+    see `NodeStateReader.read`.
+    """
+
+    time: float = field(compare=False)
+    catalog: SampledConfiguration
+    roles: Mapping[tuple[str, str], str]
+    fail_counts: Mapping[tuple[str, str], int]
+    down: Mapping[str, str]
+    node_states: Mapping[str, str]
+    providers: Mapping[str, tuple[str, ...]]
+    response: ClientResponse | None
+    workers: Mapping[tuple[str, str], bool]
+    """The web servers whose main process is dead while their child processes still answer."""
+
+
+class StateSampler:
+    """Take samples of successive states, inspecting only the machines that have changed.
+
+    `logs` is whether the machines write their logs during `run_step`.
+    """
+
+    def __init__(self, *, logs: bool = True) -> None:
+        self._logs = logs
+        self._configuration: Element | None = None
+        self._catalog = SampledConfiguration()
+        self._has_date_rules = False
+        self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
+        self._node_states = NodeStateReader()
+        self._cluster_sources: list[object] = []
+        self._read_at = 0.0
+        self._counts: dict[tuple[str, str], int] = {}
+        self._states: dict[str, str] = {}
+        self._response_sources: list[object] = []
+        self._response: ClientResponse | None = None
+        self._assessed: object = None
+        self._down: dict[str, str] = {}
+        self._providers: dict[str, tuple[str, ...]] = {}
+
+    @property
+    def recheck_by(self) -> float:
+        """The epoch time at which the last sample can become outdated without an event, or inf."""
+        return self._node_states.recheck_by
+
+    def sample(self, world: World | Simulation) -> StateSample:
+        """Return the current state. Most events change only a part of it, so the rest is reused."""
+        sim = Simulation(world) if isinstance(world, World) else world
+        stacks: list[object] = [
+            part for stack in sim.stacks.values() for part in (stack.cib, stack.disk, stack.corosync, stack.frozen)
+        ]
+        stacks += [part for machine in sim.machines.values() for part in (machine.power, machine.interfaces)]
+        is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
+        if not (is_current and _are_identical([*stacks, sim.network], self._cluster_sources)):
+            self._cluster_sources, self._read_at = [*stacks, sim.network], sim.now
+            self._update_catalog(sim)
+            self._counts, self._states = read_fail_counts(sim), self._node_states.read(sim)
+        inspected = {node: self._inspect(machine) for node, machine in sim.machines.items()}
+        sources: list[object] = [self._configuration, self._catalog, sim.network, sim.storage, find_last_response(sim)]
+        for node, machine in sim.machines.items():
+            sources += [inspected[node][0], machine.zones, machine.selinux]
+        if not _are_identical(sources, self._response_sources):
+            self._response_sources, self._response = sources, probe_website(sim)
+        catalog = self._catalog
+        in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
+        activity, roles, workers = {}, {}, {}
+        servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
+        for node, (state, running) in inspected.items():
+            devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
+            activity[node] = state._replace(serving=(state.serving | devices) - _find_diskless(world, node, catalog))
+            workers.update({(name, node): True for name in sorted((state.serving & servers) - running)})
+            for name in sorted(running | devices):
+                role = "Promoted" if name in state.promoted else "Unpromoted"
+                roles[name, node] = role if name in catalog.promotable else "Started"
+        unplugged = world.network.unplugged
+        response = self._response
+        if self._assessed != (activity, unplugged, response):
+            self._assessed, self._down, self._providers = (activity, unplugged, response), {}, {}
+            for name, service in catalog.resources.items():
+                served = assess_service(service, activity, unplugged)
+                request = response if name == catalog.website else None
+                if request is None and _is_bypassed(service, served, activity, catalog):
+                    self._down[name] = "unreachable"
+                elif request.seen == OK if request else served.is_available:
+                    self._providers[name] = request.servers if request else served.by
+                elif request and served.is_available:
+                    self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
+                else:
+                    self._down[name] = _explain_outage(service, served, activity)
+        counts, states = self._counts, self._states
+        return StateSample(
+            world.time / 1000, catalog, roles, counts, self._down, states, self._providers, response, workers
+        )
+
+    def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
+        """Return the distinct states during a step, and whether the step is a command that changed anything.
+
+        The result is cached in the step, so that its caption and the timeline share one replay.
+        """
+        if step._derived.get("before") is not before:
+            sim = _SampledWorld(before, self, step.input)
+            # A command may read the logs, and writing them affects when an input exceeds its budget.
+            sim.logs = isinstance(step.input.action, RunAction) or not step.settled
+            apply_within_budget(sim, step.input)
+            step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
+        samples, has_intervened = step._derived["samples"]
+        return samples, has_intervened
+
+    def sample_start(self, before: World, step: Step) -> StateSample:
+        """Return the state just before a step. For a command, it is cached with the step's samples."""
+        self.sample_step(before, step)
+        start: StateSample | None = step._derived["start"]
+        return start or self.sample(before)
+
+    def run_step(self, before: World, session_input: SessionInput) -> Step:
+        """Apply an input and sample it in the same pass, so that `sample_step` need not replay it."""
+        sim = _SampledWorld(before, self, session_input)
+        sim.logs = self._logs
+        result, settled = apply_within_budget(sim, session_input)
+        step = Step(session_input, result, sim.freeze(), settled)
+        step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
+        return step
+
+    def _finish(self, sim: _SampledWorld, step: Step) -> tuple[list[StateSample], bool]:
+        sim.detect_intervention()
+        self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
+        last = self.sample(step.world)
+        samples = [sample for sample in sim.samples if sample.time < last.time]
+        return samples if samples[-1:] == [last] else [*samples, last], sim.has_intervened
+
+    def _update_catalog(self, world: World | Simulation) -> None:
+        cib = get_current_cib(world)
+        section = cib.configuration if cib is not None else None
+        if section is self._configuration and not self._has_date_rules:
+            return
+        self._configuration = section
+        sections = (cib.resources, cib.rsc_defaults) if cib is not None else ()
+        self._has_date_rules = any(child.tag == "date_expression" for section in sections for child in section.walk())
+        catalog = _read_catalog(cib, world) if cib is not None else SampledConfiguration()
+        if catalog != self._catalog:
+            self._catalog, self._machines, self._assessed = catalog, {}, None
+
+    def _inspect(self, machine: Machine) -> tuple[ServingPrimitives, frozenset[str]]:
+        cached = self._machines.get(machine.name)
+        if cached is not None and has_same_resources(cached[0], machine):
+            _, activity, running = cached
+        else:
+            parts = [part for part in self._catalog.parts if not part.agent.in_executor]
+            activity = read_activity(machine, parts)
+            serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
+            running = frozenset(part.id for part in serving if part.is_running(machine))
+        self._machines[machine.name] = machine, activity, running
+        return activity, running
+
+
+def _are_identical(first: Sequence[object], second: Sequence[object]) -> bool:
+    return len(first) == len(second) and all(map(is_, first, second))
+
+
+def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfiguration) -> set[str]:
+    """Return the primitives that cannot serve data on a node, because it has lost the connection to their disk."""
+    if not world.storage.lost:
+        return set()
+    sim = Simulation(world) if isinstance(world, World) else world
+    devices = {part.id: part.instances[0].get("device", "") for part in catalog.parts}
+    return {
+        name
+        for name, device in devices.items()
+        if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device))
+    }
+
+
+def _is_bypassed(
+    service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives], catalog: SampledConfiguration
+) -> bool:
+    """Return whether the website's cloned server runs only on nodes that do not have the website's address."""
+    is_server = service.clone and catalog.members[service.name] == catalog.members.get(catalog.website)
+    if not (is_server and served.by and catalog.website_address):
+        return False
+    return all(catalog.website_address not in activity[node].serving for node in served.by)
+
+
+def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
+    if served.by:
+        return "multiple active"
+    activity = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
+    if assess_service(service, activity, ()).by:
+        return "unreachable"
+    return "not promoted" if assess_service(replace(service, promoted=0), activity, ()).by else "not running"
+
+
+def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
+    cluster = unpack_cached(cib, int(world.now), world.timezone)
+    unique = read_unique_instances(cib, int(world.now), world.timezone)
+    parts = {
+        primitive.id: read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        for primitive in list_primitives(cib)
+    }
+    configured = tuple(parts)
+    enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
+    for bundle in cluster.resources:
+        if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
+            containers = [replica.container for replica in bundle.replicas]
+            template = containers[0].element.with_attributes({"id": bundle.id})
+            parts[bundle.id] = read_part(template, world.stub_agents, (container.id for container in containers))
+            if containers[0].id in enabled:
+                enabled.add(bundle.id)
+    promoted_max = {
+        top.configured_id: top.promoted_max
+        for top in cluster.resources
+        if isinstance(top, Bundle) or (isinstance(top, Clone) and top.promotable)
+    }
+    resources, primitives, services, disabled = {}, {}, [], set()
+    promotable: set[str] = set()
+    for top in cib.resources.children:
+        is_clone, promoted = top.tag not in ("primitive", "group"), promoted_max.get(top.id, 0)
+        clone_max = read_clone_max(top, cib, int(world.now), world.timezone)
+        for element in (element for element in top.walk() if element.tag in _RESOURCE_TAGS):
+            members = _list_members(element)
+            primitives[element.id] = tuple(members)
+            selected = select_required_parts({name: parts.get(name) for name in members}, enabled)
+            resources[element.id] = Service(element.id, selected, is_clone, promoted, clone_max)
+        members = _list_members(top)
+        promotable.update(members if promoted else ())
+        if any(part is None or part.has_clients for part in map(parts.get, members)):
+            services.append(top.id)
+            if members[0] not in enabled:
+                disabled.add(top.id)
+    website = find_website(cib)
+    return SampledConfiguration(
+        primitives=configured,
+        parts=tuple(filter(None, parts.values())),
+        resources=resources,
+        services=tuple(services),
+        disabled=frozenset(disabled),
+        promotable=frozenset(promotable),
+        thresholds=read_thresholds(cib, int(world.now), world.timezone),
+        website=website.services[0] if website and website.servers else "",
+        website_services=website.services if website else (),
+        members=primitives,
+        website_address=website.address_id if website and website.is_certain else "",
+    )
+
+
+def _list_members(resource: Element) -> list[str]:
+    """Return the IDs of a resource's parts. A bundle without a primitive is a single part with the bundle's ID."""
+    members = [element.id for element in resource.walk() if element.tag == "primitive"]
+    return members or ([resource.id] if resource.tag == "bundle" else [])
+
+
+class _SampledWorld(Simulation):
+    """A simulation that takes a sample whenever its clock is about to advance."""
+
+    def __init__(self, world: World, sampler: StateSampler, session_input: SessionInput) -> None:
+        self._time = world.time
+        super().__init__(world)
+        self.samples: list[StateSample] = []
+        self.has_intervened = False
+        self._sampler = sampler
+        self._baseline = self._capture() if isinstance(session_input.action, RunAction) else None
+        self.start_sample = self._baseline[1] if self._baseline else None
+        self._machines_before = dict(self.machines)
+
+    @property
+    def time(self) -> int:
+        return self._time
+
+    @time.setter
+    def time(self, value: int) -> None:
+        while value != self._time:
+            with BudgetPause():
+                sample = self._sampler.sample(self)
+            if self.samples[-1:] != [sample]:
+                self.samples.append(sample)
+            recheck = self._time + max(1, 1000 * (self._sampler.recheck_by - self.now))
+            self._time = round(min(value, recheck))
+
+    def step(self) -> bool:
+        self.detect_intervention()
+        stepped = super().step()
+        if self._baseline is not None:
+            self._baseline, self._machines_before = self._capture(), dict(self.machines)
+        return stepped
+
+    def detect_intervention(self) -> None:
+        """Detect changes between two events, which are caused by the command rather than by the cluster."""
+        if self._baseline is not None and (self._has_changed_files() or self._baseline != self._capture()):
+            self.has_intervened, self._baseline = True, None
+
+    def _has_changed_files(self) -> bool:
+        pairs = ((old, self.machines.get(name, old)) for name, old in self._machines_before.items())
+        return not all(old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES) for old, new in pairs)
+
+    def _capture(self) -> tuple[object, StateSample]:
+        with BudgetPause():
+            return (self._number, self.network, dict(self.stacks)), self._sampler.sample(self)

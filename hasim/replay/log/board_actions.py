@@ -1,0 +1,130 @@
+"""The actions of the Board, such as ``{"kill": "db"}``, as the commands and faults that a session records."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from hasim.core.errors import SessionError, VerbError, check_name
+from hasim.core.resource import Resource
+from hasim.core.roles import Role
+from hasim.i18n import translate
+from hasim.replay.log.admin_node import read_resources, require_admin_node
+from hasim.replay.log.inputs import CALL_KEY
+from hasim.simulator.stack import World
+from hasim.simulator.stack.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
+
+BOARD_ACTIONS: Final = {
+    "kill": ("node",),
+    "cleanup": ("node",),
+    "move": ("node", "force"),
+    "unmove": (),
+    "standby": (),
+    "online": (),
+    "power": ("on",),
+    "freeze_sbd": (),
+}
+"""The key of each action, whose value is a resource or a node, and the keys of its other arguments."""
+INPUT_KEYS: Final = frozenset({"run", "write", "wait", "settle", "fault"})
+FREEZE_SBD_COMMAND: Final = "pkill -STOP sbd"
+
+
+def get_resource(world: World, name: str, lang: str) -> Resource:
+    """Return a resource by its id. Raises UnknownNameError."""
+    resources = read_resources(world)
+    check_name("resource", name, resources, lang)
+    return resources[name]
+
+
+def get_movable(world: World, name: str, lang: str) -> Resource:
+    """Return the bundle or the clone that contains a resource, or else the resource."""
+    resource = get_resource(world, name, lang)
+    return resource.bundle or resource.in_clone or resource
+
+
+def is_placed(resource: Resource, node: str) -> bool:
+    """Return whether a resource is active on a node, in the promoted role if it has one."""
+    leaves = (leaf for leaf in resource.leaves() if leaf.role is Role.PROMOTED or not resource.promotable)
+    return any(host.name == node for leaf in leaves for host in leaf.active_on)
+
+
+def list_kill_targets(world: World, resource: str, node: str | None, lang: str) -> list[RunningPrimitive]:
+    """Return the running primitives of a resource, optionally on one node. Raises VerbError if there are none."""
+    selected = get_resource(world, resource, lang)
+    targets = list(find_kill_targets(world, selected))
+    if node is not None:
+        check_name("node", node, world.machines, lang)
+        carrier = world.network.get_carrier
+        targets = [each for each in targets if each.node == node or (selected.bundle and carrier(each.node) == node)]
+    if not targets:
+        key = "not_running" if node is None else "not_running_on"
+        if {leaf.is_fence_device for leaf in selected.leaves()} == {True}:
+            key = "fence_device"
+        raise VerbError(translate(f"session.{key}", lang, resource=resource, node=node))
+    return targets
+
+
+def build_admin_command(world: World, verb: str, tools: str, lang: str, **arguments: str) -> tuple[str, str]:
+    """Return the node and the command for a verb. It uses the low-level tools if the shell is not installed."""
+    check_name("tools", tools, (CRM, PCS, LOW), lang)
+    node = require_admin_node(world, lang)
+    return node, get_verb(verb).format(choose_installed_tools(world, node, tools), arguments, str(world.dialect))
+
+
+def choose_installed_tools(world: World, node: str, tools: str) -> str:
+    """Return `tools` if that shell is installed on the node, or else the low-level tools."""
+    is_installed = any(world.machines[node].find_file(f"/usr/{folder}/{tools}") for folder in ("sbin", "bin"))
+    return tools if is_installed else LOW
+
+
+def find_board_action(data: object) -> str:
+    """Return the key of the Board action in an input, or "" if it is an ordinary input."""
+    if not isinstance(data, Mapping) or data.keys() & INPUT_KEYS:
+        return ""
+    return next((key for key in BOARD_ACTIONS if key in data), "")
+
+
+def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
+    """Convert a Board action to the one input that performs it on `world`. Return any other input unchanged.
+
+    The input's own ``tools`` key overrides `tools`. Raises SessionError if the action is not possible.
+    """
+    if not (action := find_board_action(data)):
+        return data
+    if not all(isinstance(data.get(key, ""), str) for key in (action, "node", "tools")):
+        raise SessionError(f'"{action}", "node", and "tools" must be strings')
+    metadata = {key: value for key, value in data.items() if key not in (action, "tools", *BOARD_ACTIONS[action])}
+    if action == "power":
+        if not isinstance(data.get("on"), bool):
+            raise SessionError('"power" needs "on", which is true or false')
+        return {"fault": "power-on" if data["on"] else "power-off", "node": data[action], **metadata}
+    call = {"verb": action, "target": data[action], "tools": data.get("tools", tools)}
+    call |= {key: data[key] for key in BOARD_ACTIONS[action] if key in data}
+    node, line = build_command(world, call, "en")
+    return {"at": node, "run": line, CALL_KEY: call, **metadata}
+
+
+def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str, str]:
+    """Return the node and the command line for a call whose verb is a Board action. Raises SessionError."""
+    action, name, node, tools = call["verb"], call["target"], call.get("node"), call.get("tools", LOW)
+    if action == "kill":
+        commands = [build_kill_command(world, target) for target in list_kill_targets(world, name, node, lang)]
+        if len(places := sorted({place for place, _ in commands})) > 1:
+            raise VerbError(f'{name} runs on {", ".join(places)}; choose one with "node"')
+        return places[0], "; ".join(line for _, line in commands)
+    if action in ("standby", "online", "freeze_sbd"):
+        check_name("node", name, world.machines, lang)
+        if action == "freeze_sbd":
+            return name, FREEZE_SBD_COMMAND
+        return build_admin_command(world, f"node.{action}", tools, lang, target=name)
+    movable = get_movable(world, name, lang)
+    if node is not None or action == "move":
+        check_name("node", node, world.machines, lang)
+    if action == "cleanup":
+        return build_admin_command(world, "resource.cleanup", tools, lang, target=name, node=node or "")
+    if action == "unmove":
+        return build_admin_command(world, "resource.clear", tools, lang, target=movable.id)
+    kind = "promotable" if movable.promotable else "resource"
+    verb = "force" if call.get("force") else "move"
+    return build_admin_command(world, f"{kind}.{verb}", tools, lang, target=movable.id, node=node or "")

@@ -1,0 +1,70 @@
+"""Validation of the arguments of `Session.fault`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from itertools import combinations
+from typing import Any
+
+from hasim.core.errors import SessionError, check_name
+from hasim.i18n import translate
+from hasim.replay.log import inputs
+from hasim.replay.log.inputs import FaultAction
+from hasim.simulator.linux.storage.disks import SHARED_DISKS
+from hasim.simulator.stack import World
+
+_KEYWORDS: dict[str, tuple[str, ...]] = {
+    **dict.fromkeys(inputs.NODE_FAULTS, ("node",)),
+    **dict.fromkeys(inputs.LINK_FAULTS, ("node", "link")),
+    **dict.fromkeys(inputs.PATH_FAULTS, ("between", "link")),
+    **dict.fromkeys(inputs.REACH_FAULTS, ("node", "host")),
+    **dict.fromkeys(inputs.HOST_FAULTS, ("host",)),
+    **dict.fromkeys(inputs.DISK_FAULTS, ("node", "disk")),
+}
+
+
+def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) -> FaultAction:
+    """Build and validate a fault action. Unlike in a session file, unknown keys are rejected."""
+    check_name("fault", kind, _KEYWORDS, lang)
+    for keyword in where:
+        check_name("keyword", keyword, _KEYWORDS[kind], lang)
+    choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": SHARED_DISKS, "link": (0, 1)}
+    for keyword in _KEYWORDS[kind]:
+        if keyword not in where and keyword != "link":
+            raise SessionError(translate("session.missing_keyword", lang, fault=kind, name=keyword))
+        if keyword in where and keyword in choices:
+            check_name(keyword, where[keyword], choices[keyword], lang)
+    if where.get("link") and world.network.second is None:
+        raise SessionError(translate("session.single_link", lang))
+    if "between" not in where:
+        return FaultAction(kind, where)
+    pair = where["between"]
+    if not isinstance(pair, list | tuple) or len(pair) != 2 or pair[0] == pair[1]:
+        raise SessionError(translate("session.between", lang))
+    for node in pair:
+        check_name("node", node, world.machines, lang)
+    return FaultAction(kind, {**where, "between": list(pair)})
+
+
+def build_partition_faults(world: World, partitions: Sequence[Sequence[str]]) -> list[FaultAction]:
+    """Return the cuts and repairs, on every link, after which only nodes of the same partition have a path."""
+    sides = {node: index for index, nodes in enumerate(partitions) for node in nodes}
+    faults = []
+    for number, link in enumerate(world.network.links):
+        for one, other in combinations(world.nodes, 2):
+            is_apart = sides[one] != sides[other]
+            if is_apart != (frozenset((one, other)) in link.cuts):
+                where: dict[str, Any] = {"between": [one, other]}
+                if number:
+                    where["link"] = number
+                faults.append(FaultAction("cut" if is_apart else "heal", where))
+    return faults
+
+
+def _list_hosts(world: World, kind: str) -> list[str]:
+    """Return the addresses on which a fault of this kind has an effect."""
+    hosts = set(world.network.hosts)
+    if kind in inputs.REACH_FAULTS:
+        hosts.update(world.network.addresses.values(), *(machine.addresses for machine in world.machines.values()))
+        hosts.update(host for _, host in world.network.unreachable)
+    return sorted(hosts)
