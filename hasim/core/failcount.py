@@ -4,7 +4,8 @@ Both are stored as transient node attributes, with one pair per operation, such 
 When the sum for a resource reaches its ``migration-threshold``, the scheduler bans the resource from the node. If the
 resource has a ``failure-timeout``, all of its failures on a node expire that long after the last one.
 
-This module names and reads the attributes. In a running cluster, `hasim.simulator.stack.daemons.operation_results` writes them.
+This module names and reads the attributes. In a running cluster, `hasim.simulator.stack.daemons.operation_results`
+writes them.
 
 Corresponds to `pe_get_failcount` in Pacemaker.
 """

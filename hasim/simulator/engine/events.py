@@ -25,7 +25,7 @@ class ScheduledEvent(NamedTuple, Generic[Data_co]):
 
 @dataclass(frozen=True, slots=True)
 class EventRecord:
-    """Base class of the entries in a cluster's history; see :mod:`hasim.simulator.stack.status.records` for the subclasses.
+    """Base class of the entries in a cluster's history; see `stack.status.records` for the subclasses.
 
     Attributes
     ----------

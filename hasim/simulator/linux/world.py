@@ -24,8 +24,8 @@ class World:
     """A snapshot of the machines, disks, network, and event queue.
 
     ``start`` is the wall-clock time at simulated time 0, in epoch seconds. ``time`` is the simulated time in ms.
-    ``records`` holds the event records of the input that produced this world. :class:`hasim.simulator.stack.world.World` adds
-    the cluster software.
+    ``records`` holds the event records of the input that produced this world.
+    :class:`hasim.simulator.stack.world.World` adds the cluster software.
     """
 
     start: int

@@ -1,8 +1,8 @@
 """The registry that maps program names to their implementations.
 
 A program is a function `(context, arguments) -> exit status`, decorated with `@program("name")`. Its module is
-imported on first use, through `hasim.simulator.linux.programs.module_index` for the base system and `hasim.simulator.tools.PROGRAMS`
-for the cluster tools.
+imported on first use, through `hasim.simulator.linux.programs.module_index` for the base system and
+`hasim.simulator.tools.PROGRAMS` for the cluster tools.
 """
 
 from __future__ import annotations

@@ -2,9 +2,9 @@
 
 It starts, stops, monitors, promotes and migrates a process named after the agent. The requirements of the real
 program (files, data, a license) are assumed to be met, except for storage that other resources provide (see
-:mod:`~hasim.simulator.stack.agents.storage_prerequisites`). It therefore fails only without that storage or if its process is
-killed. Promotion scores come from the imported status if there is one, and are fixed otherwise. The stub of a
-monitoring agent publishes its node attribute (see :mod:`~hasim.simulator.stack.agents.node_attributes`).
+:mod:`~hasim.simulator.stack.agents.storage_prerequisites`). It therefore fails only without that storage or if its
+process is killed. Promotion scores come from the imported status if there is one, and are fixed otherwise. The stub of
+a monitoring agent publishes its node attribute (see :mod:`~hasim.simulator.stack.agents.node_attributes`).
 """
 
 from __future__ import annotations

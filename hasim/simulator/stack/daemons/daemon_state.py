@@ -325,7 +325,7 @@ class NodeDaemonStates:
     frozen: frozenset[str] = frozenset()
     """The roles of the daemons that were stopped by SIGSTOP."""
     backlog: tuple[tuple[Handler[Any], ScheduledEvent[Any]], ...] = ()
-    """The events that wait for a frozen daemon, with their handlers; see :mod:`hasim.simulator.stack.daemons.backlog`."""
+    """The events that wait for a frozen daemon, with their handlers; see `stack.daemons.backlog`."""
 
 
 def list_internal_resources(stack: NodeDaemonStates) -> frozenset[str]:

@@ -1,4 +1,4 @@
-"""The types of the events that the cluster daemons exchange through the event queue; see :mod:`hasim.simulator.linux.events`."""
+"""The types of the events that the cluster daemons exchange through the event queue; see `linux.events`."""
 
 from __future__ import annotations
 

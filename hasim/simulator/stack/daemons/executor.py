@@ -2,7 +2,8 @@
 
 It reports the result of every one-time operation, but reports a recurring operation only when its result changes. A
 recurring operation with an unchanged result runs again only after its machine has changed (see
-:meth:`~hasim.simulator.linux.mutable_world.MutableWorld.schedule_dormant`), so a healthy cluster takes no time to simulate.
+:meth:`~hasim.simulator.linux.mutable_world.MutableWorld.schedule_dormant`), so a healthy cluster takes no time to
+simulate.
 """
 
 from __future__ import annotations

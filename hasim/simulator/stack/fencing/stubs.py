@@ -1,7 +1,7 @@
 """Stubs for the fence agents whose real hardware is not part of the simulation.
 
-Each stub models the dependency and effect that :mod:`~hasim.simulator.stack.fencing.catalog` lists for its agent, and assumes
-that addresses and credentials are correct.
+Each stub models the dependency and effect that :mod:`~hasim.simulator.stack.fencing.catalog` lists for its agent, and
+assumes that addresses and credentials are correct.
 """
 
 from __future__ import annotations

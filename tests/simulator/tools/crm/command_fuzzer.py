@@ -1,7 +1,7 @@
 """Generate random crm commands for any CIB, for differential testing.
 
-The tests run a small sample. ``python -m tests.simulator.tools.crm.command_fuzzer --cases 200 --seed 1`` runs any number of
-cases on the recorded CIBs and reports the differences.
+The tests run a small sample. ``python -m tests.simulator.tools.crm.command_fuzzer --cases 200 --seed 1`` runs any
+number of cases on the recorded CIBs and reports the differences.
 """
 
 from __future__ import annotations

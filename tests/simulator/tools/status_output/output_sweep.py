@@ -1,7 +1,7 @@
 """Compare crm_mon and `crm configure show` with the real programs on generated clusters.
 
-``python -m tests.simulator.tools.status_output.output_sweep COUNT [SEED]`` uses random mutations of known CIBs. With ``--drawn
-COUNT`` it uses the clusters of `tests.support.cib_strategies` instead.
+``python -m tests.simulator.tools.status_output.output_sweep COUNT [SEED]`` uses random mutations of known CIBs. With
+``--drawn COUNT`` it uses the clusters of `tests.support.cib_strategies` instead.
 """
 
 from __future__ import annotations
