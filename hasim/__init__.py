@@ -13,12 +13,13 @@ from typing import TYPE_CHECKING, Any
 from hasim._version import __version__
 
 if TYPE_CHECKING:
+    from hasim.cluster import Cluster
     from hasim.core.cib import INFINITY
     from hasim.plotting.placement import plot_placement
-    from hasim.session import Cluster, Session
+    from hasim.session import Session
 
 __all__ = ["INFINITY", "Cluster", "Session", "__version__", "plot_placement"]
-_MODULES = {"INFINITY": "core.cib", "Cluster": "session", "Session": "session", "plot_placement": "plotting.placement"}
+_MODULES = {"INFINITY": "core.cib", "Cluster": "cluster", "Session": "session", "plot_placement": "plotting.placement"}
 
 logging.getLogger(__name__).addHandler(logging.NullHandler())
 

@@ -1,4 +1,4 @@
-"""`Session` and `Cluster`, the public API. They add actions, tables, plots, and explanations to the replay log."""
+"""`Session`, the public API. It adds actions, tables, plots, and explanations to the replay log."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import copy
 from dataclasses import replace
-from html import escape
 from os import PathLike
 from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 
@@ -63,7 +62,6 @@ if TYPE_CHECKING:
     from hasim.study import FailureStudy
 
 __all__ = [
-    "Cluster",
     "CommandResult",
     "ConstraintSummary",
     "ReplayError",
@@ -1881,86 +1879,6 @@ class Session(Replay):
         ['node2']
         """
         return cls.loads(decode_link(text))
-
-
-class Cluster(Session):
-    """Your own cluster: build it, break it, plot it, and show it on a Board.
-
-    A `Cluster` is a `Session` that starts with running nodes and no resources, so it has all methods of a session.
-    Fencing is off, and a partition without quorum stops its resources; `configure` changes both. Each method runs the
-    real commands on simulated machines and lets simulated time pass until the cluster has reacted. `undo` reverts it.
-
-    The plots and tables of the history start when the cluster has been built, which is at the first call that does
-    not change the configuration, such as `kill` or `wait`.
-
-    `kill` strikes halfway between two monitor operations, so that its downtime is the average one. To choose the moment
-    yourself, call `wait` before it or pass ``settle=False``.
-
-    Parameters
-    ----------
-    nodes : list of str
-        The names of 1 to 16 nodes. Each node has one vote.
-    lang : {"en", "ja"}, default "en"
-        The language of explanations, plots, and errors.
-    **settings
-        Settings for the cluster and all its resources, as in `configure`.
-
-    Raises
-    ------
-    ValueError
-        If a name is invalid or used twice, or if a setting is unknown or invalid.
-
-    See Also
-    --------
-    hasim.lab.Board : Buttons that kill, clean up, and move the resources of this cluster.
-
-    Examples
-    --------
-    The web server restarts in place twice. Its third failure moves it and its address to another node.
-
-    >>> cluster = Cluster(["node1", "node2", "node3"])
-    >>> cluster.add_resource("vip")
-    >>> cluster.add_resource("web", migration_threshold=3)
-    >>> cluster.add_colocation("web", "vip")
-    >>> for _ in range(3):
-    ...     cluster.kill("web")
-    >>> cluster
-    <Cluster: vip on node2, web on node2>
-    >>> cluster.failcounts()["fail_count"].tolist(), len(cluster.downtime("web"))
-    ([1, 2, 3], 3)
-    >>> figure = cluster.plot()
-    """
-
-    _HEADER: ClassVar[Mapping[str, Any]] = {CLUSTER_KEY: True}
-
-    def __init__(self, nodes: Iterable[str], *, lang: str = "en", **settings: Any) -> None:
-        """Start the nodes."""
-        check_name("language", lang, LANGUAGES, "en")
-        names = configuration.convert_names(nodes, lang)
-        super().__init__("two-servers", nodes=names, configure="property stonith-enabled=false", lang=lang)
-        if settings:
-            self.configure(**settings)
-
-    def __repr__(self) -> str:
-        places = [f"{id} on {' and '.join(on)}" if on else f"{id} stopped" for id, on in self.running().items()]
-        off = ", ".join(f"{name} off" for name in self.nodes if not self.world.machines[name].on)
-        return f"<Cluster: {', '.join(places) or 'no resources'}{off and '; '}{off}>"
-
-    __str__ = __repr__
-
-    def _repr_html_(self) -> str:
-        """Return a table with one row per node, and the stopped resources as its caption."""
-        running, counts = self.running(), cluster_status.read_fail_counts(self.world)
-        head = "".join(f"<th>{label}</th>" for label in translate("cluster.columns", self.lang).split("|"))
-        body = ""
-        for name, state in NodeStateReader().read(self.world).items():
-            hosted = ", ".join(id for id, nodes in running.items() if name in nodes)
-            failures = ", ".join(f"{id}: {count}" for (id, node), count in counts.items() if node == name)
-            cells = name, translate(f"cluster.node.{state}", self.lang), hosted, failures
-            body += "<tr>" + "".join(f"<td>{escape(cell)}</td>" for cell in cells) + "</tr>"
-        stopped = escape(", ".join(id for id, nodes in running.items() if not nodes))
-        caption = stopped and f"<caption>{translate('cluster.stopped', self.lang, names=stopped)}</caption>"
-        return f"<table>{caption}<thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
 
 
 def _require_subject(world: World, name: str, node: str | None, seen_from: str | None, lang: str) -> Viewpoint | None:

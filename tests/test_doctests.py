@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from matplotlib import pyplot
 
-from hasim import Session
+from hasim import Cluster, Session
 from tests.support import ROOT
 
 MODULES = [
@@ -21,7 +21,10 @@ MODULES = [
 def test_docstring_examples_pass(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     results = doctest.testmod(
-        import_module(name), extraglobs={"Session": Session}, optionflags=doctest.ELLIPSIS, verbose=False
+        import_module(name),
+        extraglobs={"Cluster": Cluster, "Session": Session},
+        optionflags=doctest.ELLIPSIS,
+        verbose=False,
     )
     pyplot.close("all")
     assert results.attempted
