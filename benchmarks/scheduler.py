@@ -70,7 +70,7 @@ def main() -> None:
     session.settle()
     cib = session.cib("node1")
     assert cib is not None
-    measure_cib("tutorial after a kill", cib, int(session.timestamp()), 200, 200)
+    measure_cib("tutorial after a kill", cib, int(session.world.now), 200, 200)
     for resources in (250, 500, 1000, 2000):
         measure_cib(f"32 nodes, {resources} resources", generate_cluster(32, resources), int(time.time()), 1, 1)
     for name in sys.argv[1:]:

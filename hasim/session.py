@@ -269,7 +269,7 @@ class Session(Replay):
         Session.__init__(
             session, "own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options
         )
-        session.header.update(config.build_gap_metadata(lang))
+        session.replay.header.update(config.build_gap_metadata(lang))
         warn_about_differences(config, session.world, lang)
         return session
 
@@ -307,7 +307,7 @@ class Session(Replay):
             check_setting_name(name, known, self.lang)
         values = convert_settings(self._read_defaults() | settings, self.nodes, self.lang)
         with self._edit(new_name=id) as editor:
-            editor.perform({"verb": "create", "target": id, "settings": values, "tools": self.tools or CRM})
+            editor.perform({"verb": "create", "target": id, "settings": values, "tools": self.replay.tools or CRM})
 
     def add_group(self, id: str, members: Iterable[str]) -> None:
         """Group existing resources, so that they run on one node, start in order, and stop in reverse order.
@@ -531,7 +531,9 @@ class Session(Replay):
         """
         values = convert_settings(settings, self.nodes, self.lang)
         with self._edit() as editor:
-            editor.perform({"verb": "configure", "target": resource, "settings": values, "tools": self.tools or CRM})
+            editor.perform(
+                {"verb": "configure", "target": resource, "settings": values, "tools": self.replay.tools or CRM}
+            )
 
     def __setattr__(self, name: str, value: Any) -> None:
         if name in get_settings():  # The assignment would otherwise succeed without any effect.
@@ -548,7 +550,7 @@ class Session(Replay):
     def _edit(self, new_name: str = "") -> Iterator[ConfigEditor]:
         if new_name in self.nodes:  # Graphs and explanations identify both by name.
             raise VerbError(translate("session.name_in_use", self.lang, name=new_name))
-        is_initial = self.header.get(CLUSTER_KEY) and all(step.input.is_initial for step in self._steps)
+        is_initial = self.replay.header.get(CLUSTER_KEY) and all(step.input.is_initial for step in self._steps)
         with self._open_transaction() as draft:
             editor = ConfigEditor(draft, {INITIAL_KEY: True} if is_initial else {})
             yield editor
@@ -1098,7 +1100,7 @@ class Session(Replay):
         ['node1', 'node2']
         """
         dtypes = {"resource": str, "node": str, "role": str, "start": float, "end": float}
-        return build_frame(self.timeline().placement, dtypes)
+        return build_frame(self.replay.timeline().placement, dtypes)
 
     def failcounts(self) -> pd.DataFrame:
         """Return the history of the fail counts, as ``crm_failcount`` reported them on each node.
@@ -1126,7 +1128,7 @@ class Session(Replay):
         1  node1           0  cleanup
         """
         dtypes = {"time": float, "node": str, "resource": str, "fail_count": "int64", "cause": str}
-        return build_frame(self.timeline().fail_counts, dtypes)
+        return build_frame(self.replay.timeline().fail_counts, dtypes)
 
     def downtime(self, resource: str | None = None) -> pd.DataFrame:
         """Return the periods in which a configured resource was not up.
@@ -1175,7 +1177,7 @@ class Session(Replay):
         from hasim.explain.live.reactions import describe_triggers
         from hasim.replay.history.outage_phases import PHASES
 
-        timeline = self.timeline()
+        timeline = self.replay.timeline()
         rows = []
         for outage in timeline.select_outages(self._select_services(resource)):
             seconds = round(timeline.resolve_end(outage.end) - outage.start, 3)
@@ -1215,12 +1217,12 @@ class Session(Replay):
         """
         from hasim.replay.history.timeline import sum_periods
 
-        timeline = self.timeline()
+        timeline = self.replay.timeline()
         seconds = sum_periods(timeline.list_unavailable_periods(self._select_services(resource)))
         return max(0.0, 1 - seconds / round(timeline.end - timeline.start, 3)) if seconds else 1.0
 
     def _select_services(self, resource: str | None) -> Sequence[str]:
-        timeline = self.timeline()
+        timeline = self.replay.timeline()
         if resource is None:
             return timeline.services
         check_name("resource", resource, timeline.resources, self.lang)
@@ -1251,7 +1253,7 @@ class Session(Replay):
         from hasim.explain import list_scores
 
         viewpoint, zone = choose_viewpoint(self.world, seen_from, self.lang), get_timezone(self.world.timezone)
-        rows = list_scores(viewpoint.cib, int(self.timestamp()), zone=zone) if viewpoint else []
+        rows = list_scores(viewpoint.cib, int(self.world.now), zone=zone) if viewpoint else []
         frame = build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
         if viewpoint and viewpoint.is_partitioned:
             frame.columns.name = translate("panel.why.view", self.lang, node=viewpoint.node)
@@ -1592,7 +1594,9 @@ class Session(Replay):
         if viewpoint is None:
             if node is not None:
                 raise SessionError(translate("session.cluster_down", lang))
-            return verifier.verify(explain_stopped_cluster(world, resource, lang, records)).with_tools(self.tools)
+            return verifier.verify(explain_stopped_cluster(world, resource, lang, records)).with_tools(
+                self.replay.tools
+            )
         if node is not None:
             now, terms = int(world.now), ScoreBreakdown(resource, node, None)
             if cluster_status.unpack_cached(viewpoint.cib, now, world.timezone).node(node) is not None:
@@ -1602,7 +1606,7 @@ class Session(Replay):
                 terms = replace(break_down_score(*query, zone=zone), notes=notes)
             return replace(terms, lang=lang, seen_from=viewpoint.label)
         explanation = verifier.verify(explain_subject(world, records, resource, lang, seen_from))
-        return add_reaction(explanation, self._list_episodes(moment), world).with_tools(self.tools)
+        return add_reaction(explanation, self._list_episodes(moment), world).with_tools(self.replay.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
         """Explain the problems that hasim finds in the cluster.
@@ -1646,7 +1650,7 @@ class Session(Replay):
         for index, finding in enumerate(findings):
             if finding.subject in self.nodes:  # A resource's finding starts with what to repair, not with its history.
                 findings[index] = add_reaction(finding, self._list_episodes(), self.world)
-        return [finding.with_tools(self.tools) for finding in findings]
+        return [finding.with_tools(self.replay.tools) for finding in findings]
 
     def remedies(
         self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""
@@ -1688,7 +1692,7 @@ class Session(Replay):
         from hasim.explain.live.remedy_trials import Verifier
         from hasim.explain.live.subject import needs_setup
 
-        lang, now, zone = self._choose_language(lang), int(self.timestamp()), get_timezone(self.world.timezone)
+        lang, now, zone = self._choose_language(lang), int(self.world.now), get_timezone(self.world.timezone)
         viewpoint = _require_subject(self.world, resource, node, seen_from, lang)
         if viewpoint is None:
             return list(self.why(resource, lang=lang).remedies)
@@ -1698,7 +1702,7 @@ class Session(Replay):
             facts = collect_runtime_facts(self.world, viewpoint.node)
             remedies = suggest_remedies(viewpoint.cib, now, resource, node, lang=lang, facts=facts, zone=zone)
             remedies = Verifier(self.world, self.records(), lang, seen_from).verify_placement(remedies, resource, node)
-        return [replace(remedy, seen_from=viewpoint.label, tools=self.tools) for remedy in remedies]
+        return [replace(remedy, seen_from=viewpoint.label, tools=self.replay.tools) for remedy in remedies]
 
     def _choose_language(self, lang: str) -> str:
         check_name("language", lang or self.lang, LANGUAGES, self.lang)
@@ -1748,7 +1752,7 @@ class Session(Replay):
 
         Examples
         --------
-        >>> Session.loads(Session("bare").dumps()).scenario
+        >>> Session.loads(Session("bare").dumps()).replay.scenario
         'bare'
         """
         return serialization.loads(cls, text, progress)
@@ -1771,7 +1775,7 @@ class Session(Replay):
         >>> from tempfile import TemporaryDirectory
         >>> with TemporaryDirectory() as directory:
         ...     Session("bare").save(f"{directory}/session.jsonl")
-        ...     Session.load(f"{directory}/session.jsonl").scenario
+        ...     Session.load(f"{directory}/session.jsonl").replay.scenario
         'bare'
         """
         write_text(str(path), self.dumps())
@@ -1849,7 +1853,7 @@ class Session(Replay):
 
         Examples
         --------
-        >>> Session.from_link(Session("bare").to_link()).scenario
+        >>> Session.from_link(Session("bare").to_link()).replay.scenario
         'bare'
         """
         return encode_link(self.mask_secrets().dumps())

@@ -89,7 +89,7 @@ class FailureStudy(Generic[ReplayT]):
         )
         self._run_count = _convert_integer("runs", runs, 1, lang)
         if resource is not None:
-            check_name("resource", resource, session.timeline().configuration.resources, lang)
+            check_name("resource", resource, session.replay.timeline().configuration.resources, lang)
         self._combinations = _list_combinations(session, settings or {}, lang)
         node_count = max(each.get("node_count", len(session.nodes)) for each in self._combinations)
         _check_model(self._model, node_count, len(session.running()), lang)
@@ -308,7 +308,7 @@ class FailureStudy(Generic[ReplayT]):
             raise IndexError(translate("study.no_row", self.lang, index=index, last=len(keys) - 1))
         design, run = keys[index]
         session = replay_run(type(self._original), self._designs[design], self._model, run)
-        session.tools = self._original.tools
+        session.replay.tools = self._original.replay.tools
         return session
 
     def plot(self, *, figsize: tuple[float, float] | None = None, figure: Figure | None = None) -> Figure:

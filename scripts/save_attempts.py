@@ -39,7 +39,7 @@ def solve_activity(activity: Activity) -> str:
     session = activity.setup.create_session(name=activity.name)
     if isinstance(activity, Question):
         truth, choices = activity.solve(), activity.list_choices(session)
-        session.set_metadata(FIRST_ANSWER_KEY, next(choice for choice in choices if is_correct(choice, truth)))
+        session.replay.set_metadata(FIRST_ANSWER_KEY, next(choice for choice in choices if is_correct(choice, truth)))
     else:
         for entry in activity.list_solution():
             session.apply(entry)

@@ -145,7 +145,7 @@ def _freeze(lines: Lines) -> tuple[str, ...]:
 def _play(lines: tuple[str, ...]) -> Session:
     """Return the session for a header and its inputs. Sessions share their prefixes, so do not change the result."""
     if len(lines) == 1:
-        return Session.from_header({key: value for key, value in json.loads(lines[0]).items() if key != "course"})
+        return Session._from_header({key: value for key, value in json.loads(lines[0]).items() if key != "course"})
     session = _play(lines[:-1]).fork()
     session.apply(json.loads(lines[-1]))
     return session

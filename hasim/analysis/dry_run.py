@@ -150,7 +150,7 @@ def _schedule_copy(session: Replay, node: str, offline: World) -> tuple[Resource
         cib = Cib.parse(offline.machines[node].files.read(CIB_COPY_PATH))
     except (OSError, CibError):
         return ()
-    return schedule(cib, int(session.timestamp()), zone=get_timezone(session.world.timezone)).summary.resources
+    return schedule(cib, int(session.world.now), zone=get_timezone(session.world.timezone)).summary.resources
 
 
 _NUMBERED = re.compile(r"^ERROR: (\d+): ", re.MULTILINE)

@@ -239,7 +239,7 @@ class OutageSearch:
 
     def list_import_gaps(self, lang: str = "en") -> list[str]:
         """Describe in the language `lang` why the simulated cluster may differ from the imported one."""
-        lost = self.session.header.get(INCOMPLETE_KEY) or []
+        lost = self.session.replay.header.get(INCOMPLETE_KEY) or []
         gaps = [translate("check.gap.import", lang, reason=reason) for reason in lost]
         # A command in the session may have added a setting after the import.
         uses = read_unsimulated_settings(self.session.world).items()
@@ -253,12 +253,12 @@ class OutageSearch:
 
     @cached_property
     def _unexplained_differences(self) -> list[ForecastDifference]:
-        header = self.session.header
-        if self.session.scenario != "own" or not header.get("cib"):
+        header = self.session.replay.header
+        if self.session.replay.scenario != "own" or not header.get("cib"):
             return []
         if self._watchdog_errors and not self.services:  # Pacemaker has shut down, for a known reason.
             return []
-        comparison = ForecastComparison(Cib.parse(header["cib"]), self.session.scenario_world)
+        comparison = ForecastComparison(Cib.parse(header["cib"]), self.session.replay.scenario_world)
         return [difference for difference in comparison.differences if not difference.explained]
 
     def _iter_search_gaps(self, lang: str) -> Iterator[str]:
@@ -340,7 +340,7 @@ class OutageSearch:
             JSON Lines for `Session.loads` or ``hasim play``, including the history before the search.
         """
         inputs = [*(step.input for step in self.session.history), *chain.from_iterable(trace.inputs)]
-        return format_session_file(self.session.header, [SessionInput(entry.action) for entry in inputs])
+        return format_session_file(self.session.replay.header, [SessionInput(entry.action) for entry in inputs])
 
 
 def _iter_impossible_failures(

@@ -141,8 +141,8 @@ def prepare_design(original: Replay, resource: str | None, model: FailureModel) 
         raise SessionError(translate("study.no_service", session.lang))
     services = (resource,) if resource else tuple(enabled)
 
-    header = {key: value for key, value in session.header.items() if key != SETUP_KEY}
-    inputs = [step.input for step in (*session.setup_steps, *session.history)]
+    header = {key: value for key, value in session.replay.header.items() if key != SETUP_KEY}
+    inputs = [step.input for step in (*session.replay.setup_steps, *session.history)]
     initial = [SessionInput(each.action, {**each.metadata, INITIAL_KEY: True}) for each in inputs]
     handicaps = tuple(_list_handicaps(session.world))
     has_formula = model.resource_mttf is None and not handicaps
@@ -189,7 +189,7 @@ def _power_on(session: Replay, nodes: Collection[str]) -> None:
 def _clean_up(session: Replay) -> None:
     for name in dict.fromkeys(name for name, _ in read_fail_counts(session.world)):
         with suppress(SessionError):  # Without a running cluster, there is nothing to clean up.
-            ConfigEditor(session, {}).perform({"verb": "cleanup", "target": name, "tools": session.tools or CRM})
+            ConfigEditor(session, {}).perform({"verb": "cleanup", "target": name, "tools": session.replay.tools or CRM})
 
 
 def _count_needed_nodes(session: Replay, services: Sequence[str]) -> int | None:
@@ -228,7 +228,7 @@ def _can_run_on_each_node(session: Replay, services: Sequence[str]) -> bool:
 
 def _load_start(kind: type[ReplayT], text: str) -> ReplayT:
     header, rows = parse_session_file(text)
-    session = kind.from_header(header)
+    session = kind._from_header(header)
     for _, data in rows:
         session.apply(data)
     return session
@@ -250,7 +250,7 @@ def measure_run(design: Design, model: FailureModel, run: int) -> Downtime:
     """Simulate a run, and return its downtime. This is the task that a worker receives."""
     session = _load_cached_start(design.text).fork()
     _FailureInjector(session, design, model, logs=False).inject(run)
-    return session.timeline().measure_downtime(design.services)
+    return session.replay.timeline().measure_downtime(design.services)
 
 
 class _FailureInjector:
@@ -290,7 +290,7 @@ class _FailureInjector:
         time, sample = visit
         if sample.fail_counts or any(not session.world.machines[node].on for node in _list_intact_nodes(session.world)):
             # Most outages end by themselves, so it is cheaper to go back than to stop and look every time.
-            session.seek(position)
+            session.replay.seek(position)
             self._wait_until(time)
             _power_on(session, _list_intact_nodes(session.world))
             _clean_up(session)

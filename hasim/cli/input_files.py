@@ -62,7 +62,7 @@ def read_session_text(source: str) -> str:
 
 def warn_about_mismatch(source: str, session: Session) -> None:
     """Print a warning if the replay differs from the run that was saved."""
-    if mismatch := session.replay_mismatch:
+    if mismatch := session.replay.mismatch:
         difference = f"the replay differs from the saved run (saved by hasim {mismatch.version})"
         print_error(f"{source}: starting at input {mismatch.input_count}, {difference}")
 

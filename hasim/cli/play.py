@@ -46,7 +46,7 @@ def run(args: Namespace) -> ExitStatus:
                 _print_transcript(error.partial_session)
             raise
     warn_about_mismatch(args.session, session)
-    for warning in format_setting_warnings(read_unsimulated_settings(session.initial_world)):
+    for warning in format_setting_warnings(read_unsimulated_settings(session.replay.initial_world)):
         print_error(f"warning: {warning}")
     if args.json:
         use_utf8_output()

@@ -43,7 +43,7 @@ class ExerciseSetup:
     --------
     >>> setup = ExerciseSetup(inputs=({"fault": "power-off", "node": "node1"}, {"settle": True}))
     >>> session = setup.create_session()
-    >>> session.running()["httpd"], session.can_undo
+    >>> session.running()["httpd"], session.replay.can_undo
     (['node2'], False)
     >>> setup.is_origin_of(session), setup.is_origin_of(Session("tutorial"))
     (True, False)
@@ -98,9 +98,9 @@ class ExerciseSetup:
         Session
             A new session with an empty history.
         """
-        session = Session.from_header(self._build_header(lang))
+        session = Session._from_header(self._build_header(lang))
         if name:
-            session.header.update(self.metadata, exercise=name, **self.stamp)
+            session.replay.header.update(self.metadata, exercise=name, **self.stamp)
         return session
 
     def _build_header(self, lang: str = "en") -> dict[str, Any]:
@@ -116,7 +116,10 @@ class ExerciseSetup:
 
         The initial worlds are compared rather than the headers, which a learner can edit.
         """
-        return any(session.initial_world == each.create_session().initial_world for each in (self, *self.alternatives))
+        return any(
+            session.replay.initial_world == each.create_session().replay.initial_world
+            for each in (self, *self.alternatives)
+        )
 
 
 @dataclass(frozen=True, slots=True)

@@ -116,7 +116,7 @@ def render_report(
     history = failcounts = _ReportFigure("", error=translate("report.too_large", lang))
     changes: list[dict[str, object]] = []
     with suppress(WorkLimitExceeded), limit_work(MAX_WORK_STEPS):
-        timeline = session.timeline()
+        timeline = session.replay.timeline()
         history = _render_figure("history", timeline, describe_history(timeline, lang), lang)
         failcounts = _render_figure("failcounts", timeline, describe_failcounts(timeline, lang), lang)
         for change in _describe_changes(session, lang):
@@ -136,7 +136,7 @@ def render_report(
         summary=_summarize(session, lang),
         history=history,
         failcounts=failcounts,
-        initial_placement=_render_placement(build_cluster_view(session.initial_world), lang),
+        initial_placement=_render_placement(build_cluster_view(session.replay.initial_world), lang),
         final_placement=_render_placement(build_cluster_view(session.world), lang),
         steps=[
             no_change | step | change
@@ -149,9 +149,9 @@ def render_report(
 
 
 def _summarize(session: Replay, lang: str) -> dict[str, object]:
-    world = session.initial_world
+    world = session.replay.initial_world
     return {
-        "scenario": session.scenario,
+        "scenario": session.replay.scenario,
         "dialect": session.dialect,
         "nodes": ", ".join(session.nodes),
         "start_time": f"{to_local_time(world.now, world.timezone):%Y-%m-%d %H:%M:%S} ({world.timezone})",
@@ -163,8 +163,8 @@ def _summarize(session: Replay, lang: str) -> dict[str, object]:
 
 def _describe_changes(session: Replay, lang: str) -> Iterator[dict[str, object]]:
     """Yield the figure and the causes of each step. They are empty if the cluster did not change."""
-    previous = build_cluster_view(session.initial_world)
-    records = [record for step in session.setup_steps for record in step.records]
+    previous = build_cluster_view(session.replay.initial_world)
+    records = [record for step in session.replay.setup_steps for record in step.records]
     for step in session.history:
         records += step.records
         view = build_cluster_view(step.world)
@@ -178,7 +178,7 @@ def _describe_changes(session: Replay, lang: str) -> Iterator[dict[str, object]]
 
 def _describe_steps(session: Replay, lang: str) -> Iterator[dict[str, object]]:
     """Yield the input, output, and events of each step."""
-    before = session.initial_world
+    before = session.replay.initial_world
     for step in session.history:
         yield {
             "title": _format_action(step.input.action, before, lang),

@@ -141,7 +141,7 @@ class ImportedConfig:
         Returns
         -------
         dict
-            The argument for `hasim.Session.from_header`, which does not repeat the warnings in `notes`.
+            The argument for `hasim.Session._from_header`, which does not repeat the warnings in `notes`.
 
         Raises
         ------

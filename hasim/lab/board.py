@@ -87,13 +87,15 @@ class Board(widgets.Box):  # type: ignore[misc]
         self.controller = controller = BoardController(session, lang or session.lang)
         if script is not None:
             controller.lecture.load(script)
-        self.view = view = BoardView(controller, title or find_variable_name(session, session.name or session.scenario))
+        self.view = view = BoardView(
+            controller, title or find_variable_name(session, session.name or session.replay.scenario)
+        )
         super().__init__([view.widget])
         self.add_class("hasim-embedded")  # Only a container renders this box. The dock renders its child.
         self._has_placeholder = False
         view.observe_embedding(self._on_embedded)
         # Observers run in this order: a step is drawn, then saved, and then the result of saving is reported.
-        if path := choose_autosave_path(autosave, session.header):
+        if path := choose_autosave_path(autosave, session.replay.header):
             controller.enable_autosave(path)
             controller.observe(lambda _: view.show_autosave_notices(), "revision")
         controller.observe(self._on_refresh, "revision")

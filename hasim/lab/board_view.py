@@ -274,7 +274,7 @@ class BoardView:
         """Discard the panels if the new session may have other nodes."""
         controller = self.controller
         controller.scored = ""
-        if has_same_start(change["old"].current.header, controller.session.header):
+        if has_same_start(change["old"].current.replay.header, controller.session.replay.header):
             return
         self.panels.reset()
 

@@ -92,7 +92,7 @@ class _ActionLabel(NamedTuple):
 def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
     check_name("language", lang or "en", LANGUAGES, "en")  # Fail before a figure is created.
-    return (source, lang or "en") if isinstance(source, Timeline) else (source.timeline(), lang or source.lang)
+    return (source, lang or "en") if isinstance(source, Timeline) else (source.replay.timeline(), lang or source.lang)
 
 
 def get_series_colors(ax: Axes) -> Sequence[str]:

@@ -267,7 +267,7 @@ class PlotAccessor:
         if resource is not None:
             if not isinstance(resource, str):
                 raise TypeError("the timeline follows one resource; to compare several, plot each on its own Axes")
-            check_name("resource", resource, self._session.timeline().resources, self._session.lang)
+            check_name("resource", resource, self._session.replay.timeline().resources, self._session.lang)
         return resource
 
     def _find_primitives(self, resource: _Names) -> set[str] | None:
@@ -275,12 +275,12 @@ class PlotAccessor:
             return None
         names = [resource] if isinstance(resource, str) else list(resource)
         for name in names:
-            check_name("resource", name, self._session.timeline().resources, self._session.lang)
+            check_name("resource", name, self._session.replay.timeline().resources, self._session.lang)
         current = build_cluster_view(self._session).resources
         return {*names, *(item.id for item in current if not set(names).isdisjoint(item.parents))}
 
     def _select_timeline(self, resource: _Names) -> Timeline:
-        timeline, names = self._session.timeline(), self._find_primitives(resource)
+        timeline, names = self._session.replay.timeline(), self._find_primitives(resource)
         return timeline if names is None else select_primitives(timeline, names)
 
     def _draw(self, kind: str, source: object, ax: Axes | None, **kwargs: Any) -> Axes:

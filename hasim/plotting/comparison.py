@@ -111,7 +111,7 @@ def plot_comparison(
     width = size[0] / em if size else _DEFAULT_WIDTH_EM
     figure = figure or create_figure(size or (1, 1), layout="none")
     figure.set_figwidth(width * em)
-    timelines = comparison.original.timeline(), comparison.alternative.timeline()
+    timelines = comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
     indent, text_width = max(measure_names(each.nodes) for each in timelines), width - 2 * _MARGIN_EM
     ax = figure.add_axes(((_MARGIN_EM + indent) / width, 0, (text_width - indent) / width, 1))
     ax.set_axis_off()

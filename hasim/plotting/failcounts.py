@@ -163,7 +163,7 @@ def plot_recent_failcounts(
     The history is divided into pages from the present backward, and each moment is shown on its own page. `controls` is
     the width that the title leaves free, as a multiple of the font size.
     """
-    timeline = session.timeline(actions=RECENT_ACTIONS + 1)
+    timeline = session.replay.timeline(actions=RECENT_ACTIONS + 1)
     resource = choose_resource(timeline, selection)
     views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
     ax.set_axis_off()
@@ -171,7 +171,9 @@ def plot_recent_failcounts(
     scales = [chart.compress(timeline.end)]
     alt_text = describe_failcounts(timeline, lang, chart.series.crop(scales[0].start, timeline.end))
     if timeline.is_partial and any(moment.time / 1000 < scales[0].start for moment in moments):
-        chart = LaneChart(ax, session.timeline(), lang, indent, build_resource_series(session.timeline(), resource))
+        chart = LaneChart(
+            ax, session.replay.timeline(), lang, indent, build_resource_series(session.replay.timeline(), resource)
+        )
     times = chart.locate_moments(moments) or [timeline.end]
     while min(times) < scales[-1].start and chart.has_earlier(scales[-1]):
         scales.append(chart.compress(scales[-1].start - MILLISECOND / 2))

@@ -90,12 +90,8 @@ class Replay:
     <Step wait=5, time=5.0s>
     """
 
-    replay_mismatch: ReplayMismatch | None = None
-    """The first difference between this replay and the saved session, or None."""
-
-    tools = ""
-    """The tool whose commands remedies show, "crm" or "pcs"; by default, both. A lesson sets it to its edition."""
-
+    _mismatch: ReplayMismatch | None = None
+    _tools = ""
     _sampler: StateSampler | None = None
     """The sampler that runs new inputs if their timeline is certain to be needed. A fork does not inherit it."""
     _before_adoption: tuple[Replay, tuple[Step, ...]] | None = None
@@ -104,10 +100,10 @@ class Replay:
     """The adopted session that `undo` last reverted, and the world to which that returned."""
 
     def __init__(self, header: Mapping[str, Any]) -> None:
-        self.header = mask_header(header)
+        self._header = mask_header(header)
         self.name = ""
-        self._scenario_world = build_initial_world(self.header)
-        self._setup_steps = run_setup_steps(self._scenario_world, self.header)
+        self._scenario_world = build_initial_world(self._header)
+        self._setup_steps = run_setup_steps(self._scenario_world, self._header)
         self._initial_world = self._setup_steps[-1].world if self._setup_steps else self._scenario_world
         self._steps: list[Step] = []
         self._undone: list[Step] = []
@@ -116,29 +112,8 @@ class Replay:
         self._timeline: TimelineBuilder | None = None
 
     @classmethod
-    def from_header(cls, header: Mapping[str, Any]) -> Self:
-        """Create a session from the header of a session file.
-
-        Parameters
-        ----------
-        header : mapping
-            The parsed first line of the file.
-
-        Returns
-        -------
-        Session
-            A session with an empty history.
-
-        Raises
-        ------
-        ValueError
-            If the header is invalid.
-
-        Examples
-        --------
-        >>> Session.from_header({"hasim": 1, "scenario": "bare", "nodes": ["a", "b", "c"]}).nodes
-        ('a', 'b', 'c')
-        """
+    def _from_header(cls, header: Mapping[str, Any]) -> Self:
+        """Create a session with an empty history from the first line of a session file. Raises ValueError."""
         session = object.__new__(cls)
         Replay.__init__(session, header)
         return session
@@ -147,7 +122,7 @@ class Replay:
 
     def __repr__(self) -> str:
         state = f"nodes={list(self.nodes)}, inputs={len(self._steps)}, time={self.time:.1f}s"
-        return f"<{type(self).__name__} {self.name or self.scenario!r}, dialect={self.dialect}, {state}>"
+        return f"<{type(self).__name__} {self.name or self.replay.scenario!r}, dialect={self.dialect}, {state}>"
 
     def __str__(self) -> str:
         return "\n".join(
@@ -155,8 +130,8 @@ class Replay:
         )
 
     def __getstate__(self) -> dict[str, Any]:
-        inputs = (step.input for step in (*self._steps, *self.redo_stack))
-        return {"text": format_session_file(self.header, inputs), "position": len(self._steps), "name": self.name}
+        inputs = (step.input for step in (*self._steps, *self.replay.redo_stack))
+        return {"text": format_session_file(self._header, inputs), "position": len(self._steps), "name": self.name}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # A pickle is trusted, so the work limit of `loads` does not apply.
@@ -165,14 +140,14 @@ class Replay:
         self.name = state["name"]
         for _, data in rows:
             self.apply(data)
-        self.seek(state["position"])
+        self.replay.seek(state["position"])
 
     def __copy__(self) -> Self:
         duplicate = self.fork(self.name)
-        duplicate.header, duplicate._undone, duplicate.replay_mismatch = (
-            deepcopy(self.header),
+        duplicate._header, duplicate._undone, duplicate._mismatch = (
+            deepcopy(self._header),
             list(self._undone),
-            self.replay_mismatch,
+            self._mismatch,
         )
         return duplicate
 
@@ -182,24 +157,14 @@ class Replay:
     # State
 
     @property
+    def replay(self) -> ReplayAccessor:
+        """The machinery behind this session; see :class:`hasim.replay.replay.ReplayAccessor`."""
+        return ReplayAccessor(self)
+
+    @property
     def world(self) -> World:
         """The current immutable state of all machines, the network, and the cluster software."""
         return self._steps[-1].world if self._steps else self._initial_world
-
-    @property
-    def initial_world(self) -> World:
-        """The world before the first input in `history`."""
-        return self._initial_world
-
-    @property
-    def scenario_world(self) -> World:
-        """The world that the scenario built, before `setup_steps`."""
-        return self._scenario_world
-
-    @property
-    def setup_steps(self) -> tuple[Step, ...]:
-        """The steps that prepared `initial_world`, such as the fault of an exercise. They cannot be undone."""
-        return self._setup_steps
 
     @property
     def history(self) -> tuple[Step, ...]:
@@ -215,19 +180,9 @@ class Replay:
         return tuple(self._steps)
 
     @property
-    def redo_stack(self) -> tuple[Step, ...]:
-        """The undone steps, starting with the next one to redo."""
-        return tuple(reversed(self._undone))
-
-    @property
-    def scenario(self) -> str:
-        """The name of the initial scenario."""
-        return str(self.header.get("scenario", "tutorial"))
-
-    @property
     def lang(self) -> str:
         """The language of explanations and errors, such as "en" or "ja"."""
-        return str(self.header.get("lang", "en"))
+        return str(self._header.get("lang", "en"))
 
     @property
     def dialect(self) -> str:
@@ -240,29 +195,9 @@ class Replay:
         return self.world.nodes
 
     @property
-    def machines(self) -> tuple[str, ...]:
-        """The names in `nodes`, plus the names of all virtual machines and containers that have run on them."""
-        return tuple(self.world.machines)
-
-    @property
     def time(self) -> float:
         """The simulated time in seconds since the session started."""
         return self.world.time / 1000
-
-    def timestamp(self) -> float:
-        """Return the simulated wall-clock time.
-
-        Returns
-        -------
-        float
-            Seconds since the Unix epoch.
-
-        Examples
-        --------
-        >>> Session("bare", start="2020-01-01T00:00:00").timestamp()
-        1577836800.0
-        """
-        return self.world.now
 
     def view(self, node: str | None = None) -> ClusterStatus | None:
         """Return the cluster status as one node sees it.
@@ -424,41 +359,6 @@ class Replay:
         """
         return self.apply({"wait": seconds})
 
-    def tick(self, seconds: float) -> Step:
-        """Advance the simulated time on behalf of a running clock.
-
-        Unlike with `wait`, consecutive calls are recorded as one input, which `undo` reverts together with the input
-        before it.
-
-        Parameters
-        ----------
-        seconds : float
-            Duration, from 0 to 10,000,000.
-
-        Returns
-        -------
-        Step
-            The last history entry, which includes the events of the earlier ticks that it replaces.
-
-        Raises
-        ------
-        SessionError
-            If `seconds` is not a number in that range.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> _ = session.tick(0.5), session.tick(1)
-        >>> session.history
-        (<Step wait=1.5, time=1.5s>,)
-        """
-        step = self._run_input(parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, ()))
-        before = self._steps[-2].world if len(self._steps) > 1 else self._initial_world
-        if self._steps and (merged := merge_ticks(before, self._steps[-1], step)):
-            self._steps.pop()
-            step = merged
-        return self._append(step)
-
     def settle(self) -> bool:
         """Advance the simulated time until the cluster is idle or 600 seconds have passed.
 
@@ -529,36 +429,16 @@ class Replay:
         """
         data: Any = SessionInput(action).to_json() if isinstance(action, InputAction) else action
         data = dict(data) if isinstance(data, Mapping) else data  # `parse_input` rejects any other type.
-        session_input = parse_input(resolve_input(data, self.world, self.tools or CRM), self.machines)
+        session_input = parse_input(resolve_input(data, self.world, self._tools or CRM), self.world.machines)
         if self._group_start is not None:
             session_input = session_input.with_joined(len(self._steps) > self._group_start)
         return self._append(self._run_input(session_input))
 
     @contextmanager
-    def undo_group(self) -> Iterator[None]:
-        """Group the inputs of a ``with`` block into one undo step.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> with session.undo_group():
-        ...     session.standby("node1")
-        ...     session.online("node1")
-        >>> session.undo(), session.history
-        (True, ())
-        """
-        outer = self._group_start
-        self._group_start = len(self._steps) if outer is None else outer
-        try:
-            yield
-        finally:
-            self._group_start = outer
-
-    @contextmanager
     def _open_transaction(self) -> Iterator[Self]:
         draft = self.fork()
         draft._group_start, draft._sampler = self._group_start, self._sampler
-        with draft.undo_group():
+        with draft.replay.undo_group():
             yield draft
         self._steps = draft._steps
         self._undone.clear()
@@ -582,8 +462,8 @@ class Replay:
         step = run(self.world, session_input)
         checksum = f"{__version__} {cluster_status.compute_fingerprint(step.world)}"
         version, _, saved = session_input.checksum.rpartition(" ")
-        if saved and saved != checksum.rpartition(" ")[2] and self.replay_mismatch is None:
-            self.replay_mismatch = ReplayMismatch(len(self._steps) + 1, version)
+        if saved and saved != checksum.rpartition(" ")[2] and self._mismatch is None:
+            self._mismatch = ReplayMismatch(len(self._steps) + 1, version)
         checked = replace(step, input=replace(session_input, checksum=checksum))
         checked._derived.update(step._derived)
         return checked
@@ -595,80 +475,16 @@ class Replay:
         self._notify_listeners()
         return step
 
-    def set_metadata(self, name: str, value: Any) -> None:
-        """Store metadata in the header of the session.
-
-        Parameters
-        ----------
-        name : str
-            Key in the header.
-        value : object
-            A JSON-serializable value. A false value removes the key.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> session.set_metadata("author", "Kim")
-        >>> Session.loads(session.dumps()).header["author"]
-        'Kim'
-        """
-        self.header = {key: text for key, text in self.header.items() if key != name} | ({name: value} if value else {})
-        self._notify_listeners()
-
-    def add_listener(self, listener: Callable[[], None]) -> None:
-        """Register a callback for changes to the history or the header.
-
-        Parameters
-        ----------
-        listener : callable
-            Called without arguments after each change.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> session.add_listener(lambda: print(session.time))
-        >>> _ = session.wait(5)
-        5.0
-        """
-        self._listeners.append(listener)
-
-    def remove_listener(self, listener: Callable[[], None]) -> None:
-        """Remove a callback, if it is registered.
-
-        Parameters
-        ----------
-        listener : callable
-            The callback that was passed to `add_listener`.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> session.add_listener(print)
-        >>> session.remove_listener(print)
-        >>> _ = session.wait(5)
-        """
-        self._listeners = [other for other in self._listeners if other != listener]
-
     def _notify_listeners(self) -> None:
         for listener in tuple(self._listeners):
             listener()
 
     # Undo and branches
 
-    @property
-    def can_undo(self) -> bool:
-        """Whether `undo` would revert anything."""
-        return bool(self._steps) or self._find_undo_target() is not None
-
-    @property
-    def can_redo(self) -> bool:
-        """Whether `redo` would restore anything."""
-        return bool(self._undone) or self._find_redo_target() is not None
-
     def undo(self) -> bool:
-        """Revert the last action (such as `kill`), click, `undo_group` block, or single input.
+        """Revert the last action (such as `kill`), click, ``replay.undo_group`` block, or single input.
 
-        Use `seek` to move by individual inputs.
+        Use ``replay.seek`` to move by individual inputs.
 
         Returns
         -------
@@ -688,7 +504,7 @@ class Replay:
             self._notify_listeners()
             return True
         before = len(self._steps)
-        self.seek(find_last_group(self._steps))
+        self.replay.seek(find_last_group(self._steps))
         return len(self._steps) < before
 
     def redo(self) -> bool:
@@ -711,35 +527,11 @@ class Replay:
             self._notify_listeners()
             return True
         before = len(self._steps)
-        self.seek(before + 1 + count_joined(self.redo_stack[1:]))
+        self.replay.seek(before + 1 + count_joined(self.replay.redo_stack[1:]))
         return len(self._steps) > before
 
-    def seek(self, position: int) -> None:
-        """Move backward or forward in the history.
-
-        Parameters
-        ----------
-        position : int
-            Number of inputs to have applied, clipped to the available range.
-
-        Examples
-        --------
-        >>> session = Session("bare")
-        >>> _ = session.wait(5), session.wait(10)
-        >>> session.seek(1)
-        >>> session.time, len(session.redo_stack)
-        (5.0, 1)
-        """
-        before = len(self._steps)
-        while len(self._steps) > max(position, 0):
-            self._undone.append(self._steps.pop())
-        while len(self._steps) < position and self._undone:
-            self._steps.append(self._undone.pop())
-        if len(self._steps) != before:
-            self._notify_listeners()
-
     def reset(self) -> None:
-        """Undo all inputs; `redo` and `seek` can restore them.
+        """Undo all inputs; `redo` can restore them.
 
         Examples
         --------
@@ -749,63 +541,14 @@ class Replay:
         >>> session.running()["httpd"]
         ['node1']
         """
-        self.seek(0)
-
-    def restore(self, checkpoint: Replay) -> None:
-        """Replace the history with that of another session, and discard the undone inputs.
-
-        Parameters
-        ----------
-        checkpoint : Session
-            A session with the same initial state, such as an earlier `fork`.
-
-        Raises
-        ------
-        ValueError
-            If `checkpoint` has another initial state.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> checkpoint = session.fork()
-        >>> session.standby("node1")
-        >>> session.restore(checkpoint)
-        >>> session.running()["httpd"], session.can_redo
-        (['node1'], False)
-        """
-        if not has_same_start(self.header, checkpoint.header):
-            raise ValueError("checkpoint has another initial state; create it with fork()")
-        self._steps, self._undone = list(checkpoint.history), []
-        self._before_adoption = self._undone_adoption = None
-        self._notify_listeners()
-
-    def adopt(self, other: Replay) -> None:
-        """Continue with the cluster and the history of another session, such as the alternative of `what_if`.
-
-        One `undo` returns to the present cluster. A saved file contains only the adopted history.
-
-        Parameters
-        ----------
-        other : Session
-            The session to copy, with its undone inputs. It may have other nodes.
-
-        Examples
-        --------
-        >>> session = Session("tutorial")
-        >>> session.kill("httpd")
-        >>> session.adopt(session.what_if(migration_threshold=1).alternative)
-        >>> session.running()["httpd"], session.undo(), session.running()["httpd"]
-        (['node2'], True, ['node1'])
-        """
-        self._before_adoption = self._take_over(other.__copy__()), other.history
-        self._notify_listeners()
+        self.replay.seek(0)
 
     def _take_over(self, other: Replay) -> Replay:
         """Take the state of another session, keeping the name and the listeners, and return the previous state."""
         previous = self.__copy__()
         previous._before_adoption, previous._undone_adoption = self._before_adoption, self._undone_adoption
-        if not has_same_start(self.header, other.header):  # Otherwise, this header has the newer metadata.
-            self.header = dict(other.header)
+        if not has_same_start(self._header, other._header):  # Otherwise, this header has the newer metadata.
+            self._header = dict(other._header)
         self._scenario_world, self._initial_world = other._scenario_world, other._initial_world
         self._setup_steps, self._timeline = other._setup_steps, other._timeline
         self._steps, self._undone = list(other._steps), list(other._undone)
@@ -848,8 +591,8 @@ class Replay:
         ['node1']
         """
         duplicate = object.__new__(type(self))
-        duplicate.header = dict(self.header)
-        duplicate.name, duplicate.tools = name, self.tools
+        duplicate._header = dict(self._header)
+        duplicate.name, duplicate._tools = name, self._tools
         duplicate._scenario_world, duplicate._setup_steps, duplicate._initial_world = (
             self._scenario_world,
             self._setup_steps,
@@ -881,6 +624,287 @@ class Replay:
         """
         return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
 
+    def _list_episodes(self, moment: int | None = None) -> tuple[Episode, ...]:
+        """Return the episodes of the history after the initial configuration, optionally of the first inputs only."""
+        from hasim.replay.history.episodes import list_episodes
+
+        steps = self._steps[:moment]
+        count = count_initial(steps)
+        return list_episodes(steps[count - 1].world if count else self._initial_world, steps[count:])
+
+    def _check_node(self, node: str) -> None:
+        check_name("node", node, self.world.machines, self.lang)
+
+
+class ReplayAccessor:
+    """The machinery behind a session, which the Board, the lessons, and the grader use. Get it as ``session.replay``.
+
+    Parameters
+    ----------
+    session : Session
+        The session to read and change.
+
+    Examples
+    --------
+    >>> Session("bare").replay.replay.header["scenario"]
+    'bare'
+    """
+
+    __slots__ = ("_session",)
+
+    def __init__(self, session: Replay) -> None:
+        self._session = session
+
+    @property
+    def header(self) -> dict[str, Any]:
+        """The first line of the session file, which describes the initial world and holds metadata."""
+        return self._session._header
+
+    @header.setter
+    def header(self, header: dict[str, Any]) -> None:
+        self._session._header = header
+
+    @property
+    def tools(self) -> str:
+        """The tool whose commands remedies show, "crm" or "pcs"; by default, both. A lesson sets it to its edition."""
+        return self._session._tools
+
+    @tools.setter
+    def tools(self, tools: str) -> None:
+        self._session._tools = tools
+
+    @property
+    def mismatch(self) -> ReplayMismatch | None:
+        """The first difference between this replay and the saved session, or None."""
+        return self._session._mismatch
+
+    @property
+    def scenario(self) -> str:
+        """The name of the initial scenario."""
+        return str(self.header.get("scenario", "tutorial"))
+
+    @property
+    def scenario_world(self) -> World:
+        """The world that the scenario built, before `setup_steps`."""
+        return self._session._scenario_world
+
+    @property
+    def setup_steps(self) -> tuple[Step, ...]:
+        """The steps that prepared `initial_world`, such as the fault of an exercise. They cannot be undone."""
+        return self._session._setup_steps
+
+    @property
+    def initial_world(self) -> World:
+        """The world before the first input in `history`."""
+        return self._session._initial_world
+
+    @property
+    def redo_stack(self) -> tuple[Step, ...]:
+        """The undone steps, starting with the next one to redo."""
+        return tuple(reversed(self._session._undone))
+
+    @property
+    def can_undo(self) -> bool:
+        """Whether `undo` would revert anything."""
+        return bool(self._session._steps) or self._session._find_undo_target() is not None
+
+    @property
+    def can_redo(self) -> bool:
+        """Whether `redo` would restore anything."""
+        return bool(self._session._undone) or self._session._find_redo_target() is not None
+
+    def set_metadata(self, name: str, value: Any) -> None:
+        """Store metadata in the header of the session.
+
+        Parameters
+        ----------
+        name : str
+            Key in the header.
+        value : object
+            A JSON-serializable value. A false value removes the key.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.replay.set_metadata("author", "Kim")
+        >>> Session.loads(session.dumps()).replay.header["author"]
+        'Kim'
+        """
+        header = {key: text for key, text in self.header.items() if key != name}
+        if value:
+            header[name] = value
+        self._session._header = header
+        self._session._notify_listeners()
+
+    def add_listener(self, listener: Callable[[], None]) -> None:
+        """Register a callback for changes to the history or the header.
+
+        Parameters
+        ----------
+        listener : callable
+            Called without arguments after each change.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.replay.add_listener(lambda: print(session.time))
+        >>> _ = session.wait(5)
+        5.0
+        """
+        self._session._listeners.append(listener)
+
+    def remove_listener(self, listener: Callable[[], None]) -> None:
+        """Remove a callback, if it is registered.
+
+        Parameters
+        ----------
+        listener : callable
+            The callback that was passed to `add_listener`.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> session.replay.add_listener(print)
+        >>> session.replay.remove_listener(print)
+        >>> _ = session.wait(5)
+        """
+        self._session._listeners = [other for other in self._session._listeners if other != listener]
+
+    def tick(self, seconds: float) -> Step:
+        """Advance the simulated time on behalf of a running clock.
+
+        Unlike with `wait`, consecutive calls are recorded as one input, which `undo` reverts together with the input
+        before it.
+
+        Parameters
+        ----------
+        seconds : float
+            Duration, from 0 to 10,000,000.
+
+        Returns
+        -------
+        Step
+            The last history entry, which includes the events of the earlier ticks that it replaces.
+
+        Raises
+        ------
+        SessionError
+            If `seconds` is not a number in that range.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.replay.tick(0.5), session.replay.tick(1)
+        >>> session.history
+        (<Step wait=1.5, time=1.5s>,)
+        """
+        session, steps = self._session, self._session._steps
+        step = session._run_input(parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, ()))
+        before = steps[-2].world if len(steps) > 1 else self.initial_world
+        if steps and (merged := merge_ticks(before, steps[-1], step)):
+            steps.pop()
+            step = merged
+        return session._append(step)
+
+    @contextmanager
+    def undo_group(self) -> Iterator[None]:
+        """Group the inputs of a ``with`` block into one undo step.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> with session.replay.undo_group():
+        ...     session.standby("node1")
+        ...     session.online("node1")
+        >>> session.undo(), session.history
+        (True, ())
+        """
+        session = self._session
+        outer = session._group_start
+        if outer is None:
+            session._group_start = len(session._steps)
+        try:
+            yield
+        finally:
+            session._group_start = outer
+
+    def seek(self, position: int) -> None:
+        """Move backward or forward in the history.
+
+        Parameters
+        ----------
+        position : int
+            Number of inputs to have applied, clipped to the available range.
+
+        Examples
+        --------
+        >>> session = Session("bare")
+        >>> _ = session.wait(5), session.wait(10)
+        >>> session.replay.seek(1)
+        >>> session.time, len(session.replay.redo_stack)
+        (5.0, 1)
+        """
+        steps, undone = self._session._steps, self._session._undone
+        before = len(steps)
+        while len(steps) > max(position, 0):
+            undone.append(steps.pop())
+        while len(steps) < position and undone:
+            steps.append(undone.pop())
+        if len(steps) != before:
+            self._session._notify_listeners()
+
+    def restore(self, checkpoint: Replay) -> None:
+        """Replace the history with that of another session, and discard the undone inputs.
+
+        Parameters
+        ----------
+        checkpoint : Session
+            A session with the same initial state, such as an earlier `fork`.
+
+        Raises
+        ------
+        ValueError
+            If `checkpoint` has another initial state.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> checkpoint = session.fork()
+        >>> session.standby("node1")
+        >>> session.replay.restore(checkpoint)
+        >>> session.running()["httpd"], session.replay.can_redo
+        (['node1'], False)
+        """
+        session = self._session
+        if not has_same_start(self.header, checkpoint._header):
+            raise ValueError("checkpoint has another initial state; create it with fork()")
+        session._steps = list(checkpoint.history)
+        session._undone = []
+        session._before_adoption = session._undone_adoption = None
+        session._notify_listeners()
+
+    def adopt(self, other: Replay) -> None:
+        """Continue with the cluster and the history of another session, such as the alternative of `what_if`.
+
+        One `undo` returns to the present cluster. A saved file contains only the adopted history.
+
+        Parameters
+        ----------
+        other : Session
+            The session to copy, with its undone inputs. It may have other nodes.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.kill("httpd")
+        >>> session.replay.adopt(session.what_if(migration_threshold=1).alternative)
+        >>> session.running()["httpd"], session.undo(), session.running()["httpd"]
+        (['node2'], True, ['node1'])
+        """
+        previous = self._session._take_over(other.__copy__())
+        self._session._before_adoption = previous, other.history
+        self._session._notify_listeners()
+
     def timeline(self, *, actions: int | None = None) -> Timeline:
         """Return the data behind `placement`, `failcounts`, `downtime`, and the time plots, without using pandas.
 
@@ -897,23 +921,13 @@ class Replay:
 
         Examples
         --------
-        >>> Session("tutorial").timeline().services
+        >>> Session("tutorial").replay.timeline().services
         ('web',)
         """
         from hasim.replay.history.timeline import TimelineBuilder
 
-        self._timeline = self._timeline or TimelineBuilder()
-        if not self._setup_steps and (count := count_initial(self._steps)):
-            return self._timeline.build(self._steps[count - 1].world, (), self._steps, count, actions)
-        return self._timeline.build(self._scenario_world, self._setup_steps, self._steps, 0, actions)
-
-    def _list_episodes(self, moment: int | None = None) -> tuple[Episode, ...]:
-        """Return the episodes of the history after the initial configuration, optionally of the first inputs only."""
-        from hasim.replay.history.episodes import list_episodes
-
-        steps = self._steps[:moment]
-        count = count_initial(steps)
-        return list_episodes(steps[count - 1].world if count else self._initial_world, steps[count:])
-
-    def _check_node(self, node: str) -> None:
-        check_name("node", node, self.world.machines, self.lang)
+        session, steps = self._session, self._session._steps
+        builder = session._timeline = session._timeline or TimelineBuilder()
+        if not self.setup_steps and (count := count_initial(steps)):
+            return builder.build(steps[count - 1].world, (), steps, count, actions)
+        return builder.build(self.scenario_world, self.setup_steps, steps, 0, actions)

@@ -44,7 +44,7 @@ class ReplayError(SessionError):
 
 def dumps(session: Replay) -> str:
     """Return the text of the session file, without undone inputs."""
-    return format_session_file(session.header, (step.input for step in session.history))
+    return format_session_file(session.replay.header, (step.input for step in session.history))
 
 
 def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | None = None) -> ReplayT:
@@ -52,7 +52,7 @@ def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | 
     header, rows = parse_session_file(text)
     with limit_execution(_REPLAY_BUDGET_INPUTS), limit_work(_MAX_WORK_STEPS):
         try:
-            session = cls.from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
+            session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
         except (BudgetExceeded, WorkLimitExceeded):
             raise SessionError("the configuration is too large to simulate in a session") from None
         for count, (number, data) in enumerate(rows, 1):
@@ -71,12 +71,12 @@ def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | 
 
 def mask_secrets(session: ReplayT) -> ReplayT:
     """Return an equivalent session without the passwords that were typed; see `hasim.Session.mask_secrets`."""
-    header = mask_header(session.header, for_export=True)
+    header = mask_header(session.replay.header, for_export=True)
     inputs = [step.input.to_json() for step in session.history]
     replays: list[ReplayT] = []
 
     def is_equivalent(rows: list[Any]) -> bool:
-        replay = session.from_header(header)
+        replay = session._from_header(header)
         for row, step in zip(rows, session.history, strict=True):
             replay.apply(row)
             if _summarize_outcome(replay.history[-1]) != _summarize_outcome(step):
@@ -89,7 +89,7 @@ def mask_secrets(session: ReplayT) -> ReplayT:
             masked = mask_inputs(inputs, is_equivalent)
     except WorkLimitExceeded:
         raise SessionError("the session is too large to mask its passwords; share the session file instead") from None
-    if (header, masked) == (session.header, inputs):
+    if (header, masked) == (session.replay.header, inputs):
         return session
     if not replays and not is_equivalent(masked):
         raise SessionError("the configuration depends on a value that looks like a password")

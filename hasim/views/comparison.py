@@ -69,7 +69,7 @@ def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuil
         return None
     if read_setting(alternative.world, ENFORCE_QUORUM.name).get("") != "ignore":
         return None
-    if not reasons.list_inquorate(alternative.timeline()):
+    if not reasons.list_inquorate(alternative.replay.timeline()):
         return None
     others = [change for change in builder.changes if change.name != ENFORCE_QUORUM.name]
     return AlternativeBuilder(builder.original, [*others, ENFORCE_QUORUM], logs=False)
@@ -109,7 +109,7 @@ class ComparisonWriter:
 
     def __init__(self, builder: AlternativeBuilder[Any], lang: str, *, is_on_board: bool = False) -> None:
         self._builder, self._lang, self._is_on_board = builder, lang, is_on_board
-        self._first, self._second = builder.original.timeline(), builder.alternative.timeline()
+        self._first, self._second = builder.original.replay.timeline(), builder.alternative.replay.timeline()
         configuration = self._first.configuration
         self._with_clients = {name for service in configuration.services for name in configuration.members[service]}
         preferred = self._choose_preferred()
@@ -197,7 +197,7 @@ class ComparisonWriter:
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
-        lang, timeline = self._lang, trial.alternative.timeline()
+        lang, timeline = self._lang, trial.alternative.replay.timeline()
         _, enforced = summarize_resources(trial.original, trial.alternative, self.resource)[self.resource]
         ends_split = self.after.state == "duplicated"
         overlaps_less = ends_split or enforced.duplicated < self.after.duplicated - TOLERANCE_SECONDS

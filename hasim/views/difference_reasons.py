@@ -50,7 +50,7 @@ def explain_problem(session: Replay, resource: str, changes: Sequence[SettingCha
     if present is None:
         return ""
     if present.situation == "running":
-        return add_reaction(present, session.timeline().episodes, session.world).cause
+        return add_reaction(present, session.replay.timeline().episodes, session.world).cause
     options = {change.name.replace("_", "-") for change in changes}
     tried = [cause for cause in present.causes if any(setting.name in options for setting in cause.settings)]
     if present.situation != "stopped" or not tried:
@@ -85,13 +85,15 @@ def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
 
 
 def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: str) -> str:
-    reaction = ReactionExplainer(session.timeline().episodes, session.world, lang).explain_outcome(episode, outcome)
+    reaction = ReactionExplainer(session.replay.timeline().episodes, session.world, lang).explain_outcome(
+        episode, outcome
+    )
     return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
 
 
 def explain_longest_outage(session: Replay, resource: str, seconds: float, lang: str) -> str:
     """Name the trigger of a finished outage that accounts for most of `seconds` of added downtime, if there is one."""
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     outages = [outage for outage in timeline.select_outages([resource]) if outage.end is not None]
     longest = max(outages, key=lambda outage: timeline.resolve_end(outage.end) - outage.start, default=None)
     if longest is None or len(outages) < 2 or seconds < _LONG_OUTAGE_SECONDS:
@@ -116,7 +118,7 @@ def explain_last_decision(
 
 
 def _list_outcomes(session: Replay, resource: str) -> list[tuple[Episode, Outcome]]:
-    episodes = session.timeline().episodes
+    episodes = session.replay.timeline().episodes
     return [(episode, outcome) for episode in episodes for outcome in episode.outcomes if outcome.resource == resource]
 
 
@@ -134,8 +136,8 @@ def _index_outcomes(
 
 def explain_added_fencing(builder: AlternativeBuilder[Any], lang: str) -> str:
     """Say why the alternative fences the last node that the original does not."""
-    known = {event.node for event in builder.original.timeline().fencings}
-    for episode in reversed(builder.alternative.timeline().episodes):
+    known = {event.node for event in builder.original.replay.timeline().fencings}
+    for episode in reversed(builder.alternative.replay.timeline().episodes):
         for fencing in episode.fencings:
             if fencing.node not in known:
                 reaction = ReactionExplainer([episode], builder.alternative.world, lang).explain_fencing(fencing.node)
@@ -148,7 +150,7 @@ def describe_setting(
 ) -> str:
     """Return a recorded fact that decides whether a setting comes into play, or "" if there is none."""
     session = builder.alternative
-    first, second = builder.original.timeline(), session.timeline()
+    first, second = builder.original.replay.timeline(), session.replay.timeline()
     concerned = second.configuration.members.get(change.resource, second.primitives)
     counts = [row for row in second.fail_counts if row.resource in concerned]
     match change.name:
@@ -202,15 +204,15 @@ def list_inquorate(timeline: Timeline) -> list[str]:
 
 def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
     session = builder.alternative
-    if lost := list_inquorate(session.timeline()):
+    if lost := list_inquorate(session.replay.timeline()):
         policy = read_setting(session.world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
-        if policy == "ignore" and session.timeline().fencings:
+        if policy == "ignore" and session.replay.timeline().fencings:
             key = "ignore.fencing"
         return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(lost, lang), policy=policy)
     has_two_node = any(stack.corosync and stack.corosync.two_node for stack in session.world.stacks.values())
-    if has_two_node and any(row.state in ("split", "off") for row in session.timeline().node_states):
+    if has_two_node and any(row.state in ("split", "off") for row in session.replay.timeline().node_states):
         return translate("what_if.why.two_node", lang)
-    if list_inquorate(builder.original.timeline()):
+    if list_inquorate(builder.original.replay.timeline()):
         return translate("what_if.why.quorum.kept", lang)
     return translate("what_if.why.quorate", lang) if is_policy_changed else ""

@@ -56,16 +56,16 @@ SummaryPair = tuple[ResourceSummary, ResourceSummary]
 
 def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[str, SummaryPair]:
     """Return both summaries of `preferred`, each primitive, and each service, but not of a newly added fence device."""
-    names = [preferred, *first.timeline().configuration.primitives]
-    for configuration in (first.timeline().configuration, second.timeline().configuration):
+    names = [preferred, *first.replay.timeline().configuration.primitives]
+    for configuration in (first.replay.timeline().configuration, second.replay.timeline().configuration):
         for service in configuration.services:
             names += [*configuration.members[service], service]
-    before, after = build_placement_series(first.timeline()), build_placement_series(second.timeline())
+    before, after = build_placement_series(first.replay.timeline()), build_placement_series(second.replay.timeline())
     return {name: (_summarize(first, name, before), _summarize(second, name, after)) for name in dict.fromkeys(names)}
 
 
 def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ResourceSummary:
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     members = timeline.configuration.members.get(name, (name,))
     series = [placement[member] for member in members if member in placement]
     # The last member of a group runs only where all others do.
@@ -105,7 +105,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
 
 def _is_blocked(session: Replay, name: str) -> bool:
     cib = session.cib()
-    resource = unpack_cached(cib, int(session.timestamp()), session.world.timezone).resource(name) if cib else None
+    resource = unpack_cached(cib, int(session.world.now), session.world.timezone).resource(name) if cib else None
     return resource is not None and resource.failed and resource.blocked
 
 
@@ -172,7 +172,7 @@ def compare_phases(builder: AlternativeBuilder[Any], resource: str) -> dict[str,
     Besides the phases, the parts are "chance" (detection by an unchanged monitor), "pause" (waiting for the same action
     of the user, or for the end), and "unshared" (the outages that only one session has).
     """
-    timelines = builder.original.timeline(), builder.alternative.timeline()
+    timelines = builder.original.replay.timeline(), builder.alternative.replay.timeline()
     times = (
         [each.original.time / 1000 for each in builder.actions],
         [each.alternative.time / 1000 for each in builder.actions],

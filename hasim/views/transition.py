@@ -81,7 +81,7 @@ def build_transition_graph(
         world = source.world
     records: Sequence[EventRecord] = world.records if world else ()
     if isinstance(source, Replay):
-        records = [*source.scenario_world.setup_transitions, *source.records()]
+        records = [*source.replay.scenario_world.setup_transitions, *source.records()]
     starts = {index: record for index, record in enumerate(records) if isinstance(record, TransitionRecord)}
     if current and current.seen_from:
         starts = {i: start for i, start in starts.items() if not is_outside_partition(start.cib, current.seen_from)}

@@ -125,7 +125,7 @@ def find_differences(recording: Path) -> Iterator[tuple[int, str, Any, Any]]:
     mask = _mask_dates if is_course else lambda value: value
     check_playable(header, lines)
     _check_recorded(lines)
-    world = Session.from_header(header).world
+    world = Session._from_header(header).world
     loser = ""
     for number, line in enumerate(lines, 2):
         if is_course and line.get("fault") == "cut":

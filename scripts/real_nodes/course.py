@@ -149,7 +149,12 @@ def read_script(tools: str, fencing: str) -> Lines:
     domains = {"NODE1_DOMAIN": "vm-b", "NODE2_DOMAIN": "vm-a"}
     for name, value in {"FENCING": fencing, **domains}.items():
         text = re.sub(rf"(?m)^{name}=.*", f"{name}={value}", text)
-    header = {"hasim": FORMAT_VERSION, "scenario": "bare", "os": sample.header["os"], "domains": [*domains.values()]}
+    header = {
+        "hasim": FORMAT_VERSION,
+        "scenario": "bare",
+        "os": sample.replay.header["os"],
+        "domains": [*domains.values()],
+    }
     run = f"HACLUSTER_PASSWORD=practice SWITCH_PASSWORD=apc bash {FILE_NAME}"
     text, stops = add_stops(text)
 

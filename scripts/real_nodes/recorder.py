@@ -82,7 +82,7 @@ def record(session: Path, recording: Path, folder: Path) -> None:
     header, *lines = (json.loads(line) for line in session.read_text().splitlines() if line)
     check_playable(header, lines)
     text = json.dumps([header, lines])
-    world, remotes = Session.from_header(header).world, tuple(header.get("remotes", ()))
+    world, remotes = Session._from_header(header).world, tuple(header.get("remotes", ()))
     hosts_class = VirtualHosts if needs_kernel(lines) else NamespaceHosts
     with hosts_class(folder, world, remotes, has_arbiter=ARBITER_ADDRESS in text) as hosts:
         try:

@@ -124,7 +124,7 @@ def build_session_file(configured: str, events: tuple[Disturbance, ...]) -> str:
         world = result.world
         rows += [item.to_json() for item in result.inputs]
         rows[-1]["state"] = {"running": _list_running(world)}
-    head = {**session.header, "about": "; ".join(event.describe("en") for event in events)}
+    head = {**session.replay.header, "about": "; ".join(event.describe("en") for event in events)}
     return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in (head, *rows))
 
 

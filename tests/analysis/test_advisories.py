@@ -51,7 +51,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 def collect_advisories(text: str) -> list[AvoidableInterruption]:
     return [
         item
-        for some in OutageSearch(Session.from_header(parse_config(text).build_header())).iter_advisories()
+        for some in OutageSearch(Session._from_header(parse_config(text).build_header())).iter_advisories()
         for item in some
     ]
 
@@ -100,7 +100,7 @@ def test_read_only_address_is_not_reported() -> None:
 
 
 def test_unmonitored_failure_is_diagnosed() -> None:
-    search = OutageSearch(Session.from_header(parse_config(UNMONITORED).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(UNMONITORED).build_header()))
     for _ in search.run(lambda: False, 1):
         pass
     (dead,) = [finding for finding in search.list_findings() if finding.trace.events[0].kind == "fails"]

@@ -196,10 +196,10 @@ def test_findings_are_reported_when_diagnosis_times_out(error: type[BaseExceptio
             raise KeyboardInterrupt
         return asked < 2
 
-    serial = OutageSearch(Session.from_header(parse_config(ONE_SERVICE).build_header()))
+    serial = OutageSearch(Session._from_header(parse_config(ONE_SERVICE).build_header()))
     assert list(serial.run(lambda: False, 1))
     full, asked = serial.failover_table, 0
-    search = OutageSearch(Session.from_header(parse_config(ONE_SERVICE).build_header()), Stuck())
+    search = OutageSearch(Session._from_header(parse_config(ONE_SERVICE).build_header()), Stuck())
     assert list(search.run(lambda: False, 1))
     report = build_report(search, "en", time_left, lambda message: None)
     assert [entry.finding for entry in report.findings] == serial.list_findings()

@@ -47,7 +47,7 @@ def only_power_losses(monkeypatch: pytest.MonkeyPatch) -> None:
     ids=["correct", "host-map", "banned-device", "banned-service"],
 )
 def test_unusable_idle_node_fails_check(text: str, failures: tuple[str, ...]) -> None:
-    search = OutageSearch(Session.from_header(parse_config(text).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(text).build_header()))
     list(search.run(lambda: False, max_depth=1))
     assert search.assess().failures == failures
 
@@ -163,7 +163,7 @@ def test_invalid_watchdog_timeout_is_diagnosed(setting: str, expected: str) -> N
 def test_duplicate_address_is_an_error() -> None:
     text = "".join(f"primitive {n}ip IPaddr2 params ip=10.0.0.5 op monitor interval=10\n" for n in "ab")
     text += "location at-a aip inf: a\nlocation at-b bip inf: b\n"
-    search = OutageSearch(Session.from_header(parse_config(BASE + text).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(BASE + text).build_header()))
     assert [error.key for error in search.config_errors] == ["resource:bip duplicate"]
     next(
         summary
@@ -175,7 +175,7 @@ def test_duplicate_address_is_an_error() -> None:
 
 
 def test_offline_node_is_listed_in_assumptions() -> None:
-    session = Session.from_header(parse_config(BASE).build_header())
+    session = Session._from_header(parse_config(BASE).build_header())
     session.run("a", "systemctl stop pacemaker")
     session.settle()
     assert (
@@ -187,7 +187,7 @@ def test_offline_node_is_listed_in_assumptions() -> None:
 def test_promotable_clone_survives_either_fence_race_outcome() -> None:
     monitors = "op monitor interval=10 role=Master op monitor interval=11 role=Slave"
     search = OutageSearch(
-        Session.from_header(
+        Session._from_header(
             parse_config(f"{BASE}primitive db ocf:pacemaker:Stateful {monitors}\nms dbs db").build_header()
         )
     )

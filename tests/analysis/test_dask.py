@@ -19,7 +19,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 @pytest.mark.packaging
 def test_dask_search_matches_serial() -> None:
     distributed = pytest.importorskip("distributed")
-    serial = OutageSearch(Session.from_header(parse_config(CLUSTER).build_header()))
+    serial = OutageSearch(Session._from_header(parse_config(CLUSTER).build_header()))
     list(serial.run(lambda: serial.trace_search.injection_count < 24, 2))
     with (
         distributed.LocalCluster(
@@ -27,7 +27,7 @@ def test_dask_search_matches_serial() -> None:
         ) as cluster,
         distributed.Client(cluster) as client,
     ):
-        shared = OutageSearch(Session.from_header(parse_config(CLUSTER).build_header()), client.get_executor())
+        shared = OutageSearch(Session._from_header(parse_config(CLUSTER).build_header()), client.get_executor())
         list(shared.run(lambda: shared.trace_search.injection_count < 24, 2))
         assert shared.failover_table == serial.failover_table
         assert shared.list_findings() == serial.list_findings()

@@ -48,7 +48,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 def build_world(text: str = "") -> World:
-    session = Session.from_header(parse_config(text).build_header()) if text else Session("tutorial")
+    session = Session._from_header(parse_config(text).build_header()) if text else Session("tutorial")
     session.wait(60)
     session.settle()
     return session.world
@@ -232,7 +232,7 @@ primitive fence stonith:{agent} op monitor interval=60s
     ("agent", "verdict"), [("fence_vmware_rest", ServiceVerdict.MOVES), ("fence_ilo5", ServiceVerdict.DOWN)]
 )
 def test_broken_node_verdict_depends_on_fence_agent(agent: str, verdict: ServiceVerdict) -> None:
-    session = Session.from_header(parse_config(SWITCHED.format(agent=agent)).build_header())
+    session = Session._from_header(parse_config(SWITCHED.format(agent=agent)).build_header())
     session.settle()
     result = inject_disturbance(session.world, Disturbance("broken", "node1"), find_services(session.world))
     assert result is not None
@@ -242,7 +242,7 @@ def test_broken_node_verdict_depends_on_fence_agent(agent: str, verdict: Service
 @pytest.mark.slow
 @pytest.mark.parametrize("home", ["node1", "node2"])
 def test_fence_race_result_is_replayable_for_either_active_node(home: str) -> None:
-    session = Session.from_header(
+    session = Session._from_header(
         parse_config(SWITCHED.format(agent="fence_vmware_rest").replace("100: node1", f"100: {home}")).build_header()
     )
     session.settle()
@@ -273,7 +273,7 @@ rsc_defaults migration-threshold=1
 
 @pytest.mark.slow
 def test_injection_waits_for_failure_timeout() -> None:
-    session = Session.from_header(parse_config(EXPIRING).build_header())
+    session = Session._from_header(parse_config(EXPIRING).build_header())
     session.settle()
     for name in ("soon", "later"):
         result = inject_disturbance(session.world, Disturbance("fails", "a", name), find_services(session.world))

@@ -33,7 +33,7 @@ UNFENCED = "\n".join(
 
 @pytest.mark.slow
 def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
-    search = OutageSearch(Session.from_header(parse_config(UNFENCED).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(UNFENCED).build_header()))
     assert list(search.run(lambda: False, 1))
     report = build_report(search, "en", lambda: True, lambda words: None)
     pairs = {f"cut:{node}:{peer}" for node, peer in combinations(NODES, 2)}

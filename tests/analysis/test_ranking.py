@@ -22,7 +22,7 @@ property stonith-enabled=false
 
 def summarize_ranking(text: str, max_depth: int) -> list[tuple[str, int]]:
     """Return the event kinds and the number of similar traces for each finding."""
-    search = OutageSearch(Session.from_header(parse_config(text).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(text).build_header()))
     for _ in search.run(lambda: search.trace_search.injection_count < 60, max_depth):
         pass
     return [
@@ -32,7 +32,7 @@ def summarize_ranking(text: str, max_depth: int) -> list[tuple[str, int]]:
 
 
 def test_data_corruption_ranks_first() -> None:
-    search = OutageSearch(Session.from_header(parse_config(SHARED_DISK_CONFIG).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(SHARED_DISK_CONFIG).build_header()))
     for _ in search.run(lambda: search.trace_search.injection_count < 60, 2):
         pass
     corrupts_data = [

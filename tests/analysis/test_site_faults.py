@@ -32,7 +32,7 @@ property stonith-enabled=true no-quorum-policy=stop
 
 @cache
 def build_world() -> World:
-    session = Session.from_header(parse_config(TWO_SITES).build_header())
+    session = Session._from_header(parse_config(TWO_SITES).build_header())
     session.settle()
     return session.world
 

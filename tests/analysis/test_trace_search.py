@@ -48,7 +48,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 
 
 def create_search(text: str = "", executor: Executor | None = None) -> TraceSearch:
-    session = Session.from_header(parse_config(text).build_header()) if text else Session("tutorial")
+    session = Session._from_header(parse_config(text).build_header()) if text else Session("tutorial")
     session.wait(60)
     session.settle()
     return TraceSearch(InjectionRunner(session, executor))
@@ -145,7 +145,7 @@ def test_standby_followed_by_partition_causes_outage() -> None:
 
 
 def test_representative_trace_ends_with_fault() -> None:
-    search = OutageSearch(Session.from_header(parse_config(TINY).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(TINY).build_header()))
     for _ in search.run(lambda: True, 2):
         pass
     series = [finding for finding in search.list_findings() if not finding.is_single_fault]

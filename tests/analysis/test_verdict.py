@@ -210,7 +210,7 @@ def test_partly_started_group_is_reported(setting: str, missing: tuple[str, ...]
     members = f"primitive second ocf:pacemaker:Dummy {setting} op monitor interval=10s\n"
     members += "primitive third Dummy op monitor interval=10s\ngroup all app second third\n"
     search = OutageSearch(
-        Session.from_header(parse_config(f"node a\nproperty stonith-enabled=false\n{APP}{members}").build_header())
+        Session._from_header(parse_config(f"node a\nproperty stonith-enabled=false\n{APP}{members}").build_header())
     )
     assert search.assess().failures == tuple(f"begins {name}=down" for name in missing)
 
@@ -228,7 +228,7 @@ def test_json_baseline_is_ascii_and_omits_configuration(tmp_path: Path, capsys: 
 
 
 def test_analysis_leaves_the_session_unchanged() -> None:
-    session = Session.from_header(parse_config(UNFENCED + APP).build_header())
+    session = Session._from_header(parse_config(UNFENCED + APP).build_header())
     session.wait(5)
     session.wait(7)
     session.undo()
@@ -238,7 +238,7 @@ def test_analysis_leaves_the_session_unchanged() -> None:
     list(search.run(lambda: search.trace_search.injection_count < 5, max_depth=2))
     assert build_report(search, "en", lambda: True, lambda text: None).findings
     assert session.world is world
-    assert (session.dumps(), repr(session.world), session.can_redo) == (saved, state, True)
+    assert (session.dumps(), repr(session.world), session.replay.can_redo) == (saved, state, True)
     assert session.events().equals(events)
     assert pickle.loads(pickle.dumps(session)).world == world
 
@@ -247,7 +247,7 @@ def test_analysis_leaves_the_session_unchanged() -> None:
 def test_slow_monitor_delays_recovery_and_is_reported(interval: int) -> None:
     slow = f"primitive addr IPaddr2 params ip=10.49.0.5 cidr_netmask=32 op monitor interval={interval}\n"
     text = f"{UNFENCED}primitive app Dummy op monitor interval=7200\n{slow}group all app addr\n"
-    search = OutageSearch(Session.from_header(parse_config(text).build_header()))
+    search = OutageSearch(Session._from_header(parse_config(text).build_header()))
     summary = StateSpace(search.initial_world).inject((), Disturbance("fails", "a", "addr"))
     assert summary is not None
     (outcome,) = summary.outcomes
@@ -265,7 +265,7 @@ def test_slow_ping_monitor_does_not_hide_an_outage() -> None:
 
 
 def diagnose(text: str, event: Disturbance) -> Diagnosis:
-    space = StateSpace(OutageSearch(Session.from_header(parse_config(text).build_header())).initial_world)
+    space = StateSpace(OutageSearch(Session._from_header(parse_config(text).build_header())).replay.initial_world)
     summary = space.inject((), event)
     assert summary is not None
     assert summary.outages

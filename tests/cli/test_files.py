@@ -121,7 +121,7 @@ def test_compressed_cib_stays_compressed(module: object, command: list[str]) -> 
 def test_new_file_is_compressed_based_on_suffix() -> None:
     Session("bare").save("new.jsonl.gz")
     assert gzip.decompress(Path("new.jsonl.gz").read_bytes()).startswith(b'{"hasim"')
-    assert "bare" == Session.load("new.jsonl.gz").scenario
+    assert "bare" == Session.load("new.jsonl.gz").replay.scenario
 
 
 def test_tools_do_not_write_unspecified_host_files(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -55,7 +55,7 @@ def test_long_second_sentence_is_folded() -> None:
 
 def test_connected_remote_node_is_not_said_to_be_down() -> None:
     cells = checkpoints.parse_cells(checkpoints.get_builtin_path("19-remote", "crm").read_text(encoding="utf-8"))
-    session = Session.from_header(cells[0].header)
+    session = Session._from_header(cells[0].header)
     for data in (data for cell in takewhile(lambda cell: cell.id != "web-dies", cells) for data in cell.inputs):
         session.apply(data)
     assert session.running()["app"] == ["web1"]

@@ -62,7 +62,11 @@ def test_script_builds_the_cluster_with_other_names_and_addresses(tools: str) ->
     assert script.omissions == ()
     assert len(script.text.splitlines()) < 220
     session = Session(
-        "bare", os=sample.header["os"], nodes=["ash", "elm"], addresses=["10.0.0.5", "10.0.0.6"], domains=["b", "a"]
+        "bare",
+        os=sample.replay.header["os"],
+        nodes=["ash", "elm"],
+        addresses=["10.0.0.5", "10.0.0.6"],
+        domains=["b", "a"],
     )
     nodes = {"NODE1": "ash", "NODE2": "elm", "NODE1_ADDRESS": "10.0.0.5", "NODE2_ADDRESS": "10.0.0.6"}
     run_script(session, script.text, **nodes, NODE1_DOMAIN="b", NODE2_DOMAIN="a", VIP_IP="10.0.0.9")
@@ -85,7 +89,7 @@ def test_script_reproduces_the_learners_changes(tools: str) -> None:
     constraint = '<rsc_location id="away" rsc="switch" node="node2" score="-5"/>'
     original.run("node1", f"cibadmin --create --scope constraints --xml-text '{constraint}'")
     script = export_script(original.world, tools, "en")
-    copy = Session("bare", os=original.header["os"])
+    copy = Session("bare", os=original.replay.header["os"])
     run_script(copy, script.text, FENCING="project")
     assert read_settings(copy) == read_settings(original)
     assert [copy.run(node, "cat '/var/www/html/shop/a b.html'").stdout for node in copy.nodes] == [page, ""]
@@ -94,7 +98,7 @@ def test_script_reproduces_the_learners_changes(tools: str) -> None:
 
 def prepare_servers(tools: str, text: str) -> Session:
     """Return new servers on which the first stage of a script has run."""
-    session = Session("bare", os=get_sample(tools).header["os"])
+    session = Session("bare", os=get_sample(tools).replay.header["os"])
     for node in session.nodes:
         session.write(node, "/root/cluster.sh", text.replace("FENCING=virsh", "FENCING=project"))
         assert session.run(node, f"{SECRETS} bash cluster.sh prepare").exit == 0

@@ -63,7 +63,7 @@ def test_passwords_are_masked() -> None:
     assert get_note(config, "secrets").fields["count"] == 1
     assert "hunter2" not in config.cib.text().replace('<!-- not "hunter2" -->', "")
     assert "/bin/get" in config.cib.text()
-    assert 'value="hunter2"' not in Session.from_header(config.build_header()).dumps()
+    assert 'value="hunter2"' not in Session._from_header(config.build_header()).dumps()
 
 
 MANY = '<meta_attributes id="m"><nvpair id="n" name="clone-max" value="101"/></meta_attributes>'
@@ -117,7 +117,7 @@ def test_too_many_instances_force_static_import(resources: str, key: str) -> Non
     (place,) = before.before["a"]
     assert place not in config.forecast(down=(place,)).after["a"]
     with pytest.raises(ConfigImportError, match="only the scheduler can evaluate it"):
-        Session.from_header(config.build_header())
+        Session._from_header(config.build_header())
     assert_notes_translate(config)
 
 
@@ -134,7 +134,7 @@ def test_sbd_is_enabled_if_configuration_requires_it(resources: str, properties:
     assert config.mode is ImportMode.LIVE
     assert key in collect_keys(config)
     assert_notes_translate(config)
-    session = Session.from_header(config.build_header())
+    session = Session._from_header(config.build_header())
     assert all(session.world.stacks[node].sbd is not None for node in session.nodes)
     assert "have-watchdog=true" in session.run(session.nodes[0], "crm configure show").stdout
 
@@ -167,14 +167,14 @@ def test_unset_attribute_note_names_constraint() -> None:
 def test_cib_fragment_is_imported() -> None:
     config = parse_config(f"<resources>{primitive('a', 'ocf:pacemaker:Dummy')}</resources>")
     assert {"partial", "nodes.guessed"} <= collect_keys(config)
-    assert Session.from_header(config.build_header()).nodes == ("node1", "node2")
+    assert Session._from_header(config.build_header()).nodes == ("node1", "node2")
 
 
 def test_nodes_are_read_from_status() -> None:
     status = '<status><node_state id="7" uname="seven"/><node_state id="8" uname="eight"/></status>'
     config = parse_config(cib("", []).replace("<status/>", status))
     assert get_note(config, "nodes.status").ids == ("seven", "eight")
-    assert Session.from_header(config.build_header()).nodes == ("seven", "eight")
+    assert Session._from_header(config.build_header()).nodes == ("seven", "eight")
 
 
 def test_nodes_are_guessed_from_constraints() -> None:
@@ -192,7 +192,7 @@ def test_dialect_follows_feature_set(feature_set: str, dialect: str) -> None:
 @pytest.mark.slow
 def test_forecast_moves_resources_off_dead_node() -> None:
     config = parse_config(cib(primitive("a", "ocf:pacemaker:Dummy"), ["n1", "n2"], **{"no-quorum-policy": "ignore"}))
-    session = Session.from_header(config.build_header())
+    session = Session._from_header(config.build_header())
     document = session.cib()
     assert document is not None
     now = ImportedConfig(config.format, config.mode, document, config.dialect, ())
@@ -228,7 +228,7 @@ def test_all_cts_configs_are_imported(first: int) -> None:
 
 def _assert_usable(config: ImportedConfig, path: Path) -> None:
     if config.mode is ImportMode.LIVE:
-        session = Session.from_header(config.build_header())
+        session = Session._from_header(config.build_header())
         session.fault("power-off", node=session.nodes[-1])
         assert session.world.machines[session.nodes[-1]].power == "off", path.name
     else:
@@ -284,7 +284,7 @@ def test_generated_configs_can_be_simulated(chosen: list[tuple[str, bool]], node
     text = cib("".join(parts), [f"n{n}" for n in range(nodes)], **{"stonith-enabled": str(fencing).lower()})
     config = parse_config(text)
     assert config.mode is ImportMode.LIVE
-    session = Session.from_header(config.build_header())
+    session = Session._from_header(config.build_header())
     session.fault("power-off", node="n0")
     session.settle()
     assert Cib.parse(config.cib.text()) == config.cib

@@ -285,6 +285,6 @@ def test_lost_ticket_state_is_reported_as_unexplained_difference() -> None:
     needs = '<rsc_ticket id="needs" rsc="app" ticket="site" loss-policy="stop"/>'
     states = format_state("a", RUNNING), format_state("b")
     granted = format_cib(APP, *states, '<tickets><ticket_state id="site" granted="true"/></tickets>', constraints=needs)
-    world = Session.from_header(parse_config(format_cib(APP, *states, constraints=needs)).build_header()).world
+    world = Session._from_header(parse_config(format_cib(APP, *states, constraints=needs)).build_header()).world
     (difference,) = ForecastComparison(Cib.parse(granted), world).differences
     assert (difference.name, difference.reason, difference.explained) == ("app", DifferenceReason.UNEXPLAINED, False)

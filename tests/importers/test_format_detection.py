@@ -89,7 +89,7 @@ def test_statements_are_extracted_from_terminal_transcript(text: str) -> None:
     assert config.format is ConfigFormat.CRM
     assert config.nodes == ("alpha", "beta")
     assert config.resource_count == 2
-    assert Session.from_header(config.build_header()).nodes == ("alpha", "beta")
+    assert Session._from_header(config.build_header()).nodes == ("alpha", "beta")
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ def test_long_description_and_parameter_are_imported(unit: str) -> None:
     text = f"x{unit * (LENGTH // len(unit))}x"
     resource = primitive("app", "ocf:pacemaker:Dummy", state=text)
     config = parse_config(cib(resource.replace("<primitive ", f'<primitive description="{text}" ', 1)))
-    assert ["app"] == list(Session.from_header(config.build_header()).running())
+    assert ["app"] == list(Session._from_header(config.build_header()).running())
 
 
 @pytest.mark.parametrize("unit", [" ", "\n"])

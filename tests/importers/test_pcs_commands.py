@@ -62,7 +62,7 @@ def test_remote_and_guest_nodes_are_imported() -> None:
     assert config.nodes == ("a", "b", "far", "inner")
     assert find_element(config.cib, "far").get("type") == "remote"
     assert find_element(config.cib, "vm-meta_attributes-remote-node").get("value") == "inner"
-    assert Session.from_header(config.build_header()).running()["job"] == ["far"]
+    assert Session._from_header(config.build_header()).running()["job"] == ["far"]
 
 
 @pytest.mark.slow

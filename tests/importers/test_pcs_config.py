@@ -264,7 +264,7 @@ def test_pasted_output_is_imported(text: str) -> None:
     for item in (pasted, "\n".join(f"> {line}" for line in pasted.split("\n"))):
         config = parse_config(item)
         assert config.nodes == ("a", "b")
-        assert Session.from_header(config.build_header()).nodes == ("a", "b")
+        assert Session._from_header(config.build_header()).nodes == ("a", "b")
         assert "hunter2" not in (config.dump_sanitized() or "")
         assert "pcs-config" in {note.key for note in config.notes}
 

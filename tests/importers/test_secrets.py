@@ -55,7 +55,7 @@ SHOW_COMMANDS = (
 @pytest.mark.parametrize("form", INPUT_FORMS)
 def test_no_output_contains_secrets(form: str) -> None:
     config = parse_config(INPUT_FORMS[form])
-    session = Session.from_header(config.build_header())
+    session = Session._from_header(config.build_header())
     answers = [session.run(session.nodes[0], line) for line in SHOW_COMMANDS]
     out = [
         config.cib.text(),
@@ -117,7 +117,7 @@ def restore_passwords(cleaned: Cib) -> Cib:
 
 
 def test_sanitized_digests_hide_passwords_but_detect_changes() -> None:
-    session = Session.from_header(parse_config(STORED).build_header())
+    session = Session._from_header(parse_config(STORED).build_header())
     session.settle()
     clean = session.cib()
     assert clean is not None

@@ -79,7 +79,7 @@ def check_import(name: str) -> None:
     assert (config.mode is ImportMode.STATIC) == (name in NOT_SIMULATED)
     if config.mode is ImportMode.STATIC:
         return
-    initial = Session.from_header(config.build_header()).world
+    initial = Session._from_header(config.build_header()).world
     comparison = ForecastComparison(config.cib, initial)
     reasons = {difference.reason for difference in comparison.differences}
     if name in BOUND_TO_FAIL:

@@ -113,7 +113,7 @@ def test_quiz(pages: list[str]) -> None:
     panel = exercise(define_activity("own/quiz", **{**get_table("failover/one-more"), **texts}), lang="en")
     panel._ipython_display_()
     for answer in ("node2", PAYLOAD):
-        panel.session.set_metadata("answer", answer)
+        panel.session.replay.set_metadata("answer", answer)
         panel.check()
 
 

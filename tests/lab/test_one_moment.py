@@ -112,7 +112,7 @@ def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[s
 def find_disagreements(board: Board) -> Iterator[str]:
     data, reply = board.view.cluster_widget.view_data, request_plot(board)
     assert (reply["status"], reply["revision"]) == ("", data["revision"])
-    svg, frames, spans = fromstring(reply["svg"]), data["frames"], board.session.timeline().service_spans
+    svg, frames, spans = fromstring(reply["svg"]), data["frames"], board.session.replay.timeline().service_spans
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
         view = board.view.animator.moments[index].view
         problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]
@@ -142,7 +142,7 @@ def test_every_event_of_lesson_is_one_moment(lesson: str, lang: str) -> None:
     problems = []
     for cell in parse_cells(get_builtin_path(lesson, "crm").read_text(encoding="utf-8")):
         if cell.header:
-            board = Board(Session.from_header(cell.header), lang=lang, autosave=False)
+            board = Board(Session._from_header(cell.header), lang=lang, autosave=False)
         for data in cell.inputs:
             board.session.apply(data)
         if cell.header or cell.inputs:

@@ -73,9 +73,9 @@ def find_omissions(ax: Axes, session: Session, lang: str) -> Iterator[str]:
         yield "an outage has no duration"
     if "status" not in gids:
         yield "the client has no label"
-    if session.timeline().actions and "last-action" not in gids:
+    if session.replay.timeline().actions and "last-action" not in gids:
         yield "the last action has no label"
     counts = {gid for gid in gids if gid.startswith("current-count:")}
     has_counts = counts or "threshold" in gids or any(gid.startswith("failcount:") for gid in shapes)
-    if has_counts and ("threshold" not in gids or len(counts) != len(session.machines)):
+    if has_counts and ("threshold" not in gids or len(counts) != len(session.world.machines)):
         yield "the threshold or a current fail count is missing"

@@ -65,7 +65,7 @@ def test_invalid_keyword_leaves_no_figure() -> None:
 def test_labels_follow_new_limits(kind: str) -> None:
     session = get_sample_session("failover")
     ax = getattr(session.plot, kind)()
-    second = session.timeline().actions[1].time
+    second = session.replay.timeline().actions[1].time
     ax.set_xlim(second - 1, second + 1)
     assert find_defects(ax.figure) == []
     actions = [text for text in ax.texts if "action" in text.get_gid()]

@@ -30,7 +30,7 @@ def iter_steps(lesson: str) -> Iterator[tuple[str, Session, str]]:
     languages = cycle(LANGUAGES)
     for cell in parse_cells(get_builtin_path(lesson, "crm").read_text(encoding="utf-8")):
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
         for data in cell.inputs:
             session.apply(data)
         if cell.header or cell.inputs:

@@ -7,7 +7,6 @@ from unittest.mock import patch
 import pytest
 
 from hasim.plotting.rendering import render_moments
-from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
 from hasim.views.timeline_series import Moment
@@ -45,13 +44,13 @@ def test_plots_match_tools_after_every_step(cluster: str, seed: int) -> None:
         }[kind]
         for data in (*inputs, {"settle": True}, {"at": node, "run": "systemctl start pacemaker; sleep 30"}):
             session.apply(data)
-    assert session.timeline().fail_counts
+    assert session.replay.timeline().fail_counts
     for position in range(len(session.history) + 1):
-        session.seek(position)
+        session.replay.seek(position)
         assert_plots_match(session)
     for position in range(len(session.history) // 2, len(session.history) + 1):
-        session.seek(position)
+        session.replay.seek(position)
         arguments = session, [Moment(session.world.time, build_cluster_view(session))], (640, 245), LIGHT
         recent = render_moments(*arguments, lang="en")[:2]
-        with patch.object(Session, "timeline", return_value=session.timeline()):
+        with patch.object(type(session.replay), "timeline", return_value=session.replay.timeline()):
             assert render_moments(*arguments, lang="en")[:2] == recent  # Reading only the recent past changes nothing.

@@ -15,8 +15,8 @@ SIZES_PX = {"failcounts": (280, 290), "": (640, 245)}
 
 def assert_outage_is_shown(card: Card) -> None:
     session = card.session
-    worlds = [session.initial_world, *(step.world for step in session.history)]
-    timeline, began = session.timeline(), worlds[card.steps.start].time / 1000
+    worlds = [session.replay.initial_world, *(step.world for step in session.history)]
+    timeline, began = session.replay.timeline(), worlds[card.steps.start].time / 1000
     periods = build_client_series(timeline).status.list_periods()
     if not any(period.value == "down" and period.end > began for period in periods):
         return

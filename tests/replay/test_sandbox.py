@@ -27,4 +27,4 @@ def test_outage_search_does_not_advance_session() -> None:
     session.wait(5)
     session.undo()
     OutageSearch(session)
-    assert (session.history, session.can_redo) == ((), True)
+    assert (session.history, session.replay.can_redo) == ((), True)

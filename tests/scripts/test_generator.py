@@ -24,7 +24,7 @@ def test_session_is_determined_by_seed() -> None:
 def test_random_sessions_use_only_simulated_features() -> None:
     for seed in generate_seeds(8, first=1):
         head, *lines = generate_session(seed)
-        world = Session.from_header(head).world
+        world = Session._from_header(head).world
         for line in lines:
             step = run_step(world, parse_input(line, world.nodes))
             assert step.result.exit != UNSUPPORTED_STATUS, (seed, line, step.result.stderr)

@@ -62,7 +62,7 @@ def test_cost_of_a_failure_is_independent_of_the_history() -> None:
 def test_actions_of_a_sampling_session_are_not_replayed() -> None:
     cluster = build_cluster(DAY_SECONDS)
     cluster._sampler = StateSampler(logs=False)
-    cluster.timeline()
+    cluster.replay.timeline()
     action_calls = count_calls(lambda: cluster.power("node1", on=False))
     assert count_calls(cluster.timeline) < action_calls / 3
 
@@ -103,13 +103,13 @@ def test_skipping_rechecks_changes_no_result(
 ) -> None:
     skipped, complete = Session("tutorial", dialect=dialect), Session("tutorial", dialect=dialect)
     play(skipped)
-    timeline = skipped.timeline()
+    timeline = skipped.replay.timeline()
     monkeypatch.setattr(transition_engine, "MIN_SKIPPED_MS", inf)
     play(complete)
     assert skipped.dumps() == complete.dumps()
     assert skipped.records() == complete.records()
     assert skipped.cib() == complete.cib()
-    assert timeline == complete.timeline()
+    assert timeline == complete.replay.timeline()
     assert set(read_decisions(skipped)) < set(read_decisions(complete))
     assert read_decisions(skipped)[-2:] == read_decisions(complete)[-2:]
 
@@ -132,4 +132,4 @@ def test_replay_without_logs_gives_the_same_timeline() -> None:
         session.power("node1", on=False)
         session.power("node1", on=True, settle=False)
         session.wait(HOUR_SECONDS)
-    assert replayed.timeline() == sampled.timeline()
+    assert replayed.replay.timeline() == sampled.replay.timeline()

@@ -78,12 +78,12 @@ def test_copies_are_complete_and_independent(clone: Callable[[Session], Session]
     session.kill("httpd")
     session.standby("node1")
     session.undo()
-    session.add_listener(lambda: pytest.fail("listeners must not be copied"))
+    session.replay.add_listener(lambda: pytest.fail("listeners must not be copied"))
     twin = clone(session)
     assert (twin.name, twin.dumps(), twin.time) == ("trial", session.dumps(), session.time)
     twin.redo()
     assert (twin.running()["httpd"], session.running()["httpd"]) == (["node2"], ["node1"])
-    assert session.can_redo
+    assert session.replay.can_redo
 
 
 def test_pickle_bypasses_replay_limit(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -63,7 +63,7 @@ def test_board_and_tables_share_history_with_cluster(cluster: Cluster) -> None:
 @pytest.mark.parametrize(("tools", "dialect"), EDITIONS)
 def test_every_setting_takes_effect(tools: str, dialect: str, resource: str | None) -> None:
     session = Session("tutorial", dialect=dialect)
-    session.tools = tools
+    session.replay.tools = tools
     session.configure("httpd", migration_threshold=7, stickiness=7)
     for name in get_settings():
         for value in VALUES[name]:
@@ -71,7 +71,7 @@ def test_every_setting_takes_effect(tools: str, dialect: str, resource: str | No
             assert set(read_setting(session.world, name, resource).values()) == {value}, name
     session.partition(["node1"])
     assert len(session.running()["httpd"]) == 1
-    assert len(session.timeline().fencings) == 1
+    assert len(session.replay.timeline().fencings) == 1
 
 
 @pytest.mark.slow
@@ -79,7 +79,7 @@ def test_every_setting_takes_effect(tools: str, dialect: str, resource: str | No
 @pytest.mark.parametrize(("tools", "dialect"), EDITIONS)
 def test_everything_that_was_added_can_be_removed(tools: str, dialect: str) -> None:
     session = Session("tutorial", dialect=dialect)
-    session.tools = tools
+    session.replay.tools = tools
     session.add_resource("db", preferred_node="node1")
     session.add_resource("mail")
     assert session.running()["db"] == ["node1"]
@@ -149,7 +149,7 @@ def test_imported_sets_and_role_monitors_survive_changes(tools: str) -> None:
         "op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted\n"
         "clone dbs db meta promotable=true"
     )
-    cluster.tools = tools
+    cluster.replay.tools = tools
     cluster.add_resource("web")
     for seconds in (11, 5, 6):
         cluster.configure(monitor_interval=seconds)

@@ -146,7 +146,7 @@ def choose_damage(random: Random, session: Session, node: str) -> str:
 
 def choose_fault(random: Random, session: Session) -> Data:
     """Return a power or network fault, or its repair."""
-    node, other = random.choice(session.machines), random.choice(session.machines)
+    node, other = random.choice(list(session.world.machines)), random.choice(list(session.world.machines))
     return random.choice(
         [
             *({"fault": kind, "node": node} for kind in ("power-off", "power-on", "power-on", "unplug", "plug")),
@@ -172,7 +172,7 @@ class Walker:
         """Apply the given number of inputs, in as many sessions as necessary."""
         while self.inputs < inputs:
             header, script = self.random.choice(list_scripts())
-            session = Session.from_header({**header, "lang": self.random.choice(["en", "ja"])})
+            session = Session._from_header({**header, "lang": self.random.choice(["en", "ja"])})
             end = min(inputs, self.inputs + MAX_RUN_INPUTS)
             for data in self.generate_inputs(session, script):
                 if self.inputs == end or not self.apply(session, data):
@@ -189,7 +189,7 @@ class Walker:
 
     def choose_disturbance(self, session: Session, script: list[Data]) -> Data:
         """Return a repeated or mistyped input of the script, a harmful command, a fault, or a wait."""
-        random, node = self.random, self.random.choice(session.machines)
+        random, node = self.random, self.random.choice(list(session.world.machines))
         typed = [data for data in script if "at" in data] or [{"at": node, "run": random.choice(COMMANDS)}]
         data = random.choice([typed[-1], random.choice(typed)])
         key = "run" if "run" in data else "text"
@@ -223,7 +223,7 @@ class Walker:
 
     def choose_arguments(self, session: Session, kinds: tuple[str, ...]) -> tuple[str, ...]:
         """Return random node and resource names, which may include a resource that does not exist."""
-        names = {"node": session.machines, "resource": list(read_resources(session.world)) or ["missing"]}
+        names = {"node": list(session.world.machines), "resource": list(read_resources(session.world)) or ["missing"]}
         wanted = [kind for kind in kinds if not kind.endswith("?") or self.random.random() < 0.5]
         return tuple(self.random.choice(names[kind.rstrip("?")]) for kind in wanted)
 

@@ -64,7 +64,7 @@ def test_kill_rejects_unusual_digits(number: str) -> None:
 
 @pytest.mark.parametrize("options", [{}, {"os": "ubuntu", "interface": "ens33"}])
 def test_ifup_keeps_addresses_of_active_interface(options: dict[str, str]) -> None:
-    session = Session.from_header({"hasim": 1, "scenario": "bare", **options})
+    session = Session._from_header({"hasim": 1, "scenario": "bare", **options})
     before = session.run("node1", "ip address add 192.168.0.9/24 dev ens33; ip -br address").stdout
     assert session.run("node1", "ifup ens33 && ip -br address").stdout == before
 

@@ -34,7 +34,7 @@ def test_kill_is_counted_and_recovered(killed: Session) -> None:
     assert view is not None
     assert {"httpd": {"node1": 1}} == view.failcounts
     assert ["node1"] == killed.running()["httpd"]
-    assert [("node1", "httpd", 1, "failure")] == [row[1:] for row in killed.timeline().fail_counts]
+    assert [("node1", "httpd", 1, "failure")] == [row[1:] for row in killed.replay.timeline().fail_counts]
 
 
 def test_replay_is_deterministic(killed: Session) -> None:
@@ -59,9 +59,9 @@ def test_undo_then_redo_restores_state(killed: Session) -> None:
 def test_new_input_clears_redo_stack(killed: Session) -> None:
     session = killed.fork("other")
     session.undo()
-    assert session.can_redo
+    assert session.replay.can_redo
     session.wait(1)
-    assert not session.can_redo
+    assert not session.replay.can_redo
 
 
 def test_forks_are_independent(killed: Session) -> None:
@@ -115,24 +115,24 @@ def test_why_returns_score_breakdown_for_node(killed: Session) -> None:
 def test_seek_preserves_redo_stack(killed: Session) -> None:
     session = killed.fork("travel")
     before = state(session)
-    session.seek(0)
+    session.replay.seek(0)
     assert () == session.history
-    assert killed.history == session.redo_stack
-    session.seek(1)
-    assert (killed.history[:1], killed.history[1:]) == (session.history, session.redo_stack)
-    session.seek(99)
+    assert killed.history == session.replay.redo_stack
+    session.replay.seek(1)
+    assert (killed.history[:1], killed.history[1:]) == (session.history, session.replay.redo_stack)
+    session.replay.seek(99)
     assert before == state(session)
-    session.seek(-1)
-    assert killed.history == session.redo_stack
+    session.replay.seek(-1)
+    assert killed.history == session.replay.redo_stack
 
 
 @pytest.mark.slow
 def test_replay_mismatch_is_reported(killed: Session) -> None:
     """An upgrade can change the outcome of a saved session."""
-    assert Session.loads(killed.dumps()).replay_mismatch is None
+    assert Session.loads(killed.dumps()).replay.mismatch is None
     text = killed.dumps()
     other = text.replace('"run": "kill', '"run": "systemctl stop corosync; kill').replace(__version__, "0.0.1")
-    assert Session.loads(other).replay_mismatch == ReplayMismatch(1, "0.0.1")
+    assert Session.loads(other).replay.mismatch == ReplayMismatch(1, "0.0.1")
 
 
 def test_replay_error_includes_partial_session(killed: Session) -> None:

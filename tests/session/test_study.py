@@ -35,7 +35,7 @@ def cluster() -> Cluster:
 
 def list_faults(session: Session) -> list[tuple[float, str, str]]:
     """Return the (seconds into the run, kind, node) of each injected fault."""
-    start = session.timeline().start
+    start = session.replay.timeline().start
     return [
         (round(step.world.time / 1000 - start, 3), action.kind, action.where["node"])
         for step in session.history
@@ -95,7 +95,7 @@ def test_designs_meet_same_failures_and_fenced_node_stays_off(cluster: Cluster) 
     study = cluster.simulate_failures(30 * DAY, **NODE_FAILURES, node_count=[2, 3], fencing=True, seed=1)
     small, large = study.session(0), study.session(1)
     assert list_faults(small) == [fault for fault in list_faults(large) if fault[2] != "node3"]
-    assert large.timeline().fencings
+    assert large.replay.timeline().fencings
     assert "never fail" in small.what_if(node_count=3).notes[-1]
     assert not any(each.broken and each.on for step in large.history for each in step.world.machines.values())
     assert study.runs.fencing.all()

@@ -130,7 +130,7 @@ def test_undo_reverts_entire_action() -> None:
     session.kill("httpd")
     world = session.world
     session.kill("web")
-    assert Session.loads(session.dumps()).replay_mismatch is None
+    assert Session.loads(session.dumps()).replay.mismatch is None
     session.undo()
     assert session.world is world
 
@@ -171,10 +171,10 @@ def test_rejected_call_changes_nothing(call: Callable[[Session], object], messag
     session = Session("tutorial")
     step = session.wait(1)
     session.undo()
-    session.add_listener(lambda: pytest.fail("listeners must not be notified"))
+    session.replay.add_listener(lambda: pytest.fail("listeners must not be notified"))
     with pytest.raises(SessionError, match=message):
         call(session)
-    assert (session.history, session.redo_stack) == ((), (step,))
+    assert (session.history, session.replay.redo_stack) == ((), (step,))
 
 
 def test_errors_use_session_language() -> None:

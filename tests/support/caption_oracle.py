@@ -52,7 +52,7 @@ class NarrationVerifier:
         candidates = [*self._shell.user_ns.values(), *(view.controller.session for view in kernel.VIEWS)]
         for session in (candidate for candidate in candidates if isinstance(candidate, Session)):
             if new := [step for step in session.history if id(step) not in self._seen]:
-                worlds = [session.initial_world, *(step.world for step in session.history)]
+                worlds = [session.replay.initial_world, *(step.world for step in session.history)]
                 self._cells.append((worlds[-len(new) - 1], new))
                 self._seen.update({id(step): step for step in new})
 

@@ -29,7 +29,7 @@ def list_cards(lesson: str, tools: str = "crm") -> Iterator[Card]:
     """Yield the cards that have inputs. An exercise or incident ends with its sample solution."""
     for cell in parse_cells(get_builtin_path(lesson, tools).read_text(encoding="utf-8")):
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
         start = len(session.history)
         for data in cell.inputs:
             session.apply(data)
@@ -53,5 +53,5 @@ def list_scenes(demo: str) -> Iterator[Card]:
             session.apply(row)
     for number, (start, end) in enumerate(pairwise(sorted({*starts, len(session.history)})), 1):
         scene = session.fork()
-        scene.seek(end)
+        scene.replay.seek(end)
         yield Card(f"demo {demo}/{number}", scene.fork(), range(start, end))

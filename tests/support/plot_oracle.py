@@ -33,8 +33,8 @@ def query_failcounts(session: Session) -> dict[str, str]:
     members = [node for node in sorted(session.nodes) if session.view(node) is not None]
     members.sort(key=lambda node: not session.view(node).quorate)
     counts = {}
-    for resource in session.timeline().primitives if members else ():
-        for node in session.machines:
+    for resource in session.replay.timeline().primitives if members else ():
+        for node in session.world.machines:
             result = run_line(
                 sim, node if node in members else members[0], f"crm_failcount -GQ -r {resource} -N {node}"
             )
@@ -89,10 +89,10 @@ class NotebookVerifier:
     def _collect(self, _: object) -> None:
         candidates = [*self._shell.user_ns.values(), *(view.controller.session for view in kernel.VIEWS)]
         for session in (candidate for candidate in candidates if isinstance(candidate, Session)):
-            session.timeline()  # Compute the timeline first so that the forks can share its samples.
+            session.replay.timeline()  # Compute the timeline first so that the forks can share its samples.
             cursor = session.fork()
             for position in range(len(session.history) + 1):
-                cursor.seek(position)
+                cursor.replay.seek(position)
                 if id(cursor.world) not in self._states:
                     self._states[id(cursor.world)] = cursor.fork()
 

@@ -128,7 +128,7 @@ class VerdictEvidence:
 
     def _was_detected(self, records: list[Any], seconds: str) -> bool:
         """Return whether one of the records follows the start of an outage by some seconds."""
-        timeline = self.after.timeline()
+        timeline = self.after.replay.timeline()
         starts = [row.start for row in timeline.outages] + [span.start / 1000 for span in timeline.service_spans]
         return any(
             abs(record.time / 1000 - start - float(seconds)) < TOLERANCE_SECONDS
@@ -312,4 +312,4 @@ class VerdictEvidence:
         }
 
     def _is_down(self, session: Session, resource: str) -> bool:
-        return any(row.end is None for row in session.timeline().select_outages([resource]))
+        return any(row.end is None for row in session.replay.timeline().select_outages([resource]))

@@ -54,7 +54,7 @@ def is_running(session: Session, service: str) -> bool:
     nodes = connected.intersection(*(running[name] for name in types))
     if "Filesystem" in types.values():
         nodes -= {node for node, _ in session.world.storage.lost}
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     if timeline.configuration.promotable.intersection(types):
         rows = (row for row in timeline.placement if row.resource in types and row.end is None)
         promoted = [row.node for row in rows if row.role == "Promoted"]
@@ -66,7 +66,7 @@ def is_running(session: Session, service: str) -> bool:
 
 def assert_strips_are_true(session: Session, address: str = "") -> None:
     """Check the strip of each primitive. `address` defaults to the one that the diagram shows."""
-    timeline, client = session.timeline(), build_cluster_view(session).client
+    timeline, client = session.replay.timeline(), build_cluster_view(session).client
     configuration, strips = timeline.configuration, {}
     for primitive in configuration.primitives:
         service, series, _ = build_client_series(timeline, primitive)
@@ -90,7 +90,7 @@ def assert_strips_are_true(session: Session, address: str = "") -> None:
 def test_strip_after_each_input_of_lesson(lesson: str) -> None:
     for cell in parse_cells(get_builtin_path(lesson, "crm").read_text(encoding="utf-8")):
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
             assert_strips_are_true(session)
         for data in cell.inputs:
             session.apply(data)
@@ -130,7 +130,7 @@ def test_strip_of_random_cluster(seed: int) -> None:
 def test_group_can_lose_only_auxiliary_members(members: str, stopped: str, status: str) -> None:
     session = create_session(members.split(), f"group shop {members}")
     session.run("node1", f"crm -w resource stop {stopped}")
-    assert build_client_series(session.timeline()).status.current == status
+    assert build_client_series(session.replay.timeline()).status.current == status
     assert session.downtime("shop").empty == (status == "served")
 
 
@@ -141,20 +141,20 @@ def test_strip_of_own_cluster_follows_killed_resource() -> None:
     cluster.add_colocation("web", "vip")
     for status in ("served", "down"):
         cluster.kill("web")
-        client = build_client_series(cluster.timeline())
+        client = build_client_series(cluster.replay.timeline())
         assert (client.service, client.status.current) == ("web", status)
 
 
 def test_address_alone_is_not_served() -> None:
-    assert "vip: address up" in describe_history(create_session(["vip"]).timeline(), "en")
+    assert "vip: address up" in describe_history(create_session(["vip"]).replay.timeline(), "en")
 
 
 @pytest.mark.parametrize(("others", "tie"), [(["queue"], ""), (["vip", "httpd"], "group web vip httpd")])
 def test_history_follows_resource_that_was_acted_on(others: list[str], tie: str) -> None:
     session = create_session([*others, "db"], tie)
     session.run("node1", "crm -w resource stop db")
-    assert "db: still down" in describe_history(session.timeline(), "en")
-    assert ": served" in describe_history(select_primitives(session.timeline(), others), "en")
+    assert "db: still down" in describe_history(session.replay.timeline(), "en")
+    assert ": served" in describe_history(select_primitives(session.replay.timeline(), others), "en")
 
 
 @pytest.mark.parametrize("tie", ["group web vip httpd", "colocation web inf: httpd job vip", ""])

@@ -44,8 +44,8 @@ def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
     differing = {name for name in before if not agree({name: before[name]}, after)}
     if "No difference" in text:
         assert not differing, text
-        assert [each.node for each in sessions[0].timeline().fencings] == [
-            each.node for each in sessions[1].timeline().fencings
+        assert [each.node for each in sessions[0].replay.timeline().fencings] == [
+            each.node for each in sessions[1].replay.timeline().fencings
         ]
     for name in differing:
         assert re.search(rf"\b{name}\b", text), (name, text)

@@ -34,7 +34,7 @@ def measure_downtime(spans: Iterable[ServiceSpan], start_ms: float = 0, end_ms: 
 def test_downtime_is_the_same_everywhere(command: str) -> None:
     session = Session("tutorial")
     summary = animate(session, *run_and_settle(command)).summary
-    seconds = measure_downtime(session.timeline().service_spans)
+    seconds = measure_downtime(session.replay.timeline().service_spans)
     assert f"({format_seconds(seconds)} s of downtime)" in summary
     others = measure_outage(session, None), queries.measure_downtime(session), session.downtime("web").seconds.sum()
     assert others == pytest.approx((seconds,) * 3)
@@ -42,14 +42,14 @@ def test_downtime_is_the_same_everywhere(command: str) -> None:
 
 def test_website_is_down_if_address_and_server_are_apart() -> None:
     session = Session("two-servers", configure=ADDRESS_ONLY)
-    assert (build_cluster_view(session).client, session.timeline().main_resource) == (None, "vip")
+    assert (build_cluster_view(session).client, session.replay.timeline().main_resource) == (None, "vip")
     summary = animate(session, *run_and_settle("crm configure primitive httpd apache"), {"wait": 60}).summary
     reason = "The website is down because its address is on node1 and httpd is on node2."
     assert summary.endswith(reason)
     assert describe_outage(build_cluster_view(session), "en") == reason
-    assert "サービスが停止" in check_narration(session.initial_world, session.history, "ja").summary
-    assert [span.nodes for span in session.timeline().service_spans] == [()]
-    assert session.downtime("httpd").seconds.sum() >= measure_downtime(session.timeline().service_spans) >= 60
+    assert "サービスが停止" in check_narration(session.replay.initial_world, session.history, "ja").summary
+    assert [span.nodes for span in session.replay.timeline().service_spans] == [()]
+    assert session.downtime("httpd").seconds.sum() >= measure_downtime(session.replay.timeline().service_spans) >= 60
 
 
 @pytest.mark.parametrize(
@@ -66,10 +66,10 @@ def test_first_start_is_not_an_outage(commands: list[str]) -> None:
     session.run("node1", "crm resource start db")
     session.wait(30)
     assert session.downtime().empty
-    assert measure_downtime(session.timeline().service_spans) == 0
+    assert measure_downtime(session.replay.timeline().service_spans) == 0
     session.run("node1", "crm configure property stop-all-resources=true")
     session.wait(30)
-    assert session.downtime().seconds.sum() == measure_downtime(session.timeline().service_spans) > 0
+    assert session.downtime().seconds.sum() == measure_downtime(session.replay.timeline().service_spans) > 0
 
 
 def test_grouping_ends_one_outage() -> None:
@@ -77,7 +77,7 @@ def test_grouping_ends_one_outage() -> None:
     for command in ("primitive httpd apache", "group web vip httpd"):
         session.run("node1", f"crm configure {command}")
         session.wait(30)
-    down, up = session.timeline().service_spans
+    down, up = session.replay.timeline().service_spans
     assert (down.nodes, down.end, up.nodes) == ((), up.start, ("node1",))
     assert session.downtime()[["resource", "start", "end"]].to_numpy().tolist() == [
         ["web", down.start / 1000, down.end / 1000]
@@ -90,9 +90,9 @@ def test_split_brain_is_an_outage_everywhere() -> None:
     session.fault("cut", between=["node1", "node2"])
     session.wait(60)
     assert "counts as down" in describe_outage(build_cluster_view(session), "en")
-    assert session.timeline().service_spans[-1].nodes == ()
+    assert session.replay.timeline().service_spans[-1].nodes == ()
     assert session.downtime().reason.tolist() == ["multiple active"]
-    assert session.downtime().seconds.sum() == measure_downtime(session.timeline().service_spans)
+    assert session.downtime().seconds.sum() == measure_downtime(session.replay.timeline().service_spans)
 
 
 @pytest.mark.parametrize("grouping", ["true", "crm configure modgroup web add extra"])
@@ -103,7 +103,7 @@ def test_other_resources_do_not_add_to_website_downtime(grouping: str) -> None:
     session.kill("extra")
     assert not session.downtime("extra").empty
     assert session.downtime("web").empty
-    assert [span.nodes for span in session.timeline().service_spans] == [("node1",)]
+    assert [span.nodes for span in session.replay.timeline().service_spans] == [("node1",)]
 
 
 @pytest.mark.parametrize("agent", ["nginx", "systemd:apache-tomcat", "apache params configfile=/etc/other.conf"])
@@ -111,7 +111,7 @@ def test_stub_web_server_is_not_an_outage(agent: str) -> None:
     session = Session.from_config(f"{ADDRESS_ONLY}\nprimitive server {agent}\ngroup site vip server")
     session.wait(5)
     assert session.downtime().empty
-    assert [span.nodes for span in session.timeline().service_spans] == [("node1",)]
+    assert [span.nodes for span in session.replay.timeline().service_spans] == [("node1",)]
 
 
 @pytest.mark.parametrize("stickiness", [0, 1])
@@ -125,7 +125,7 @@ def test_website_stays_down_while_all_nodes_are_off() -> None:
     for node in session.nodes:
         session.power(node, on=False, settle=False)
     session.wait(30)
-    assert measure_downtime(session.timeline().service_spans, 10_000, 60_000) == 20
+    assert measure_downtime(session.replay.timeline().service_spans, 10_000, 60_000) == 20
 
 
 def test_caption_explains_why_dead_server_still_responds() -> None:
@@ -136,9 +136,9 @@ def test_caption_explains_why_dead_server_still_responds() -> None:
 def test_caption_and_timeline_share_one_replay(monkeypatch: pytest.MonkeyPatch) -> None:
     session = Session("tutorial")
     session.kill("httpd")
-    build_headline(session.initial_world, session.history, "en")
+    build_headline(session.replay.initial_world, session.history, "en")
     monkeypatch.delattr(StateSampler, "_finish")
-    assert session.timeline().service_spans is session.timeline().service_spans
+    assert session.replay.timeline().service_spans is session.replay.timeline().service_spans
 
 
 @pytest.mark.parametrize("seconds", [30, 600])
@@ -149,6 +149,6 @@ def test_confirmed_fencing_is_not_also_reported_as_failed(seconds: int) -> None:
     before, count = session.wait(seconds).world, len(session.history)
     session.run("node2", "stonith_admin --confirm node1")
     session.settle()
-    for start, steps in ((before, session.history[count:]), (session.initial_world, session.history)):
+    for start, steps in ((before, session.history[count:]), (session.replay.initial_world, session.history)):
         assert "could not be fenced" not in build_animation(start, steps, "en").summary
     assert "declared fenced" in build_headline(before, session.history[count:], "en")

@@ -76,7 +76,7 @@ class AcceptanceCase:
         builder = AlternativeBuilder(hide_history(self.after, len(self._prepared.history)), [change], logs=False)
         for _ in builder.build():
             pass
-        timeline = builder.alternative.timeline()
+        timeline = builder.alternative.replay.timeline()
         is_down = any(outage.end is None for outage in timeline.select_outages(timeline.services))
         if is_down or builder.skipped:
             return None
@@ -91,7 +91,7 @@ class Improvement(NamedTuple):
 
 
 def _measure_downtime(session: Session, since_seconds: float) -> float:
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     totals: dict[str, float] = defaultdict(float)
     for resource, _, start, end in timeline.select_outages(timeline.services):
         if start >= since_seconds:
@@ -151,7 +151,7 @@ def list_cases(task: Task, session: Session, lang: str) -> list[AcceptanceCase]:
     The list is empty if the first unmet goal is not due to a fault.
     """
     origin = hide_history(session, len(session.history))
-    origin.header.pop("exercise", None)  # The copy is neither saved nor graded.
+    origin.replay.header.pop("exercise", None)  # The copy is neither saved nor graded.
     cases = []
     for goal in task.goals:
         is_met = goal.examine(session, lang).met

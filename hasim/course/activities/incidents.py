@@ -82,7 +82,7 @@ class Incident:
         text = Text(value, self._tools).render(lang)
         if "{time}" not in text:
             return text
-        world = self.start.setup_steps[self.trigger_index - 1].world
+        world = self.start.replay.setup_steps[self.trigger_index - 1].world
         return text.replace("{time}", f"{datetime.fromtimestamp(world.now, get_timezone(world.timezone)):%H:%M}")
 
     def format_hint(self, stage: str, lang: str) -> str:
@@ -116,9 +116,9 @@ class Incident:
         start, resources = self.start, self._variant["base"]["failover"]["resources"]
 
         def measure(session: Session) -> float:
-            timeline, total, until = session.timeline(), 0.0, start.time
+            timeline, total, until = session.replay.timeline(), 0.0, start.time
             outages = sorted(timeline.select_outages(resources), key=lambda outage: outage.start)
-            was_down = {item.start for item in start.timeline().select_outages(resources)}
+            was_down = {item.start for item in start.replay.timeline().select_outages(resources)}
             for outage in outages:  # The outages of the resources overlap, and each second counts only once.
                 end = max(until, timeline.resolve_end(outage.end))
                 total += 0 if outage.start in was_down else end - max(until, outage.start)

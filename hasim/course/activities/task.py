@@ -273,12 +273,12 @@ class Task:
         from hasim.course.harm.rules import find_harm  # Not needed for the first cluster view.
         from hasim.course.harm.survey import Survey, apply_inputs
 
-        surveys, start = self._surveys, session.initial_world
+        surveys, start = self._surveys, session.replay.initial_world
         if not surveys or surveys["start"].world is not start:
             solved = apply_inputs(start, self.list_solution(nodes=session.nodes))
             surveys.update(start=Survey(start), solved=Survey(solved))
             if self.incident:
-                surveys["healthy"] = Survey(session.setup_steps[self.incident.history_index].world)
+                surveys["healthy"] = Survey(session.replay.setup_steps[self.incident.history_index].world)
         attempt = Survey(apply_inputs(session.world))
         removable = self.variant.get("removes", ())
         found = find_harm(
@@ -289,7 +289,7 @@ class Task:
     def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:
         from hasim.course.harm import advice  # Not needed for the first cluster view.
 
-        tools = session.tools if session.tools in TOOLS else self.text.tools
+        tools = session.replay.tools if session.replay.tools in TOOLS else self.text.tools
         solution = tuple(self.list_inputs(session, tools))
         commands = [data for data in solution if not is_wait(data)]
         applied = [data for step in session.history if not is_wait(data := step.input.to_json())]
@@ -307,7 +307,7 @@ class Task:
 
         if not self._meets_goals(attempt):
             return []
-        tools = attempt.tools if attempt.tools in TOOLS else self.text.tools
+        tools = attempt.replay.tools if attempt.replay.tools in TOOLS else self.text.replay.tools
         review = StepReview(attempt, tuple(self.list_inputs(attempt, tools)), self._meets_goals, None)
         return review.list_remaining_warnings(later, lang, tools)
 

@@ -167,7 +167,7 @@ class LessonBuild(Build):
                 recorded.append(result)
                 if block.kind in ("lesson", "run") and self.lesson.folder:  # Tests check the built-in lessons' output.
                     start = len(session.history) - len(result.inputs)
-                    steps = session.setup_steps if result.header else session.history[start:]
+                    steps = session.replay.setup_steps if result.header else session.history[start:]
                     for line, failure in _describe_failures(steps):
                         number = block.find_line(("setup", "inputs") if result.header else (), line)
                         report(f"{self.path}:{number}: warning: {failure}")

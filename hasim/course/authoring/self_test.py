@@ -92,7 +92,7 @@ def _prefer_unknown_node(activity: Activity, start: Session | None = None) -> It
         yield
     except TableError:
         start = start or create_session(replace(activity.setup, inputs=()), ("setup",))
-        validate_names(activity.variant, {"node": start.machines})
+        validate_names(activity.variant, {"node": start.world.machines})
         raise
 
 
@@ -106,7 +106,7 @@ def _create_session(activity: Activity) -> Session:
 
     with _prefer_unknown_node(activity):
         session = create_session(activity.setup, ("setup",), locate)
-    for index, step in enumerate(session.setup_steps):
+    for index, step in enumerate(session.replay.setup_steps):
         _require_success(locate(index), [step])
     if incident:
         incident.start = session

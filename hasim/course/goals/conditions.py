@@ -577,7 +577,7 @@ class ConditionChecker:
 
     def check_answer(self, match: str | list[str], last: bool = False) -> Iterator[Finding]:
         """Check that the answer has the time and the groups of a match in the journals of the initial cluster."""
-        expected = log_answers.find_answer(self._session.initial_world, match, last)
+        expected = log_answers.find_answer(self._session.replay.initial_world, match, last)
         given = log_answers.read_answer(self._session.history)
         met = bool(given) and expected.matches(given)
         key = "answer" if met else "wrong_answer" if given else "no_answer"

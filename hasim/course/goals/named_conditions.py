@@ -246,14 +246,14 @@ def recovers_in_order(session: Session, first: str, then: str) -> bool:
 
 def has_same_resources(session: Session) -> bool:
     """Return whether no primitive has been added or removed."""
-    cibs = get_current_cib(session.initial_world), get_cib(session)
+    cibs = get_current_cib(session.replay.initial_world), get_cib(session)
     before, after = ({primitive.id for primitive in list_primitives(cib)} if cib else None for cib in cibs)
     return before == after
 
 
 def is_unchanged(session: Session, resource: str) -> bool:
     """Return whether a resource's configuration is unchanged, ignoring target-role."""
-    initial, current = get_current_cib(session.initial_world), find_element(session, resource)
+    initial, current = get_current_cib(session.replay.initial_world), find_element(session, resource)
     if initial is None or current is None:
         return False
     return any(each.id == resource and _normalize(each) == _normalize(current) for each in initial.resources.walk())

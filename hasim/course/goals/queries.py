@@ -92,9 +92,9 @@ def get_site_node(session: Session) -> str:
 
 def measure_downtime(session: Session) -> float:
     """Return the seconds of downtime at the virtual IP address. The site must be up initially."""
-    start = session.initial_world.time
+    start = session.replay.initial_world.time
     # Subtracting the uptime also counts the periods in which the address was deleted or changed.
-    served = (span for span in session.timeline().service_spans if span.address == VIRTUAL_ADDRESS)
+    served = (span for span in session.replay.timeline().service_spans if span.address == VIRTUAL_ADDRESS)
     return (session.world.time - start - sum(max(0, span.end - max(span.start, start)) for span in served)) / 1000
 
 
@@ -124,7 +124,7 @@ def can_be_fenced(world: World, node: str) -> bool:
 def has_rebooted(session: Session, node: str) -> bool:
     """Return whether the machine is on and has booted since the session began."""
     machine = session.world.machines[node]
-    return machine.on and machine.booted > session.initial_world.machines[node].booted
+    return machine.on and machine.booted > session.replay.initial_world.machines[node].booted
 
 
 def run_trial(session: Session, **options: Any) -> TrialOutcome:

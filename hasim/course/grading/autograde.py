@@ -313,15 +313,15 @@ def _detect_tools(session: Session) -> str:
 
 def _has_diverged(session: Session, grade: SessionGrade) -> bool:
     """Return whether the learner saw another cluster than the replay does, or saw the work pass Check."""
-    match session.header.get(RESULT_KEY):
-        case {"done": True} if not grade.is_quiz or grade.answer == session.header.get("answer"):
+    match session.replay.header.get(RESULT_KEY):
+        case {"done": True} if not grade.is_quiz or grade.answer == session.replay.header.get("answer"):
             return True
-    return session.replay_mismatch is not None
+    return session.replay.mismatch is not None
 
 
 def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session, lang: str) -> SessionGrade:
-    first_answer, help_used = session.header.get(FIRST_ANSWER_KEY), session.header.get(ATTEMPT_KEY, {})
-    answer = str(first_answer or session.header.get("answer", ""))
+    first_answer, help_used = session.replay.header.get(FIRST_ANSWER_KEY), session.replay.header.get(ATTEMPT_KEY, {})
+    answer = str(first_answer or session.replay.header.get("answer", ""))
     result = exercise.evaluate(session, answer, lang)
     grade = replace(
         grade,
@@ -333,7 +333,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         advice=() if result.done else _list_advice(exercise, session, result, lang),
         misconception=result.misconception,
         inputs=len(session.history),
-        seconds=(session.world.time - session.initial_world.time) / 1000,
+        seconds=(session.world.time - session.replay.initial_world.time) / 1000,
         uses_solution=SOLUTION_KEY in help_used or any(SOLUTION_KEY in step.input.metadata for step in session.history),
         hints=min(max(int(help_used.get("hints", 0)), 0), MAX_HINTS),
         revision=exercise.setup.revision,
@@ -343,7 +343,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         grade = replace(grade, is_quiz=True, is_first_answer=bool(first_answer))
         if not answer:
             return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
-        if not first_answer and RESULT_KEY in session.header:
+        if not first_answer and RESULT_KEY in session.replay.header:
             return mark_ungraded(grade, translate("grade.no-first-answer", lang), GradeStatus.REJECTED)
         return replace(
             grade,

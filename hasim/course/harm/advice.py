@@ -63,7 +63,7 @@ class StepReview:
         self._meets_goals = meets_goals
         self._solution = solution
         self._sample = apply_solution(session, solution)
-        self._start = Survey(self._session.initial_world)
+        self._start = Survey(self._session.replay.initial_world)
         self._solved = Survey(apply_inputs(self._sample.world))
         self._attempt = Survey(apply_inputs(session.world))
         self._checkpoint = Survey(checkpoint) if checkpoint else self._start
@@ -130,7 +130,7 @@ class StepReview:
         return any(each.key == harm.key for each in self._apply(rule, Survey(apply_inputs(world))))
 
     def _get_world_before(self, index: int) -> World:
-        return self._session.history[index - 1].world if index else self._session.initial_world
+        return self._session.history[index - 1].world if index else self._session.replay.initial_world
 
     def _find_origin(self, rule: Rule, harm: Harm) -> int | None:
         """Return the index of the last input before which the cluster did not have a harm, if there is one."""
@@ -144,7 +144,7 @@ class StepReview:
         """Describe a harm and its origin. A suggested command removes it on a copy, and keeps the goals met."""
         sentences = [harm.describe(lang)]
         has_remedy = isinstance(harm.subject, Aspect) and harm.subject.kind in _SELF_EXPLAINING_KINDS
-        before, after = self._session.initial_world, self._session.world
+        before, after = self._session.replay.initial_world, self._session.world
         if origin is not None:
             step = self._session.history[origin]
             before, after = self._get_world_before(origin), step.world
@@ -164,7 +164,7 @@ class StepReview:
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
     """Return a warning about harm that has passed, such as downtime, unless the result of `solve` also does it."""
     # Measuring the downtime replays the inputs, so it is done only if a working website may have been stopped.
-    response = probe_website(Simulation(attempt.initial_world))
+    response = probe_website(Simulation(attempt.replay.initial_world))
     has_stopped = response is not None and response.seen == OK and has_event(attempt, OperationRecord, operation="stop")
     found = dict(_find_detours(attempt, has_stopped))
     expected = dict(_find_detours(solve(), "harm.downtime" in found)) if found else {}
@@ -182,9 +182,9 @@ def apply_solution(attempt: Session, solution: Inputs) -> Session:
 
 def _find_detours(session: Session, with_downtime: bool) -> Iterator[tuple[str, str]]:
     """Yield a message key and a value for each harm that only the history shows, the most serious first."""
-    if not all("pacemaker" in session.initial_world.machines[node].packages for node in session.nodes):
+    if not all("pacemaker" in session.replay.initial_world.machines[node].packages for node in session.nodes):
         return  # Building a cluster includes testing it.
-    worlds = (session.initial_world, *(step.world for step in session.history))
+    worlds = (session.replay.initial_world, *(step.world for step in session.history))
     clusters = (unpack_cached(cib, int(each.now), each.timezone) for each in worlds if (cib := get_current_cib(each)))
     fencing = [cluster.options.fencing_enabled for cluster in clusters]
     if (True, False) in pairwise(fencing):
@@ -195,5 +195,5 @@ def _find_detours(session: Session, with_downtime: bool) -> Iterator[tuple[str, 
                 yield "harm.crashed", record.node
             case FenceSuccessRecord():
                 yield "harm.crashed", record.target
-    if with_downtime and (seconds := measure_step_downtime(session.initial_world, session.history)):
+    if with_downtime and (seconds := measure_step_downtime(session.replay.initial_world, session.history)):
         yield "harm.downtime", format_seconds(seconds)

@@ -54,7 +54,7 @@ class TaskAttempt:
         tools : {"crm", "pcs"}, default "crm"
             The cluster shell to use.
         """
-        with self.session.undo_group():
+        with self.session.replay.undo_group():
             for entry in self.exercise.list_solution(tools, self.session.nodes):
                 self.session.apply(entry)
 
@@ -112,7 +112,7 @@ def _replay_lesson(step: str, lang: str) -> Session:
         cells = parse_cells(get_builtin_path(lesson, "crm").read_text("utf-8"))
         for index in (index for index, cell in enumerate(cells) if f'your_turn("{step}")' in cell.source):
             first = max(number for number in range(index) if cells[number].header)
-            session = Session.from_header({**cells[first].header, "lang": lang})
+            session = Session._from_header({**cells[first].header, "lang": lang})
             for data in (data for cell in cells[first:index] for data in cell.inputs):
                 session.apply(data)
             return hide_history(session, len(session.history))

@@ -100,7 +100,7 @@ class Checkpoints:
         while len(self._reference.history) < position and self.advance():
             pass
         session = self._reference.fork()
-        session.seek(position)
+        session.replay.seek(position)
         return session.fork()
 
     def can_continue(self, session: Session, start: int, end: int) -> bool:
@@ -109,7 +109,7 @@ class Checkpoints:
         shared = sum(1 for _ in takewhile(lambda pair: pair[0].input.action == pair[1], pairs))
         if shared > len(self._reference.history):  # Reuse the states that the learner has already computed.
             self._reference = session.fork()
-            self._reference.seek(shared)
+            self._reference.replay.seek(shared)
         if shared == start == len(session.history):
             return True
         if summarize_state(session.world) != summarize_state(self.get(start).world):
@@ -136,8 +136,8 @@ class Checkpoints:
         Waits and read-only commands are not changes.
         """
         commands, count = [action for action in self._actions if not _is_wait(action)], 0
-        world = session.initial_world
-        for step in (*session.history, *(session.redo_stack if with_undone else ())):
+        world = session.replay.initial_world
+        for step in (*session.history, *(session.replay.redo_stack if with_undone else ())):
             if [step.input.action] == commands[count : count + 1]:
                 count += 1
             elif not (_is_wait(step.input.action) or is_read_only(world, step)):
@@ -152,7 +152,7 @@ class Checkpoints:
 
 def _list_machines(data: Mapping[str, Any], session: Session) -> Sequence[str]:
     """Return the valid machine names for an input, which may run on a guest that does not exist yet."""
-    return [*session.machines, str(data.get("at", ""))]
+    return [*session.world.machines, str(data.get("at", ""))]
 
 
 def _is_wait(action: InputAction) -> bool:

@@ -135,7 +135,7 @@ class ClusterProgress:
 
     def is_own(self, session: Session) -> bool:
         """Return whether a session is one of this cluster, and not a file that the learner has opened."""
-        return has_same_start(session.header, self._cells[self._opening].header)
+        return has_same_start(session.replay.header, self._cells[self._opening].header)
 
     def can_continue(self, index: int, session: Session) -> bool:
         """Return whether a cell has its recorded effect on a session."""
@@ -212,7 +212,7 @@ class ClusterProgress:
         self._accepted_status = summarize_status(result.world)
         accepted, position = _read_accepted(session), str(self._count_inputs(index + 1))
         if accepted.get(position) != (digest := hash_configuration(result.world)):
-            session.set_metadata(ACCEPTED_KEY, accepted | {position: digest})
+            session.replay.set_metadata(ACCEPTED_KEY, accepted | {position: digest})
 
     def _is_accepted(self, index: int, session: Session) -> bool:
         """Return whether a session has the configuration of a correct answer to the cells before `index`."""
@@ -234,12 +234,12 @@ class ClusterProgress:
 
 
 def _read_accepted(session: Session) -> dict[str, str]:
-    accepted = session.header.get(ACCEPTED_KEY)
+    accepted = session.replay.header.get(ACCEPTED_KEY)
     return accepted if isinstance(accepted, dict) else {}
 
 
 def rewind(session: Session, position: int) -> Session:
     """Return a fork of a session with only its first `position` inputs."""
     earlier = session.fork()
-    earlier.seek(position)
+    earlier.replay.seek(position)
     return earlier.fork()

@@ -36,7 +36,7 @@ def record_warning(session: Session, step: Task, start: int, end: int) -> None:
     """Note in the header that the inputs between two positions have passed a step with a warning."""
     warned = _read_warned_steps(session)
     if warned.get(step.name) != [start, end]:
-        session.set_metadata(WARNED_KEY, warned | {step.name: [start, end]})
+        session.replay.set_metadata(WARNED_KEY, warned | {step.name: [start, end]})
 
 
 def has_warned(session: Session) -> bool:
@@ -59,5 +59,5 @@ def list_earlier_warnings(session: Session, since: int, tools: str) -> list[str]
 
 
 def _read_warned_steps(session: Session) -> dict[str, object]:
-    warned = session.header.get(WARNED_KEY)
+    warned = session.replay.header.get(WARNED_KEY)
     return warned if isinstance(warned, dict) else {}

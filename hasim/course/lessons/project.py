@@ -28,11 +28,11 @@ def export_own_project(record: NotebookRecord, tools: str, lang: str) -> Cluster
 
 
 def _iter_sessions(record: NotebookRecord, tools: str) -> Iterator[Session]:
-    header = PROJECT.setups[tools].create_session("en").header
+    header = PROJECT.setups[tools].create_session("en").replay.header
     for text in (*record.sessions.values(), *record.attempts.values()):
         with suppress(SessionError):
             if (contents := parse_journal(text)) and has_same_start(contents.header, header):
-                session = Session.from_header(header)
+                session = Session._from_header(header)
                 for line in contents.done:
                     session.apply(line)
                 yield session
@@ -41,7 +41,7 @@ def _iter_sessions(record: NotebookRecord, tools: str) -> Iterator[Session]:
 def build_sample_project(tools: str) -> Session:
     """Return the cluster that the solutions of the project's steps build."""
     cells = parse_cells(PROJECT.get_checkpoints_path(tools).read_text(encoding="utf-8"))
-    session = Session.from_header(cells[0].header)
+    session = Session._from_header(cells[0].header)
     for line in (line for cell in cells for line in cell.inputs):
         session.apply(line)
     return session

@@ -37,7 +37,7 @@ def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
     placements = [session.running() for session in (start, *later)]
     stopped = [name for name in placements[0] if not any(each.get(name) for each in placements)]
     lines = [line.strip() for line in setup.settings["configure"].split("\n")]
-    for record in start.initial_world.setup_transitions:
+    for record in start.replay.initial_world.setup_transitions:
         if isinstance(record, OperationResultRecord) and record.failed and record.resource in stopped:
             return next((line for line in lines if line.startswith(f"primitive {record.resource} ")), "")
     if not stopped or len(stopped) < len(placements[0]):

@@ -32,19 +32,19 @@ def list_dc_nodes(session: Session) -> list[str]:
 
 def list_promoted_nodes(session: Session, resource: str) -> list[str]:
     """List the nodes on which a primitive actually runs in the promoted role."""
-    current = (row for row in session.timeline().placement if row.end is None)
+    current = (row for row in session.replay.timeline().placement if row.end is None)
     return [row.node for row in current if (row.resource, row.role) == (resource, "Promoted")]
 
 
 def read_role(session: Session, resource: str, node: str) -> str:
     """Return the role in which a primitive actually runs on a node, which can differ from what Pacemaker reports."""
-    current = (row for row in session.timeline().placement if row.end is None)
+    current = (row for row in session.replay.timeline().placement if row.end is None)
     return next((row.role for row in current if (row.resource, row.node) == (resource, node)), "Stopped")
 
 
 def find_service_parts(session: Session, resource: str) -> dict[str, ServicePartKind]:
     """Map the primitives that make up a resource or, by default, the main service to their kinds."""
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     services = timeline.configuration.resources
     if name := resource or timeline.main_resource:
         return {part.id: part.kind for part in services[name].parts} if name in services else {}
@@ -69,13 +69,13 @@ def list_running_services(session: Session) -> list[str]:
 def list_stopped_services(session: Session, before: Session | None) -> list[str]:
     """List the services that were running in `before` and have had an instance stop since, even temporarily."""
     stops = find_stops(session) - (find_stops(before) if before else set())
-    services = list_running_services(before) if before else session.timeline().primitives
+    services = list_running_services(before) if before else session.replay.timeline().primitives
     return [service for service in services if any(stop.resource == service for stop in stops)]
 
 
 def find_stops(session: Session) -> set[PlacementInterval]:
     """Return the periods of activity that ended because an instance stopped or failed."""
-    rows = session.timeline().placement
+    rows = session.replay.timeline().placement
     # A promotion or demotion also ends an interval, but the next one starts at the same time.
     starts = {(row.resource, row.node, row.start) for row in rows if row.start != row.end}
     return {row for row in rows if row.end is not None and (row.resource, row.node, row.end) not in starts}
@@ -122,7 +122,7 @@ def is_down(session: Session, resource: str) -> bool:
 
 
 def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     if resource in timeline.primitives and all(row.resource != resource for row in timeline.placement):
         return [(timeline.start, None)]  # The timeline does not count the time before the first start.
     if resource:

@@ -173,7 +173,7 @@ def describe_truth(question: ClusterQuestion, truth: str, lang: str, session: Se
     if session and question.kind == "downtime":
         if truth not in (MANUAL, "0") and measurements.is_down(session, question.resource):
             key = "predict.fact.downtime.ongoing"
-        question = replace(question, resource=question.resource or session.timeline().main_resource)
+        question = replace(question, resource=question.resource or session.replay.timeline().main_resource)
     return translate(key, lang, value=format_answer(truth, lang), **_get_fields(question, lang))
 
 
@@ -197,7 +197,7 @@ def _list_single_answers(nodes: Sequence[str]) -> list[str]:
 def _list_location_answers(question: ClusterQuestion, before: Session) -> list[str]:
     cib = before.cib()
     is_cloned = any(item.id == question.resource and item.cloned for item in (list_primitives(cib) if cib else []))
-    return list_subset_answers(before.machines) if is_cloned else _list_single_answers(before.machines)
+    return list_subset_answers(before.world.machines) if is_cloned else _list_single_answers(before.world.machines)
 
 
 def _join(names: Iterable[str]) -> str:
@@ -269,7 +269,7 @@ KINDS: Final[Mapping[str, QuestionKind]] = {
     "online": QuestionKind(
         "NODE",
         _solve_online,
-        lambda _, before: list_subset_answers(before.machines),
+        lambda _, before: list_subset_answers(before.world.machines),
         facts={NOWHERE: "predict.fact.online.none"},
     ),
     "quorum": QuestionKind(
@@ -281,7 +281,7 @@ KINDS: Final[Mapping[str, QuestionKind]] = {
     "fenced": QuestionKind(
         "",
         lambda _, session, before: _join(measurements.list_fenced_nodes(session, before)),
-        lambda _, before: _list_single_answers(before.machines),
+        lambda _, before: _list_single_answers(before.world.machines),
         facts={NOWHERE: "predict.fact.fenced.none", SEVERAL: "predict.fact.fenced.several"},
     ),
     "dc": QuestionKind(
@@ -293,7 +293,7 @@ KINDS: Final[Mapping[str, QuestionKind]] = {
     "highest_score": QuestionKind(
         "RESOURCE",
         _solve_highest_score,
-        lambda _, before: (*sorted(before.machines), SEVERAL, NOWHERE),
+        lambda _, before: (*sorted(before.world.machines), SEVERAL, NOWHERE),
         labels={SEVERAL: "predict.choice.tie", NOWHERE: "predict.choice.all_banned"},
         facts={NOWHERE: "predict.fact.highest_score.none", SEVERAL: "predict.fact.highest_score.several"},
     ),
@@ -317,7 +317,7 @@ KINDS: Final[Mapping[str, QuestionKind]] = {
     "promoted": QuestionKind(
         "RESOURCE",
         lambda question, session, _: _join(measurements.list_promoted_nodes(session, question.resource)),
-        lambda _, before: _list_single_answers(before.machines),
+        lambda _, before: _list_single_answers(before.world.machines),
         facts={NOWHERE: "predict.fact.promoted.none"},
     ),
     "role": QuestionKind("RESOURCE NODE", _solve_role, lambda *_: ("Started", "Promoted", "Unpromoted", "Stopped")),

@@ -98,7 +98,7 @@ def explain_resource(
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> explain_resource(session.cib(), int(session.timestamp()), "httpd").nodes
+    >>> explain_resource(session.cib(), int(session.world.now), "httpd").nodes
     ('node1',)
     """
     return ResourceExplainer(WhatIfScheduler(cib, now, zone, policy), resource, lang, facts).explain()
@@ -547,7 +547,7 @@ def suggest_remedies(
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> suggest_remedies(session.cib(), int(session.timestamp()), "vip", "node2")[0].commands
+    >>> suggest_remedies(session.cib(), int(session.world.now), "vip", "node2")[0].commands
     ('crm resource ban web node1',)
     """
     explainer = ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, lang, facts)

@@ -45,7 +45,7 @@ def list_scores(cib: Cib, now: int, *, zone: tzinfo = UTC) -> list[tuple[str, st
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> [row[3] for row in list_scores(session.cib(), int(session.timestamp())) if row[1:3] == ("vip", "node1")][-1]
+    >>> [row[3] for row in list_scores(session.cib(), int(session.world.now)) if row[1:3] == ("vip", "node1")][-1]
     1000000
     """
     return [
@@ -80,7 +80,7 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> break_down_score(session.cib(), int(session.timestamp()), "httpd", "node2").score
+    >>> break_down_score(session.cib(), int(session.world.now), "httpd", "node2").score
     -1000000
     """
     decision = schedule(cib, now, explain=True, zone=zone)
@@ -227,7 +227,7 @@ def list_primitives(cib: Cib, now: int, *, zone: tzinfo = UTC) -> list[str]:
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> list_primitives(session.cib(), int(session.timestamp()))
+    >>> list_primitives(session.cib(), int(session.world.now))
     ['vip', 'httpd', 'ping:0', 'ping:1']
     """
     return [leaf.id for leaf in schedule(cib, now, zone=zone).cluster.leaves()]
@@ -260,7 +260,7 @@ def compare_scores(cib: Cib, now: int, resource: str, *, zone: tzinfo = UTC) -> 
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> scores = compare_scores(session.cib(), int(session.timestamp()), "vip")
+    >>> scores = compare_scores(session.cib(), int(session.world.now), "vip")
     >>> scores.node, scores.compute_margin(scores.breakdowns[1])
     ('node1', 1000000)
     """

@@ -114,7 +114,7 @@ def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo 
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> find_remedies(session.cib(), int(session.timestamp()), "vip", "node2").remedies[0].pcs
+    >>> find_remedies(session.cib(), int(session.world.now), "vip", "node2").remedies[0].pcs
     ('pcs resource ban web node1',)
     """
     return _RemedySearch(WhatIfScheduler(cib, now, zone), resource, node).run()

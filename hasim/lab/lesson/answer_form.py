@@ -52,7 +52,9 @@ class AnswerForm:
     def _list_kinds(self, task: Task, since: int) -> list[str]:
         for arguments in _iter_questions([goal.condition for goal in task.goals]):
             with suppress(ExerciseError):  # Checking the goal reports the error.
-                answer = find_answer(hide_history(self._view.controller.session, since).initial_world, **arguments)
+                answer = find_answer(
+                    hide_history(self._view.controller.session, since).replay.initial_world, **arguments
+                )
                 return ["time", *map(answer.get_kind, answer.words[1:])]
         return []
 

@@ -80,7 +80,7 @@ def open_lesson(lesson: Lesson, edition: Edition, checkpoints: Path | None = Non
     """Make a lesson the kernel's current one, and return the Board of its initial cluster."""
     OPEN_NOTEBOOK.edition = edition if lesson.folder else None
     session = lesson.setups[edition.tools].create_session(edition.lang)
-    session.tools = edition.tools
+    session.replay.tools = edition.tools
     cells = _read_checkpoints(checkpoints, session) if checkpoints else []
     kernel.CURRENT.lesson = follower = LessonFollower(lesson, cells, session.lang, edition.tools)
     register_cell_hook()
@@ -137,7 +137,7 @@ def switch_cluster(session: Session | str) -> tuple[Session, Board]:
         raise kernel.NoSessionError(translate("magic.no_session", lang))
     if isinstance(session, str):
         return _display(follower.open_board(follower.lesson.create_cluster(session, lang), session))
-    return _display(follower.open_board(session, find_variable_name(session, session.name or session.scenario)))
+    return _display(follower.open_board(session, find_variable_name(session, session.name or session.replay.scenario)))
 
 
 def _display(board: Board) -> tuple[Session, Board]:
@@ -149,7 +149,7 @@ def _read_checkpoints(path: Path, session: Session) -> list[RecordedCell]:
     """Read a checkpoint file, or print a warning if it does not belong to a lesson that starts with this session."""
     with suppress(OSError, SessionError):
         cells = parse_cells(read_text(str(path)))
-        if has_same_start(cells[0].header, session.header):
+        if has_same_start(cells[0].header, session.replay.header):
             return cells
     print(translate("lesson.no_checkpoints", session.lang, file=path.name), file=sys.stderr)
     return []

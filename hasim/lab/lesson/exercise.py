@@ -112,7 +112,7 @@ def exercise(
         activity = find_answered_revision(activity)
     feedback = FeedbackLevel.ALL if hints else FeedbackLevel.GOALS
     sessions = board.controller.branches.sessions.values() if board else ()
-    if not any(session.header.get("exercise") == name for session in sessions):
+    if not any(session.replay.header.get("exercise") == name for session in sessions):
         board = None
     elif board and hints and isinstance(activity, Task):
         return ProjectPanel(activity, panel_lang, board)
@@ -247,14 +247,19 @@ class ExercisePanel:
         autosave = self.board.controller.autosave
         if autosave is not None and autosave.resumable is not None and self._find_variant(autosave.resumable.header):
             autosave.resume(lambda done, of: None)
-        self.exercise = self._find_variant(self.session.header) or self.exercise
+        self.exercise = self._find_variant(self.session.replay.header) or self.exercise
         if autosave is not None and autosave.messages:  # The replay was incomplete, so the saved result is stale.
-            self.session.set_metadata(RESULT_KEY, None)
-        return bool(self.session.history or self.session.redo_stack or self.answer or RESULT_KEY in self.session.header)
+            self.session.replay.set_metadata(RESULT_KEY, None)
+        return bool(
+            self.session.history
+            or self.session.replay.redo_stack
+            or self.answer
+            or RESULT_KEY in self.session.replay.header
+        )
 
     def _read_saved_result(self) -> tuple[ExerciseResult | None, list[str]]:
         """Return the saved result and its observations, unless it is the failure of another cluster."""
-        saved = self.session.header.get(RESULT_KEY, {})
+        saved = self.session.replay.header.get(RESULT_KEY, {})
         result = parse_result(saved)
         if result is None or result.done or isinstance(self.exercise, Question):
             return result, []
@@ -286,7 +291,7 @@ class ExercisePanel:
 
     @property
     def _is_watching(self) -> bool:
-        return self.board.controller.branches.name == self._trial_branch or "exercise" not in self.session.header
+        return self.board.controller.branches.name == self._trial_branch or "exercise" not in self.session.replay.header
 
     @property
     def _is_outdated(self) -> bool:
@@ -301,7 +306,7 @@ class ExercisePanel:
 
     def select(self, answer: str) -> None:
         """Select an answer to a quiz. It is stored in the session header for grading."""
-        self.session.set_metadata("answer", answer)
+        self.session.replay.set_metadata("answer", answer)
         self._copy_first_answer()
         self._clear_result()
 
@@ -314,13 +319,13 @@ class ExercisePanel:
         """Clear the displayed and the saved result."""
         self._set_result(None)
         self._shows_hint = False
-        self.session.set_metadata(RESULT_KEY, None)
+        self.session.replay.set_metadata(RESULT_KEY, None)
         self._show()
 
     @property
     def answer(self) -> str:
         """The selected answer, or ""."""
-        return str(self.session.header.get("answer", ""))
+        return str(self.session.replay.header.get("answer", ""))
 
     def check(self) -> ExerciseResult:
         """Evaluate the cluster or the selected answer, then show, log and return the result."""
@@ -345,11 +350,11 @@ class ExercisePanel:
     def _record_result(self, result: ExerciseResult) -> None:
         if not self._has_own_board:  # The lesson has created the session.
             for key, value in self.exercise.setup.stamp.items():
-                self.session.set_metadata(key, value)
+                self.session.replay.set_metadata(key, value)
         saved = serialize_result(result)
         if not result and isinstance(self.exercise, Task):
             saved |= {"inputs": _hash_attempts(self.session), "observations": self._observations}
-        self.session.set_metadata(RESULT_KEY, saved if result.done is not None else None)
+        self.session.replay.set_metadata(RESULT_KEY, saved if result.done is not None else None)
         self._freeze_attempt(result)
         if result:
             self._progress.mark_done()
@@ -366,7 +371,7 @@ class ExercisePanel:
     def show_hint(self) -> None:
         """Check the cluster, and show the hint for its current state."""
         if not self.check() and not self._shows_hint:
-            self._record_help("hints", self.session.header.get(ATTEMPT_KEY, {}).get("hints", 0) + 1)
+            self._record_help("hints", self.session.replay.header.get(ATTEMPT_KEY, {}).get("hints", 0) + 1)
         self._shows_hint = True
         self._render()
 
@@ -376,7 +381,9 @@ class ExercisePanel:
         return ()
 
     def _resolve_solution(self) -> Inputs:
-        return tuple(resolve_inputs(self.session.initial_world, self._list_solution(), self.board.controller.tools))
+        return tuple(
+            resolve_inputs(self.session.replay.initial_world, self._list_solution(), self.board.controller.tools)
+        )
 
     def show_solution(self) -> None:
         """Play the sample solution on a copy of the initial cluster. The gradebook reports that it was shown."""
@@ -385,13 +392,13 @@ class ExercisePanel:
         self._log_attempt(solved=False)
         start, inputs = self.session.fork(), self._resolve_solution()
         start.reset()
-        del start.header["exercise"]  # The copy is neither saved nor graded.
+        del start.replay.header["exercise"]  # The copy is neither saved nor graded.
         self._open_trial(start.fork(), inputs, translate("exercise.showing", self.lang))
         self._trial_html += render_inputs(inputs, self.lang)
         self._render()
 
     def _record_help(self, key: str, value: int) -> None:
-        self.session.set_metadata(ATTEMPT_KEY, {**self.session.header.get(ATTEMPT_KEY, {}), key: value})
+        self.session.replay.set_metadata(ATTEMPT_KEY, {**self.session.replay.header.get(ATTEMPT_KEY, {}), key: value})
 
     def _evaluate(self) -> ExerciseResult:
         result = self.exercise.evaluate(self.session, self.answer, self.lang)
@@ -402,7 +409,7 @@ class ExercisePanel:
     @property
     def was_helped(self) -> bool:
         """Whether the solution has been shown."""
-        return SOLUTION_KEY in self.session.header.get(ATTEMPT_KEY, {})
+        return SOLUTION_KEY in self.session.replay.header.get(ATTEMPT_KEY, {})
 
     def _log_attempt(self, *, solved: bool) -> None:
         if folder := get_autosave_folder():
@@ -413,7 +420,9 @@ class ExercisePanel:
         """Play the test that failed in the last check on a temporary branch."""
         if self.result is not None and self.result.trial:
             start = self._checked.fork()
-            start.header.update(self.session.header)  # The autosave keeps only the header of the displayed branch.
+            start.replay.header.update(
+                self.session.replay.header
+            )  # The autosave keeps only the header of the displayed branch.
             self._open_trial(start, self.result.trial, translate("exercise.watching", self.lang))
 
     def _open_trial(self, start: Session, inputs: Inputs, note: str) -> None:
@@ -422,7 +431,9 @@ class ExercisePanel:
             controller.switch_branch(name)
             self.leave_trial()
         self._home_branch, self._trial_html = controller.branches.name, render_note(note)
-        controller.replay_on_branch(name, start, [parse_input(dict(entry), start.machines) for entry in inputs], note)
+        controller.replay_on_branch(
+            name, start, [parse_input(dict(entry), start.world.machines) for entry in inputs], note
+        )
 
     def leave_trial(self) -> None:
         """Discard the branch of `watch_trial` if it is shown, and return to the learner's cluster."""
@@ -432,7 +443,7 @@ class ExercisePanel:
             others = [name for name in branches.names if name != self._trial_branch] or branches.names
             home = self._home_branch if self._home_branch in others else others[0]
             self.board.controller.discard_branch(self._trial_branch, home)
-        if "exercise" not in self.session.header:  # The learner has forked a copy.
+        if "exercise" not in self.session.replay.header:  # The learner has forked a copy.
             self.board.controller.switch_branch(branches.names[0])
 
     def _freeze_attempt(self, result: ExerciseResult) -> None:
@@ -440,7 +451,7 @@ class ExercisePanel:
         if not self.is_graded or result.done is None:
             return
         if isinstance(self.exercise, Question):
-            keep_first_answer(self.exercise, self.session.header, self.answer)
+            keep_first_answer(self.exercise, self.session.replay.header, self.answer)
             self._copy_first_answer()
         elif result.done:
             key, text = identify_attempt(self.exercise), self.session.dumps()
@@ -450,13 +461,13 @@ class ExercisePanel:
     def _copy_first_answer(self) -> None:
         """Store the first answer in the session, so that it also counts if only the session file is submitted."""
         if self.is_graded and (first := get_first_answer(self.exercise)):
-            self.session.set_metadata(FIRST_ANSWER_KEY, first)
+            self.session.replay.set_metadata(FIRST_ANSWER_KEY, first)
 
     def play(self) -> None:
         """Rewind and apply a quiz's inputs to show what happens."""
         if isinstance(self.exercise, Question):
             self._rewind()
-            with self.session.undo_group():
+            with self.session.replay.undo_group():
                 for entry in self.exercise.inputs:
                     self.session.apply(entry)
             self.board.controller.refresh()
@@ -468,7 +479,7 @@ class ExercisePanel:
     def restart(self) -> None:
         """Rewind to the initial state and clear the answer. If that state is not the current one, open that."""
         # What if can replace the cluster with one that has other nodes.
-        if self._is_superseded or not self._find_variant(self.session.header):
+        if self._is_superseded or not self._find_variant(self.session.replay.header):
             self.open_new_session()
         self._rewind()
         self._clear_answer()
@@ -483,7 +494,7 @@ class ExercisePanel:
     def _clear_answer(self) -> None:
         """Clear the answer and the result."""
         if self.answer:
-            self.session.set_metadata("answer", "")
+            self.session.replay.set_metadata("answer", "")
         self._clear_result()
 
     def _rewind(self) -> None:
@@ -511,7 +522,7 @@ class ExercisePanel:
             return
         attempts = (RECORD.get_attempt(identify_attempt(each)) for each in _list_revisions(exercise))
         attempt = next(filter(None, attempts), "") if self.is_graded else ""
-        is_assisted = self.is_graded and SOLUTION_KEY in self.session.header.get(ATTEMPT_KEY, {})
+        is_assisted = self.is_graded and SOLUTION_KEY in self.session.replay.header.get(ATTEMPT_KEY, {})
         keys = ["exercise.passed"] * bool(attempt) + ["exercise.assisted"] * is_assisted
         keys += ["exercise.student_copy"] * (bool(result) and not exercise.has_solution)
         notes = "".join(map(render_note, [*(translate(key, lang) for key in keys), remark]))
@@ -637,7 +648,7 @@ class ProjectPanel(ExercisePanel):
 
     def _restore_results(self) -> None:
         """Repeat the trials after a restart. If the cluster has changed since it passed, use the frozen attempt."""
-        if self.session.header[RESULT_KEY].get("inputs") != _hash_attempts(self.session):
+        if self.session.replay.header[RESULT_KEY].get("inputs") != _hash_attempts(self.session):
             if not (attempt := RECORD.get_attempt(identify_attempt(self._task))):
                 return
             self._checked = Session.loads(attempt)
@@ -653,8 +664,8 @@ class ProjectPanel(ExercisePanel):
 
     def _record_result(self, result: ExerciseResult) -> None:
         super()._record_result(result)
-        saved = self.session.header[RESULT_KEY]
-        self.session.set_metadata(RESULT_KEY, {**saved, "inputs": _hash_attempts(self.session)})
+        saved = self.session.replay.header[RESULT_KEY]
+        self.session.replay.set_metadata(RESULT_KEY, {**saved, "inputs": _hash_attempts(self.session)})
         self._update_cases(is_passed=bool(result))
 
     def run_test(self) -> None:

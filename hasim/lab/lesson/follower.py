@@ -180,13 +180,13 @@ class LessonFollower:
 
     def _mark_step(self, index: int | None, session: Session, start: int | None) -> None:
         mark = None if index is None or start is None or self.is_project else [self._cells[index].id, start]
-        if mark != session.header.get(OPEN_STEP_KEY):
-            session.set_metadata(OPEN_STEP_KEY, mark)
+        if mark != session.replay.header.get(OPEN_STEP_KEY):
+            session.replay.set_metadata(OPEN_STEP_KEY, mark)
 
     def find_step_start(self, session: Session, index: int | None = None) -> int | None:
         """Return where the step of a cell (by default, the running one) started, if it is unfinished."""
         index = index or self._running_index
-        match session.header.get(OPEN_STEP_KEY):
+        match session.replay.header.get(OPEN_STEP_KEY):
             case [cell_id, int(start)] if index and cell_id == self._cells[index].id:
                 return start if 0 <= start < len(session.history) else None
         return None
@@ -301,7 +301,7 @@ class LessonFollower:
         _get_namespace().update(session=board.session, board=board)
 
     def _create_session(self, opening: int) -> Session:
-        session = Session.from_header({**self._cells[opening].header, "lang": self._lang})
+        session = Session._from_header({**self._cells[opening].header, "lang": self._lang})
         for data in self._cells[opening].inputs:
             session.apply(data)
         return session
@@ -309,7 +309,7 @@ class LessonFollower:
     def _get_progress(self, opening: int) -> ClusterProgress:
         if opening not in self._progress:
             board = self._boards.get(opening)
-            is_usable = board is not None and has_same_start(board.session.header, self._cells[opening].header)
+            is_usable = board is not None and has_same_start(board.session.replay.header, self._cells[opening].header)
             session = board.session if board and is_usable else self._create_session(opening)
             self._progress[opening] = ClusterProgress(self._cells, opening, session)
         return self._progress[opening]

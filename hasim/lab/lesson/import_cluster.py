@@ -24,7 +24,7 @@ class ClusterImportPanel:
         self.widget.add_class("hasim-import-cluster")
 
     def _open(self, imported: ImportedConfig) -> None:
-        session = Session.from_header(imported.build_header(self.lang))
+        session = Session._from_header(imported.build_header(self.lang))
         if self.board is not None:
             self.board.controller.open(session)
             return

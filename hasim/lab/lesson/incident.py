@@ -118,8 +118,8 @@ class IncidentPanel(ExercisePanel):
 
     def _resume(self) -> bool:
         has_work = super()._resume()
-        if self._find_variant(self.session.header):
-            self.hint_count = self.session.header.get(ATTEMPT_KEY, {}).get("hints", 0)
+        if self._find_variant(self.session.replay.header):
+            self.hint_count = self.session.replay.header.get(ATTEMPT_KEY, {}).get("hints", 0)
             return has_work
         self._start_attempt()
         return False
@@ -137,7 +137,9 @@ class IncidentPanel(ExercisePanel):
         self.hint_count, self.board.controller.investigating = 0, True
         note = translate("incident.variant", self.lang, seed=str(self.exercise.seed))
         self.board.open(self.exercise.setup.create_session(self.lang, self.exercise.name), note=note)
-        self.session.set_metadata(ATTEMPT_KEY, {"hints": 0})  # This also saves the variant before the first command.
+        self.session.replay.set_metadata(
+            ATTEMPT_KEY, {"hints": 0}
+        )  # This also saves the variant before the first command.
         if autosave := self.board.controller.autosave:
             autosave.messages.clear()  # The learner expects the previous attempt to be archived.
             self.board.controller.refresh()
@@ -182,7 +184,7 @@ class IncidentPanel(ExercisePanel):
         """Apply the next command or fault of the incident's history, and the waits around it."""
         start, inputs = (
             self._find_replay_position(),
-            [step.input.to_json() for step in self._incident.start.setup_steps],
+            [step.input.to_json() for step in self._incident.start.replay.setup_steps],
         )
         if len(self.session.history) > (count := start - self._incident.history_index):
             # Discard the commands that the learner has typed since the last step.
@@ -196,7 +198,9 @@ class IncidentPanel(ExercisePanel):
     def _find_replay_position(self) -> int:
         """Return the index of the first setup input that has not been replayed."""
         position = self._incident.history_index
-        for step, original in zip(self.session.history, self._incident.start.setup_steps[position:], strict=False):
+        for step, original in zip(
+            self.session.history, self._incident.start.replay.setup_steps[position:], strict=False
+        ):
             if step.input.action != original.input.action:
                 break
             position += 1

@@ -112,7 +112,7 @@ class ServerForm:
 
     def refresh(self) -> None:
         """Fill the form from the Board's session, which may have been resumed or opened from a file."""
-        header = self._board.session.header
+        header = self._board.session.replay.header
         environment = {name: header[name] for name in (*self.fields, *self._others) if header.get(name)}
         if environment == self._shown:  # Keep what the user is typing.
             return
@@ -161,10 +161,10 @@ class Playground:
     def _refresh(self) -> None:
         session = self.board.session
         self._is_refreshing = True
-        self.start.value = next((name for name in SCENARIOS if SCENARIOS[name] == session.scenario), None)
+        self.start.value = next((name for name in SCENARIOS if SCENARIOS[name] == session.replay.scenario), None)
         self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
         self._is_refreshing = False
-        machines = self.servers.widget if session.scenario == "bare" else self._nodes_row
+        machines = self.servers.widget if session.replay.scenario == "bare" else self._nodes_row
         self.widget.children = (self._start_row, machines, self.settings.widget, self.builder.widget, self.study.widget)
         self.servers.refresh()
         self.settings.refresh()

@@ -80,7 +80,7 @@ class PrePostTestPanel:
     def answer(self, answer: str) -> None:
         """Record an answer, then show the next question or the results."""
         quiz = self._questions[len(self.answers)]
-        keep_first_answer(quiz, quiz.setup.create_session(self.lang, quiz.name).header, answer)
+        keep_first_answer(quiz, quiz.setup.create_session(self.lang, quiz.name).replay.header, answer)
         self.answers.append(get_first_answer(quiz) or answer)
         self._advance()
 

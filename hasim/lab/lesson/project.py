@@ -42,7 +42,7 @@ def export_project(*, lang: str | None = None, tools: str | None = None) -> None
     """
     session = kernel.CURRENT.session
     lang = lang or (session.lang if session else language())
-    tools = tools or (session.tools if session else detect_command_language())
+    tools = tools or (session.replay.tools if session else detect_command_language())
     record = _read_record()
     own = None if record is None else export_own_project(record, tools, lang)
     script = own or export_script(build_sample_project(tools).world, tools, lang)

@@ -93,7 +93,7 @@ def record_cells(
 
 
 def _record_opening(cell_id: str, source: str, session: Session, title: str) -> RecordedCell:
-    header = {key: value for key, value in session.header.items() if key != "lang"}
+    header = {key: value for key, value in session.replay.header.items() if key != "lang"}
     return RecordedCell(cell_id, source, [step.input.to_json() for step in session.history], header, title)
 
 

@@ -301,7 +301,7 @@ class StepPanel:
         """Restore a state. Return the name of the branch that keeps the learner's work, or "" if there was none."""
         controller, self._start, branch = self._controller, start, ""
         DOCK.activate(self._view)
-        if not has_same_start(controller.session.header, start.header):  # The learner has opened a file.
+        if not has_same_start(controller.session.replay.header, start.replay.header):  # The learner has opened a file.
             controller.open(start.fork())
         elif controller.session.world is not start.world:
             if list_attempts(controller.session.history[self._count_earlier_inputs() :]):
@@ -427,7 +427,7 @@ class StepPanel:
         session, lang = self._controller.session, self._controller.lang
         if self._lesson.is_project:  # The earlier changes are the learner's own work.
             return False
-        if not has_same_start(session.header, self._start.header):  # The learner has opened a file.
+        if not has_same_start(session.replay.header, self._start.replay.header):  # The learner has opened a file.
             return False
         undone = Counter(_format_step(step, lang) for step in list_attempts(self._start.history[since:]))
         undone -= Counter(_format_step(step, lang) for step in session.history[since:])

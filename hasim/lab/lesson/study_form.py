@@ -90,7 +90,10 @@ class StudyForm:
 
     @property
     def _is_run_shown(self) -> bool:
-        return self._opened is not None and self._opened[1].initial_world is self._controller.session.initial_world
+        return (
+            self._opened is not None
+            and self._opened[1].replay.initial_world is self._controller.session.replay.initial_world
+        )
 
     def refresh(self) -> None:
         """Follow the session, to which an earlier error may no longer apply."""
@@ -217,7 +220,7 @@ class StudyForm:
 
 def _seek_longest_outage(session: Session) -> float:
     """Go back to the last step that ends during the longest outage, or else just after it. Return its seconds."""
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     periods = timeline.list_unavailable_periods(session._select_services(None))
     if not periods:
         return 0.0
@@ -225,7 +228,7 @@ def _seek_longest_outage(session: Session) -> float:
     times = [step.world.time / 1000 for step in session.history]
     during = [time for time in times if start < time < end]
     # Of the steps that end at the same time, the first is the wait, and the others are the repair.
-    session.seek(bisect_left(times, max(during, default=end)) + 1)
+    session.replay.seek(bisect_left(times, max(during, default=end)) + 1)
     return end - start
 
 

@@ -32,7 +32,9 @@ def locate_cursor(text: str, cursor: int) -> tuple[list[str], str, int] | None:
 def _create_context(session: Session, nodes: list[str]) -> NodeCompletionSource | None:
     from hasim.simulator.tools.completion import NodeCompletionSource
 
-    node = next((name for name in nodes if name in session.machines), session.nodes[0] if nodes == ["all"] else None)
+    node = next(
+        (name for name in nodes if name in session.world.machines), session.nodes[0] if nodes == ["all"] else None
+    )
     return NodeCompletionSource(session.world, node) if node is not None else None
 
 
@@ -46,7 +48,7 @@ def match_completions(context: CompletionContext) -> Any:
     location = locate_cursor(text, cursor)
     if location is None:
         word = text[:cursor].rpartition(" ")[2]
-        nodes = [SimpleCompletion(name, type="instance") for name in session.machines if name.startswith(word)]
+        nodes = [SimpleCompletion(name, type="instance") for name in session.world.machines if name.startswith(word)]
         return {"completions": nodes, "matched_fragment": word, "suppress": True}
     from hasim.simulator.tools.completion import complete
 

@@ -146,10 +146,10 @@ def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
     words = set(re.findall(r"[\w.-]+", cell)) - {*session.nodes, *session.running()}
     try:
         if question.node and question.node not in words:
-            check_name("node", question.node, session.machines, session.lang)
+            check_name("node", question.node, session.world.machines, session.lang)
         if not resource or resource in session.running():
             return
-        timeline = session.timeline()
+        timeline = session.replay.timeline()
         if resource not in timeline.resources and resource not in words:
             check_name("resource", resource, timeline.resources, session.lang)
     except UnknownNameError as error:

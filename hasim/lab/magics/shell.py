@@ -127,7 +127,7 @@ def on(line: str, cell: str) -> None:
         html = render_credit(credit.steps, session.lang)
         display_output({"text/plain": translate("lesson.credited", session.lang), "text/html": html})
         return
-    with session.undo_group():
+    with session.replay.undo_group():
         _pause()
         for node in nodes:
             for command in split_commands(cell):
@@ -174,7 +174,7 @@ def write(line: str, cell: str) -> None:
     nodes = _validate_nodes(session, names, WRITE_USAGE)
     if not path.startswith("/"):
         raise UsageError(translate("magic.usage", session.lang, usage=WRITE_USAGE))
-    with session.undo_group():
+    with session.replay.undo_group():
         _pause()
         for node in nodes:
             result = session.write(node, path, cell)
@@ -186,11 +186,13 @@ def write(line: str, cell: str) -> None:
 def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]:
     if not names:
         raise UsageError(translate("magic.usage", session.lang, usage=usage))
-    if names == ["all"] and "all" not in session.machines:
+    if names == ["all"] and "all" not in session.world.machines:
         return list(session.nodes)
     for name in names:
-        if name not in session.machines:
-            raise UsageError(translate("magic.no_node", session.lang, node=name, nodes=", ".join(session.machines)))
+        if name not in session.world.machines:
+            raise UsageError(
+                translate("magic.no_node", session.lang, node=name, nodes=", ".join(session.world.machines))
+            )
     return names
 
 

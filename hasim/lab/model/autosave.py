@@ -68,7 +68,7 @@ class Autosave:
     def has_other_start(self) -> bool:
         """Whether the resumable session has a different initial state from the current session."""
         return self.resumable is not None and not autosave_journal.has_same_start(
-            self.resumable.header, self._state.session.header
+            self.resumable.header, self._state.session.replay.header
         )
 
     @property
@@ -121,13 +121,13 @@ class Autosave:
         self.close()
         self._watched = sessions
         for session in sessions:
-            session.add_listener(self._on_change)
+            session.replay.add_listener(self._on_change)
         self.save()
 
     def close(self) -> None:
         """Stop watching the sessions, so that nothing more is written to the file."""
         for session in self._watched:
-            session.remove_listener(self._on_change)
+            session.replay.remove_listener(self._on_change)
         self._watched.clear()
 
     def _on_change(self) -> None:
@@ -147,7 +147,8 @@ class Autosave:
         if _is_replay(self._state.session, self._state.branches):
             return
         saved = replace(
-            build_saved_state(self._state.branches, self._state.session.header), predictions=self._predictions.to_json()
+            build_saved_state(self._state.branches, self._state.session.replay.header),
+            predictions=self._predictions.to_json(),
         )
         if self.resumable is not None:
             if is_prefix_of(saved, self.resumable):
@@ -231,7 +232,7 @@ class Autosave:
 
 def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
     """Return a warning if a replay ended differently from the saved session, or an empty list."""
-    mismatch = session.replay_mismatch
+    mismatch = session.replay.mismatch
     return (
         [translate("save.diverged", lang, version=mismatch.version, count=mismatch.input_count)]
         if mismatch is not None
@@ -242,7 +243,7 @@ def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
 def _is_replay(session: Session, branches: BranchSet) -> bool:
     """Return whether a branch replays the setup or a solution. It is not saved, as a file has only one header."""
     first = branches.sessions[branches.names[0]]
-    return any(session.header.get(key) != first.header.get(key) for key in (SETUP_KEY, "exercise"))
+    return any(session.replay.header.get(key) != first.replay.header.get(key) for key in (SETUP_KEY, "exercise"))
 
 
 def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosave_journal.SavedState:
@@ -255,7 +256,7 @@ def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosav
 
 
 def _build_branch_log(name: str, session: Session) -> autosave_journal.BranchLog:
-    done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.redo_stack))
+    done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.replay.redo_stack))
     return autosave_journal.BranchLog(name, done, undone)
 
 
@@ -286,7 +287,7 @@ def restore_branches(
     contents: autosave_journal.JournalContents, header: Mapping[str, Any], lang: str, progress: ProgressCallback
 ) -> BranchSet:
     """Replay the branches of a file. Raises ReplayError if only part of the current branch can be replayed."""
-    current = Session.from_header(header)
+    current = Session._from_header(header)
     done, undone = contents.branches[contents.current_name]
     played = 0
     for data, end in zip((*done, *undone), (*contents.checksums, *[""] * len(undone)), strict=False):
@@ -302,10 +303,10 @@ def restore_branches(
     for name, (other_done, other_undone) in contents.branches.items():
         if name != contents.current_name:
             sessions[name] = _restore_branch(current, name, (*other_done, *other_undone), (*done, *undone))
-            sessions[name].seek(len(other_done))
+            sessions[name].replay.seek(len(other_done))
             played += len(other_done) + len(other_undone)
             progress(played, contents.input_count)
-    current.seek(len(done))
+    current.replay.seek(len(done))
     return BranchSet.from_sessions(sessions, contents.current_name, lang)
 
 
@@ -314,7 +315,7 @@ def _restore_branch(first: Session, name: str, inputs: tuple[Any, ...], known: t
     shared = 0
     while shared < min(len(inputs), len(known)) and inputs[shared] == known[shared]:
         shared += 1
-    first.seek(shared)
+    first.replay.seek(shared)
     session = first.fork(name)
     for data in inputs[shared:]:
         session.apply(data)

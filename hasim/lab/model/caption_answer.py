@@ -62,7 +62,7 @@ def explain_caption(session: Session, steps: range, lang: str, *, with_rules: bo
     if not steps:
         return _explain_outage(session, lang) or CaptionAnswer("")
     past = session.fork()
-    past.seek(steps.stop)
+    past.replay.seek(steps.stop)
     return _CaptionExplainer(past, steps.start, lang).explain(with_rules)
 
 
@@ -77,7 +77,7 @@ def _explain_outage(session: Session, lang: str) -> CaptionAnswer | None:
     if client is not None and not client.served:
         if outage := next((finding for finding in session.diagnose(lang=lang) if finding.symptom), None):
             return _summarize(outage)
-    timeline = session.timeline(actions=1)
+    timeline = session.replay.timeline(actions=1)
     services = set(timeline.configuration.services) - timeline.configuration.disabled
     for interval in timeline.select_outages(services):
         if interval.end is None:
@@ -91,7 +91,7 @@ class _CaptionExplainer:
     def __init__(self, session: Session, start: int, lang: str) -> None:
         self.session, self.lang = session, lang
         history = session.history
-        before = history[start - 1].world if start else session.initial_world
+        before = history[start - 1].world if start else session.replay.initial_world
         self.narrative = build_narrative(before, history[start:])
         headline = compose_headline(self.narrative, lang)
         self.causes = list(headline.causes) or list(self.narrative.claims[-1:])
@@ -141,7 +141,7 @@ class _CaptionExplainer:
         matching = [claim for claim in claims if claim.key.startswith(prefixes)]
         matching.sort(key=lambda claim: claim.key not in ("promoted", "failed_over"))
         names = [name for claim in matching for name in claim.resources]
-        members = self.session.timeline(actions=1).configuration.members
+        members = self.session.replay.timeline(actions=1).configuration.members
         targets = (target for cause in reversed(self.causes) for target in self._list_targets(cause))
         named = [name for target in targets for name in members.get(target, ()) if name in names]
         explanation = self._ask_why((named or names)[0]) if names else None
@@ -157,7 +157,7 @@ class _CaptionExplainer:
 
     def _explain_outage(self, *, is_new: bool) -> CaptionAnswer | None:
         """Explain an ongoing outage. With `is_new`, it must have begun during the captioned steps."""
-        timeline = self.session.timeline(actions=1)
+        timeline = self.session.replay.timeline(actions=1)
         starts = [interval.start for interval in timeline.outage_reasons if interval.end is None]
         has_begun = any(round(start * 1000) >= self.narrative.before.time for start in starts)
         if is_new and not has_begun:
@@ -200,7 +200,7 @@ class _CaptionExplainer:
         if all(claim.key != "result.unchanged" for claim in self.results) or not self.triggers:
             return None
         trigger = self.triggers[-1]
-        names = self._list_targets(trigger) or [choose_resource(self.session.timeline(actions=1))]
+        names = self._list_targets(trigger) or [choose_resource(self.session.replay.timeline(actions=1))]
         if trigger.values.get("kind") == "order" or (present := self._ask_why(names[0])) is None:
             return None
         if present.situation != "running" or present.hidden_cause or present.actual_state or not present.nodes:

@@ -21,7 +21,7 @@ IDLE_MINUTES: Final = 10
 
 
 class RealTimeClock:
-    """A clock that calls `Session.tick` in the kernel's event loop while ``state.clock_running`` is set."""
+    """A clock that calls `ReplayAccessor.tick` in the kernel's event loop while ``state.clock_running`` is set."""
 
     def __init__(self, state: ObservableBoardState) -> None:
         self._state = state
@@ -42,7 +42,7 @@ class RealTimeClock:
         self._state.clock_running = False
 
     def _on_refresh(self, _: object) -> None:
-        if self._state.session.can_redo:
+        if self._state.session.replay.can_redo:
             self._pause()
         if not self._state.is_ticking:
             self._used_at = monotonic()
@@ -53,7 +53,7 @@ class RealTimeClock:
         with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
             if CELL.is_running:
                 return True
-            if state.session.can_redo:  # A cell has called undo; a tick would discard the undone inputs.
+            if state.session.replay.can_redo:  # A cell has called undo; a tick would discard the undone inputs.
                 self._pause()
             elif monotonic() - self._used_at > IDLE_MINUTES * 60:
                 self._stop(StepOutcome(error=translate("clock.idle", state.lang, minutes=IDLE_MINUTES)))

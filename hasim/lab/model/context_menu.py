@@ -62,7 +62,7 @@ def format_menu_title(controller: BoardController, selection: Selection) -> str:
 
 def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
     session, lang = controller.session, controller.lang
-    if node not in session.machines:
+    if node not in session.world.machines:
         return
     yield from _iter_machine_items(controller, node)
     yield from _iter_confirmation_items(controller, node)

@@ -41,7 +41,7 @@ class BoardController(ObservableBoardState):
         super().__init__(session, lang)
         self.tools = detect_command_language()
         """The command syntax that clicks use: crm or pcs."""
-        self.pause_seconds = MONITOR_SECONDS / 2 if session.header.get(CLUSTER_KEY) else 0.0
+        self.pause_seconds = MONITOR_SECONDS / 2 if session.replay.header.get(CLUSTER_KEY) else 0.0
         """The simulated time that `pause` lets pass."""
         self.has_quick_clicks = True
         """Whether a click waits only for the cluster's reaction. In a lesson, it takes as long as a typed command."""
@@ -107,7 +107,7 @@ class BoardController(ObservableBoardState):
         A pause discards undone inputs, so `keep_undone` omits it if there are any, in case the action applies nothing.
         """
         session = self.session
-        if not (self.pause_seconds and self.should_settle) or (keep_undone and session.can_redo):
+        if not (self.pause_seconds and self.should_settle) or (keep_undone and session.replay.can_redo):
             return
         has_paused = bool(session.history) and session.history[-1].input.is_pause
         if not has_paused and all(session.running().values()) and not is_busy(Simulation(session.world)):
@@ -117,7 +117,7 @@ class BoardController(ObservableBoardState):
         """Call `Session.kill` and show the result."""
         note = translate("board.kill.command", self.lang, resource=resource)
         pause = None
-        if self.session.header.get(CLUSTER_KEY) and self.should_settle:
+        if self.session.replay.header.get(CLUSTER_KEY) and self.should_settle:
             pause = partial(pause_before_kill, self.session, resource, node)
         self._apply(lambda: self.session.kill(resource, node, settle=False), attempt=note, pause=pause)
 
@@ -185,11 +185,11 @@ class BoardController(ObservableBoardState):
         def action() -> None:
             session = self.session
             start = len(session.history)
-            previous_tools, session.tools = session.tools, session.tools or self.tools
+            previous_tools, session.replay.tools = session.replay.tools, session.replay.tools or self.tools
             try:
                 change(session)
             finally:
-                session.tools = previous_tools
+                session.replay.tools = previous_tools
             for step in session.history[start:]:
                 if isinstance(step.input.action, RunAction):
                     self._log_input(UserAction(step.input.to_json()))
@@ -285,15 +285,15 @@ class BoardController(ObservableBoardState):
 
     def seek(self, position: int, *, is_logged: bool = True) -> None:
         """Go to the state after `position` inputs. Later inputs can be redone until a new one is applied."""
-        last = len(self.session.history) + len(self.session.redo_stack)
+        last = len(self.session.history) + len(self.session.replay.redo_stack)
         position = min(max(position, 0), last)
         note = translate("panel.history.to", self.lang, moment=position, last=last) if is_logged else ""
-        self.run_step(note, lambda: self.session.seek(position), keep_panel=True)
+        self.run_step(note, lambda: self.session.replay.seek(position), keep_panel=True)
 
     def toggle_clock(self) -> None:
         """Start or pause the simulated clock. Like any input, starting it discards the undone inputs."""
-        if not self.clock_running and self.session.can_redo:
-            self.session.tick(0)
+        if not self.clock_running and self.session.replay.can_redo:
+            self.session.replay.tick(0)
         self.clock_running = not self.clock_running
         self.show_outcome(StepOutcome())
 
@@ -311,13 +311,13 @@ class BoardController(ObservableBoardState):
 
     def restore(self, checkpoint: Session) -> None:
         """Replace the history of the current branch with that of a checkpoint."""
-        self.run_step("", lambda: self.session.restore(checkpoint))
+        self.run_step("", lambda: self.session.replay.restore(checkpoint))
 
     def adopt(self, alternative: Session, note: str = "") -> None:
         """Continue with an alternative in place of the current branch. `undo` reverts this."""
         if self.autosave and len(self.branches.names) > 1 and alternative.nodes != self.session.nodes:
             self.autosave.archive()  # The file has one header, so it cannot keep the other branches.
-        self.run_step(note or translate("what_if.adopted", self.lang), lambda: self.session.adopt(alternative))
+        self.run_step(note or translate("what_if.adopted", self.lang), lambda: self.session.replay.adopt(alternative))
 
     def replay_on_branch(self, name: str, branch: Session, inputs: Iterable[SessionInput], note: str) -> None:
         """Add a branch, switch to it and apply `inputs` as one animation."""

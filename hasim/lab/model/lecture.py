@@ -128,7 +128,7 @@ class Lecture:
     def loads(self, text: str) -> None:
         """Load a script from session file text. Raise SessionError if it is invalid or its initial state differs."""
         header, rows = parse_session_file(text)
-        session_header = self._state.session.header
+        session_header = self._state.session.replay.header
         for key in START_KEYS:
             default = {"scenario": "tutorial", "dialect": "2.1"}.get(key)
             if header.get(key, default) != session_header.get(key, default):
@@ -230,9 +230,9 @@ class Lecture:
         def rewind() -> None:
             self._state.hidden = False
             if _starts_with(session, checkpoint):
-                session.seek(len(checkpoint.history))
+                session.replay.seek(len(checkpoint.history))
             else:
-                session.adopt(checkpoint)
+                session.replay.adopt(checkpoint)
             self._state.outcome = self._outcomes.get(position, StepOutcome())
 
         self._state.reset_what_if()
@@ -243,5 +243,5 @@ def _starts_with(session: Session, earlier: Session) -> bool:
     """Return whether `session` has the initial state and all steps of `earlier`."""
     history, prefix = session.history, earlier.history
     if not prefix:
-        return has_same_start(session.header, earlier.header)
+        return has_same_start(session.replay.header, earlier.replay.header)
     return len(history) >= len(prefix) and history[len(prefix) - 1] is prefix[-1]

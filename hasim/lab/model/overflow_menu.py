@@ -19,7 +19,7 @@ def list_overflow_items(
 ) -> list[MenuItem]:
     """Return the items of the overflow menu: the commands that currently apply, the panels, and the modes."""
     lang, items = controller.lang, []
-    if controller.session.can_redo:
+    if controller.session.replay.can_redo:
         items.append(MenuItem("redo", translate("board.redo", lang), controller.redo))
     if not controller.auto:
         items.append(MenuItem("next", translate("board.next", lang), controller.step))

@@ -129,7 +129,7 @@ class ObservableBoardState(HasTraits):
         refresh, start = refresh or self.is_stale, self.session.world.time
         self.is_ticking = True
         try:
-            records = self.session.tick(seconds).records
+            records = self.session.replay.tick(seconds).records
             refresh = refresh or (bool(records) and records[-1].time > start)
             if refresh:
                 self.refresh()
@@ -193,7 +193,7 @@ class ObservableBoardState(HasTraits):
         self.outcome = StepOutcome([note] if note else [])
         was_in_step, self.is_in_step = self.is_in_step, True
         try:
-            with self.session.undo_group() if grouped else nullcontext():
+            with self.session.replay.undo_group() if grouped else nullcontext():
                 action()
         except Unsupported as error:
             self.outcome.error = translate("board.unsupported", self.lang, error=error)

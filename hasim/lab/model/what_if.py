@@ -37,7 +37,7 @@ class Choice(NamedTuple):
 
 def suggest_setting(session: Session) -> str:
     """Return the setting that governs the cluster's reaction to the user's last fault or move."""
-    timeline = session.timeline(actions=RECENT_ACTIONS)
+    timeline = session.replay.timeline(actions=RECENT_ACTIONS)
     for action in reversed(timeline.actions):
         if action.verb in ("kill", "freeze") and set(action.targets) <= set(timeline.resources):
             break
@@ -89,9 +89,9 @@ class WhatIfModel:
 
     def _take_snapshot(self) -> Session:
         session = self._controller.session
-        session.timeline(actions=RECENT_ACTIONS)  # Later snapshots inherit the samples.
+        session.replay.timeline(actions=RECENT_ACTIONS)  # Later snapshots inherit the samples.
         snapshot = session.fork()
-        snapshot.tools = session.tools or self._controller.tools
+        snapshot.replay.tools = session.replay.tools or self._controller.tools
         return snapshot
 
     def follow_session(self) -> None:
@@ -102,7 +102,7 @@ class WhatIfModel:
         self._actual_values.clear()
         builder = self._builder
         self.restart()
-        if builder and previous.initial_world is self._session.initial_world:
+        if builder and previous.replay.initial_world is self._session.replay.initial_world:
             builder.original = self._session
             self._builder = builder if builder.can_continue else None
 
@@ -256,6 +256,6 @@ class WhatIfModel:
         for done, total in builder.build():
             self.progress = done, total
             if done < total and time.monotonic() >= deadline:
-                builder.alternative.timeline(actions=1)  # Sampling all steps at the end would block the kernel.
+                builder.alternative.replay.timeline(actions=1)  # Sampling all steps at the end would block the kernel.
                 return False
         return True

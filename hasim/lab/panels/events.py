@@ -127,7 +127,7 @@ def _parse_number(text: str, default: float) -> float:
 def iter_event_rows(session: Session) -> Iterator[EventRow]:
     """Yield all events, oldest first, including those of undone inputs."""
     past = len(session.history)
-    for moment, step in enumerate((*session.history, *session.redo_stack), 1):
+    for moment, step in enumerate((*session.history, *session.replay.redo_stack), 1):
         for record in step.records:
             yield EventRow(record, moment, moment > past)
 

@@ -58,7 +58,7 @@ class ExplanationPanel:
             steps = range(0) if controller.is_stale else controller.captioned_steps
             lead = explain_caption(session, steps, self._lang, with_rules=may_reveal)
             name = lead.subject
-        if name not in session.machines and name.partition(":")[0] not in list_movable(session):
+        if name not in session.world.machines and name.partition(":")[0] not in list_movable(session):
             name = controller.selected
         if lead and not name:
             name = session.nodes[0]
@@ -79,7 +79,7 @@ def _find_primitive(session: Session, name: str) -> str | None:
         for primitive in resource_hierarchy.list_primitives(cib)
         if name in (element.id for element in primitive.lineage)
     ]
-    instances = list_primitives(cib, int(session.timestamp()), zone=get_timezone(session.world.timezone))
+    instances = list_primitives(cib, int(session.world.now), zone=get_timezone(session.world.timezone))
     return next((instance for instance in instances if instance == name or instance.partition(":")[0] in members), None)
 
 
@@ -124,7 +124,7 @@ def render_answer(
     others = [escape(item.cause) for item in urgent if not set(explanation.headline) <= set(item.headline)]
     parts.append(_render_list("panel.why.other_problems", others, lang))
     if primitive := _find_primitive(session, name):
-        scores = compare_scores(cib, int(session.timestamp()), primitive, zone=get_timezone(session.world.timezone))
+        scores = compare_scores(cib, int(session.world.now), primitive, zone=get_timezone(session.world.timezone))
         parts.append(_render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem))
     parts.append(f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=viewpoint.node))}</div>')
     return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{link}{render_more("".join(parts), lang)}', lang)

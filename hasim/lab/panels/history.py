@@ -25,11 +25,11 @@ ROW = "padding:1px 6px;border-left:5px solid {edge};color:{ink};{mono}"
 
 def render_history(session: Session, lang: str) -> str:
     """Render the inputs around the current position, newest first, because the panel may fit only a few."""
-    steps = (*session.history, *session.redo_stack)
+    steps = (*session.history, *session.replay.redo_stack)
     now = len(session.history)
     first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + UNDONE_INPUTS)
     begin = [_render_row(0, translate("panel.history.start", lang), now, lang)] if first == 0 else ["<div>…</div>"]
-    worlds = [session.initial_world, *(step.world for step in steps)]
+    worlds = [session.replay.initial_world, *(step.world for step in steps)]
     rows = [_render_row(i + 1, _describe_with_time(steps[i], worlds[i], lang), now, lang) for i in range(first, last)]
     end = ["<div>…</div>"] if last < len(steps) else []
     note = f'<div style="margin-top:4px;color:{THEME.muted}">{escape(translate("panel.history.note", lang))}</div>'
@@ -101,7 +101,7 @@ class HistoryPanel:
     def refresh(self) -> None:
         """Update the panel to the session's current position."""
         controller, lang = self._controller, self._lang
-        past, future = controller.session.history, controller.session.redo_stack
+        past, future = controller.session.history, controller.session.replay.redo_stack
         self._following = True
         try:
             self._slider.max = len(past) + len(future)

@@ -60,7 +60,7 @@ class LogsPanel:
 
 def get_world_after(session: Session, length: int) -> World:
     """Return the world after the first `length` inputs."""
-    return session.history[length - 1].world if length > 0 else session.initial_world
+    return session.history[length - 1].world if length > 0 else session.replay.initial_world
 
 
 def list_log_files(machine: Machine) -> list[str]:

@@ -95,7 +95,7 @@ class SaveOpenPanel:
         page = render_report(
             self._controller.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
         )
-        name, label = f"{self._controller.session.scenario}.html", translate("save.report.download", self._lang)
+        name, label = f"{self._controller.session.replay.scenario}.html", translate("save.report.download", self._lang)
         self._report.value = render_download_link(page, name, "text/html", label, "save-report-file")
         self._note.value = ""
 

@@ -259,7 +259,7 @@ class WhatIfPanel:
 def _render_unchanged_settings(comparison: Comparison[Session], lang: str) -> str:
     """Render the fencing state and the quorum policy that both clusters share, if either one has lost a node."""
     sessions = comparison.original, comparison.alternative
-    if not any(row.state in LOST_STATES for session in sessions for row in session.timeline().node_states):
+    if not any(row.state in LOST_STATES for session in sessions for row in session.replay.timeline().node_states):
         return ""
     before, after = (serialize_settings(build_cluster_view(session), lang) for session in sessions)
     return "".join(

@@ -86,17 +86,19 @@ class ClusterAnimator:
     def _find_new_steps(self, session: Session) -> tuple[World, tuple[Step, ...]]:
         """Return the last shown state and the steps since then. No steps are new after an undo or a branch switch."""
         shown, history = self._shown_history, session.history
-        if self._origin is not session.initial_world or any(a is not b for a, b in zip(shown, history, strict=False)):
+        if self._origin is not session.replay.initial_world or any(
+            a is not b for a, b in zip(shown, history, strict=False)
+        ):
             return session.world, ()
         new = history[len(shown) :]
         if new and new[0].input.is_pause:
             return new[0].world, new[1:]
-        return (shown[-1].world if shown else session.initial_world), new
+        return (shown[-1].world if shown else session.replay.initial_world), new
 
     def _continues_shown_state(self, session: Session) -> bool:
         """Return whether the session has only moved forward. A tick replaces the previous tick with a longer one."""
         origin, shown = self._next
-        if origin is not session.initial_world or len(session.history) < len(shown):
+        if origin is not session.replay.initial_world or len(session.history) < len(shown):
             return False
         return all(
             old is new or (old.input.is_tick and new.input.is_tick and old.world.time <= new.world.time)
@@ -161,7 +163,7 @@ class ClusterAnimator:
         """Show the present with the caption and the events of the last scene that has any. Return whether one does."""
         history = session.history
         for start in (start for start in reversed(starts) if start < len(history)):
-            before = history[start - 1].world if start else session.initial_world
+            before = history[start - 1].world if start else session.replay.initial_world
             animation = build_animation(before, history[start:], self.lang)
             if animation.summary or any(frame.events for frame in animation.frames):
                 self._publish(session, name, before, history[start:], animation, at_rest=True)
@@ -187,7 +189,7 @@ class ClusterAnimator:
         steps = history[start:]
         self._episode = start, _count_events(steps)
         if self._episode[1] != shown_events or self._shown_world is None:
-            before = history[start - 1].world if start else session.initial_world
+            before = history[start - 1].world if start else session.replay.initial_world
             self._publish(session, name, before, steps, build_animation(before, steps, self.lang), at_rest=True)
             self._unfinished = None
         elif self._widget is not None:
@@ -204,7 +206,7 @@ class ClusterAnimator:
         if self._widget is None or not (shown := self._widget.view_data) or self._shown_world is not session.world:
             return
         history, starts = session.history, [self._start]
-        worlds = (session.initial_world, *(step.world for step in history))
+        worlds = (session.replay.initial_world, *(step.world for step in history))
         while starts[0]:
             starts.insert(0, find_last_group(history[: starts[0]]))
         ends = dict(pairwise(starts))
@@ -274,7 +276,7 @@ class ClusterAnimator:
     def _mark_shown(self, session: Session, *, may_continue: bool) -> None:
         """End the animation, unless further steps of the running cell may continue it."""
         self._shown_world = session.world
-        self._next = session.initial_world, session.history
+        self._next = session.replay.initial_world, session.history
         if not (may_continue and CELL.is_running):
             self.finish()
 
@@ -296,7 +298,7 @@ class ClusterAnimator:
 
     def show_message(self, session: Session, name: str, text: str) -> None:
         """Replace the diagram with a message."""
-        clock = f"{to_local_time(session.timestamp(), session.world.timezone):%H:%M:%S}"
+        clock = f"{to_local_time(session.world.now, session.world.timezone):%H:%M:%S}"
         self._number, self._shown_world = next(self._numbers), None
         self.captioned_steps = range(0)
         self._send(

@@ -30,7 +30,7 @@ ToolCommands = tuple[tuple[str, str], ...]
 
 def find_last_equivalents(session: Session, name: str = "session") -> ToolCommands:
     """Return the equivalents of the last command. A fault is returned as a Python call on the variable `name`."""
-    worlds = [session.initial_world, *(step.world for step in session.history)]
+    worlds = [session.replay.initial_world, *(step.world for step in session.history)]
     for before, step in reversed(list(zip(worlds, session.history, strict=False))):
         match step.input.action:
             case RunAction(at, line):

@@ -66,7 +66,7 @@ class RemedyPicker:
         cib = session.cib()
         self._found = None
         if cib is not None and self._resource and self._node.value:
-            now, where = int(session.timestamp()), get_timezone(session.world.timezone)
+            now, where = int(session.world.now), get_timezone(session.world.timezone)
             found = find_remedies(cib, now, self._resource, self._node.value, zone=where)
             corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=where)
             verifier = Verifier(session.world, session.records(), self._lang)

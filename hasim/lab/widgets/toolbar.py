@@ -123,12 +123,12 @@ class Toolbar(ObservingView):
     def refresh(self) -> None:
         """Update the controls, except those that would reveal a hidden result."""
         controller, lang = self._controller, self._controller.lang
-        no_undo = "" if controller.session.can_undo else translate("disabled.undo", lang)
+        no_undo = "" if controller.session.replay.can_undo else translate("disabled.undo", lang)
         set_disabled(self._undo, no_undo, tip=translate("board.undo", lang))
         set_disabled(self._what_if, controller.what_if_obstacle, tip=translate("toolbar.what_if.tip", lang))
         time = (self._pause, self._undo) if controller.clock_running else (self._undo,)
         if controller.investigating:
-            set_options(self._node, tuple(controller.session.machines))
+            set_options(self._node, tuple(controller.session.world.machines))
             self.widget.children = (*self._investigation_controls, *time, self._terminal)
             return
         self.widget.children = (

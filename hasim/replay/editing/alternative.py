@@ -102,12 +102,12 @@ def _find_node_count_obstacle(session: Replay, total: int) -> str:
     """Return the translated reason why a session cannot start with this many nodes, or "" if it can."""
     if total == len(session.nodes):
         return ""
-    if session.scenario == "bare":
+    if session.replay.scenario == "bare":
         return translate("what_if.nodes_by_hand", session.lang)
-    header = session.header
+    header = session.replay.header
     names_machines = any(header.get(key) for key in ("cib", "remotes", "addresses", "power_switch", "domains"))
     # An added node would lack whatever was installed on each of the others.
-    prepared = {getattr(step.input.action, "node", None) for step in session.setup_steps} - {None}
+    prepared = {getattr(step.input.action, "node", None) for step in session.replay.setup_steps} - {None}
     words = re.findall(r"[\w.-]+", f"{header.get('configure', '')} {json.dumps(header.get(SETUP_KEY))}")
     if names_machines or len(prepared) > 1 or set(words).intersection(session.nodes[total:]):
         return translate("what_if.nodes_fixed", session.lang)
@@ -118,7 +118,7 @@ def read_first_values(session: Replay, name: str, resource: str | None = None) -
     """Return the values that an alternative replaces: those of `read_setting` at the start or at each creation."""
     if name == NODE_COUNT.name:
         return {"": len(session.nodes)}
-    worlds = [session.initial_world, *(step.world for step in session.history)]
+    worlds = [session.replay.initial_world, *(step.world for step in session.history)]
     values: dict[str, Any] = {}
     previous = None
     for index in range(count_initial(session.history), len(worlds)):
@@ -194,7 +194,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         except UnknownNameError as error:
             raise UnknownNameError(translate("what_if.use_command", self._lang, error=error)) from None
         if change.resource is not None:
-            check_name("resource", change.resource, self.original.timeline().resources, self._lang)
+            check_name("resource", change.resource, self.original.replay.timeline().resources, self._lang)
 
     def _convert(self, change: SettingChange, nodes: Sequence[str]) -> SettingChange:
         if change.name != COMMAND:
@@ -219,7 +219,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             self._finish_start()
         while (index := len(self._repeated)) < len(history):
             positions = find_action_steps(history, index)
-            before = history[index - 1].world if index else self.original.initial_world
+            before = history[index - 1].world if index else self.original.replay.initial_world
             steps = history[index : positions.stop]
             self._repeat(before, steps, describe_action(before, history, positions, self._sampler))
             self._repeated += steps
@@ -241,18 +241,18 @@ class AlternativeBuilder(Generic[ReplayT]):
         original = self.original
         if tuple(nodes) == original.nodes:
             start = original.fork()
-            start.seek(self._initial_count)
+            start.replay.seek(self._initial_count)
             if any(self._affects_first_placement(change, start.world) for change in self._covered):
-                start.seek(0)
+                start.replay.seek(0)
             self._repeated = list(start.history)
             return start.fork()
         if obstacle := _find_node_count_obstacle(original, len(nodes)):
             raise self._refuse(NODE_COUNT.name, obstacle)
         try:
-            start = original.from_header({**original.header, "nodes": nodes})
+            start = original._from_header({**original.replay.header, "nodes": nodes})
         except ValueError:
             raise self._refuse(NODE_COUNT.name, translate("what_if.nodes_fixed", self._lang)) from None
-        start.tools = original.tools
+        start.replay.tools = original.replay.tools
         return start
 
     @staticmethod
@@ -373,7 +373,7 @@ class AlternativeBuilder(Generic[ReplayT]):
                 for data in inputs:
                     self._repeat_input(data, before, must_succeed=action is not None and not first.result.exit)
         except SessionError as error:
-            session.seek(start)
+            session.replay.seek(start)
             placeholder: dict[str, Any] = {"wait": (steps[-1].world.time - before.time) / 1000, **first.input.metadata}
             if action:
                 fields = {"name": action.verb, "targets": list(action.targets), "input": inputs[0], "more": inputs[1:]}
@@ -432,7 +432,7 @@ class AlternativeBuilder(Generic[ReplayT]):
                 if effect and (effect.verb, effect.targets) == (action.verb, action.targets):
                     if candidate == node or "ssh " in data["run"]:
                         return
-                session.seek(len(session.history) - 1)
+                session.replay.seek(len(session.history) - 1)
         if action.verb == "freeze":
             raise VerbError(translate("what_if.no_effect", self._lang))
         # For example, the command has a process ID that is not valid here.

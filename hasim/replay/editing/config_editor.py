@@ -46,7 +46,7 @@ def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
     Settling ends just after a monitor, so the downtime would otherwise always be the longest possible one.
     """
     has_settled = all(isinstance(step.input.action, SettleAction) for step in session.history[-1:])
-    if session.header.get(CLUSTER_KEY) and has_settled:
+    if session.replay.header.get(CLUSTER_KEY) and has_settled:
         with suppress(SessionError):  # The kill reports that there is no target.
             ConfigEditor(session, {}).pause({"verb": "pause", "target": resource, "node": node})
 
@@ -102,7 +102,7 @@ class ConfigEditor:
         session = self._session
         result = session.apply({"at": node, "run": command, **self._create_metadata()}).result
         if result.exit:
-            session.seek(len(session.history) - 1)
+            session.replay.seek(len(session.history) - 1)
             output = (result.stderr or result.stdout).strip()
             fields = {"command": command, "node": node, "status": result.exit, "output": output}
             raise VerbError(translate("session.command_failed", session.lang, **fields))
@@ -127,7 +127,7 @@ class ConfigEditor:
         """Run the commands that produce the configuration of `cib`."""
         session = self._session
         node = require_admin_node(session.world, session.lang)
-        tools = choose_installed_tools(session.world, node, self._call.get("tools") or session.tools or CRM)
+        tools = choose_installed_tools(session.world, node, self._call.get("tools") or session.replay.tools or CRM)
         if tools == CRM and read_property(cib, "fencing") and not has_fence_device(cib):
             tools = LOW  # crmsh refuses to commit such a configuration, even if the change is unrelated.
         language = CommandLanguage.LOW_LEVEL if tools == LOW else CommandLanguage(tools)

@@ -246,7 +246,7 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
     >>> from hasim import Session
     >>> session = Session("tutorial")
     >>> session.standby("node1")
-    >>> (episode,) = list_episodes(session.initial_world, session.history)
+    >>> (episode,) = list_episodes(session.replay.initial_world, session.history)
     >>> [trigger.kind for trigger in episode.triggers]
     ['node.standby.on']
     >>> [(outcome.kind, outcome.node) for outcome in episode.outcomes if outcome.resource == "httpd"]

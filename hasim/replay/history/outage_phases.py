@@ -74,7 +74,7 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     >>> from hasim import Session
     >>> session = Session("tutorial")
     >>> session.standby("node1")
-    >>> timeline = session.timeline()
+    >>> timeline = session.replay.timeline()
     >>> (outage,) = timeline.select_outages(["httpd"])
     >>> phases = split_outage(timeline.episodes, ["httpd"], outage.start, outage.end)
     >>> phases.detection, [trigger.kind for trigger in phases.triggers]

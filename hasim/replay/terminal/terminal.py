@@ -91,13 +91,13 @@ class Terminal:
         self._typeahead: deque[str] = deque()
         self._recall: dict[str, list[str]] = {"": []}
         self._live: tuple[TerminalWait, World, str] | None = None
-        world = session.initial_world
+        world = session.replay.initial_world
         self._state = TerminalState(self._log_in(world))
         # Map each step that this terminal added to the state to restore. Storing the step prevents reuse of its id().
         self._saved: dict[int, tuple[Step | None, TerminalState]] = {id(None): (None, self._state)}
         self._last_step: Step | None = None
         state = self._state
-        for step in (*session.history, *session.redo_stack):
+        for step in (*session.history, *session.replay.redo_stack):
             action = step.input.action
             if isinstance(action, RunAction) and action.node == self.node:
                 state = self._echo(state, world, action.line, step)
@@ -283,7 +283,7 @@ class Terminal:
         session : Session, optional
             A branch or an unrelated session to switch to.
         """
-        if session is not None and session.initial_world is not self.session.initial_world:
+        if session is not None and session.replay.initial_world is not self.session.replay.initial_world:
             self._attach(session)
             return
         self.session = session or self.session

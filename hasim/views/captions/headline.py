@@ -95,7 +95,7 @@ def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
     >>> from hasim import Session
     >>> session = Session("tutorial")
     >>> session.power("node2", on=False)
-    >>> build_headline(session.initial_world, session.history, "en")
+    >>> build_headline(session.replay.initial_world, session.history, "en")
     'node2 lost power. No resources moved.'
     """
     return compose_headline(build_narrative(before, steps), lang).text if steps else ""

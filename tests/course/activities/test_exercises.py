@@ -40,13 +40,13 @@ def test_solution_passes_and_initial_state_fails(task: Task) -> None:
 @pytest.mark.parametrize("exercise", load_exercises().values(), ids=ids)
 def test_setup_is_hidden_from_history(exercise: Activity) -> None:
     session = exercise.setup.create_session()
-    assert not session.can_undo
+    assert not session.replay.can_undo
     for number, node in enumerate(session.nodes, 1):
         assert session.run(node, "history").stdout == "    1  history\n"
         assert len(session.history) == number
     session.reset()
     assert exercise.setup.is_origin_of(session)
-    assert session.world == session.initial_world
+    assert session.world == session.replay.initial_world
 
 
 @pytest.mark.slow

@@ -26,7 +26,7 @@ MISTAKES = {
 def replay_until(cell_id: str) -> Session:
     """Return the cluster just before the commands of a cell."""
     cells = parse_cells(get_builtin_path("08-fencing", "crm").read_text(encoding="utf-8"))
-    session = Session.from_header(cells[0].header)
+    session = Session._from_header(cells[0].header)
     for cell in cells:
         for data in cell.inputs:
             if cell.id == cell_id and "run" in data:

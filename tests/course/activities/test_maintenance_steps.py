@@ -42,7 +42,7 @@ CASES = {
 def replay_until(cell_id: str) -> Session:
     cells = parse_cells(get_builtin_path("09-maintenance", "crm").read_text(encoding="utf-8"))
     assert cells[0].header
-    session = Session.from_header(cells[0].header)
+    session = Session._from_header(cells[0].header)
     for cell in cells[: [cell.id for cell in cells].index(cell_id)]:
         for data in cell.inputs:
             session.apply(data)

@@ -104,7 +104,7 @@ def replay_lesson(topic: str) -> dict[str, Session]:
     starts = {}
     for cell in parse_cells(get_builtin_path(lesson.name, "crm").read_text("utf-8")):
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
         if cell.source.startswith("your_turn"):
             starts[cell.source.split('"')[1]] = session.fork(cell.id)
         for data in cell.inputs:

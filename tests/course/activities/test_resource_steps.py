@@ -69,7 +69,7 @@ def replay_lessons() -> dict[str, Session]:
     for lesson in ("02-status-and-logs", "04-resources-and-groups", "05-scores-and-constraints", "06-failure-handling"):
         for cell in parse_cells(get_builtin_path(lesson, "crm").read_text("utf-8")):
             if cell.header:
-                session = Session.from_header(cell.header)
+                session = Session._from_header(cell.header)
             if cell.source.startswith("your_turn"):
                 starts[cell.source.split('"')[1]] = session.fork(cell.id)
             for data in cell.inputs:

@@ -82,7 +82,7 @@ def remove_monitor(session: Session) -> Iterator[list[str]]:
 
 def remove_constraint(session: Session) -> Iterator[list[str]]:
     """Remove each constraint that the solution has added, one at a time."""
-    initial = get_current_cib(session.initial_world)
+    initial = get_current_cib(session.replay.initial_world)
     known = {constraint.id for constraint in initial.constraints.children} if initial else set()
     yield from ([delete(each)] for each in session.cib().constraints.children if each.id not in known)
 

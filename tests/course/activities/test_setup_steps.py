@@ -19,7 +19,7 @@ DEVICE += "'pcmk_host_map=node1:1;node2:2'"
 def replay_lesson(topic: str) -> dict[str, Session]:
     """Return the session before each cell of the pcs edition, by the cell's source."""
     cells = parse_cells(get_builtin_path(LESSONS[topic], "pcs").read_text(encoding="utf-8"))
-    session, states = Session.from_header(cells[0].header), {}
+    session, states = Session._from_header(cells[0].header), {}
     for cell in cells:
         states[cell.source] = session.fork()
         for data in cell.inputs:

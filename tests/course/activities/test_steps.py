@@ -39,7 +39,7 @@ def test_recording_contains_current_solutions(edition: str) -> None:
     tools = edition.rpartition(".")[2]
     for cell in RECORDINGS[edition]:
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
         if step_id := find_step_id(cell):
             solution = [data for data in load_step(step_id).list_inputs(session, tools) if "settle" not in data]
             recorded = [data for data in cell.inputs if not data.keys() & {"pause", "settle"}]
@@ -55,7 +55,7 @@ def test_step_is_unsolved_before_its_solution_and_solved_after_it(edition: str) 
     last = max(index for index, cell in enumerate(cells) if find_step_id(cell))
     for cell in cells[: last + 1]:
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
         step_id, since = find_step_id(cell), len(session.history)
         assert not (step_id and load_step(step_id).evaluate_since(session, since).done), step_id
         for data in cell.inputs:
@@ -100,7 +100,7 @@ def test_goal_about_a_resource_event_names_the_resource() -> None:
 @pytest.mark.exhaustive
 def test_closed_firewall_is_not_blamed_on_the_group() -> None:
     cells = RECORDINGS["10-final-project.crm"]
-    session = Session.from_header(cells[0].header)
+    session = Session._from_header(cells[0].header)
     for cell in cells[: [cell.id for cell in cells].index("website") + 1]:
         for data in cell.inputs:
             session.apply(data)

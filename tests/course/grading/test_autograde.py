@@ -44,9 +44,9 @@ def test_quiz_answer_is_reevaluated() -> None:
     question = get_exercise("failover/one-more")
     session = question.setup.create_session("en", question.name)
     assert "no answer" == grade_session("a", session.dumps()).remark
-    session.header["answer"] = "nowhere"
+    session.replay.header["answer"] = "nowhere"
     assert grade_session("a", session.dumps()).done
-    session.header["answer"] = "node2"
+    session.replay.header["answer"] = "node2"
     assert "restarted-in-place" == grade_session("a", session.dumps()).misconception
 
 
@@ -97,7 +97,7 @@ def test_solution_in_header_is_rejected() -> None:
         built.apply(entry)
     cib = built.cib()
     assert cib is not None
-    head = json.dumps({**built.header, "cib": cib.text()})
+    head = json.dumps({**built.replay.header, "cib": cib.text()})
     assert (False, 0) == ((grade := grade_session("a", head)).done, grade.points)
 
 
@@ -151,5 +151,5 @@ def test_broken_goal_does_not_cancel_met_goal(nodes: list[str], points: int, unm
 
 @pytest.mark.parametrize("key", ["exercise", "scenario", "version", "revision", "answer", "seed"])
 def test_grade_repeats_little_of_submission(key: str) -> None:
-    header = get_exercise("failover/one-more").setup.create_session("en", "failover/one-more").header
+    header = get_exercise("failover/one-more").setup.create_session("en", "failover/one-more").replay.header
     assert len(repr(grade_session("a", json.dumps(header | {key: "x" * 10_000})))) < 1_000

@@ -20,7 +20,7 @@ def play(lines: list[str], name: str = TASK, seed: int = 0) -> str:
     attempt = load_task(name, seed)
     if name == INCIDENT:
         attempt.solve()
-        attempt.session.header[ATTEMPT_KEY] = {"hints": seed % 4}
+        attempt.session.replay.header[ATTEMPT_KEY] = {"hints": seed % 4}
     for line in lines:
         attempt.session.run(attempt.session.nodes[0], line)
         attempt.session.settle()
@@ -89,7 +89,7 @@ def test_submission_cannot_inject_into_or_inflate_page(tmp_path: Path, lang: str
 def test_each_learner_gets_feedback_in_own_language(tmp_path: Path) -> None:
     attack, quiz = "echo '`<script>`<img src=x>'", get_exercise("failover/one-more")
     answered = quiz.setup.create_session(name=quiz.name)
-    answered.header["first_answer"] = "node2"
+    answered.replay.header["first_answer"] = "node2"
     submit(tmp_path / "ann&.ipynb", [play([CLEANUP, attack]), answered.dumps()], {})
     submit(tmp_path / "ken.ipynb", [play([CLEANUP, MOVE]).replace('"lang": "en"', '"lang": "ja"')], {})
     (tmp_path / "grades-feedback").mkdir()  # An earlier run has left it.

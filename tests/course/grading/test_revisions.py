@@ -117,11 +117,11 @@ def play_for_part_of_points(name: str) -> str:
     activity = get_exercise(name)
     session = activity.setup.create_session(name=name)
     if isinstance(activity, Question):
-        session.header.update(first_answer="node2", answer=activity.solve(), verdict={"done": True})
+        session.replay.header.update(first_answer="node2", answer=activity.solve(), verdict={"done": True})
         return session.dumps()
     for entry in activity.list_solution()[:-2]:
         session.apply(entry)
-    session.header.update(attempt={"hints": 1}, verdict={"done": False})
+    session.replay.header.update(attempt={"hints": 1}, verdict={"done": False})
     return session.dumps()
 
 

@@ -104,7 +104,7 @@ def test_submitting_every_quiz_answer_scores_zero(tmp_path: Path) -> None:
     start = quiz.setup.create_session("en", quiz.name)
     (tmp_path / "taro").mkdir()
     for answer in ("node2", "nowhere"):
-        start.header["answer"] = answer
+        start.replay.header["answer"] = answer
         (tmp_path / "taro" / f"{answer}.jsonl").write_text(start.dumps(), encoding="utf-8")
     learner = grade_files(tmp_path)["taro"]
     assert sorted(grade.points for grade in learner.grades) == [0, 20]

@@ -209,7 +209,7 @@ def test_grade_replays_notebooks_without_executing_or_trusting_them(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     session = get_exercise(TASK).setup.create_session("en", TASK)
-    session.set_metadata("verdict", {"done": True, "marks": [], "slip": "", "hint": ""})
+    session.replay.set_metadata("verdict", {"done": True, "marks": [], "slip": "", "hint": ""})
     start = session.dumps()
     solved = start + "".join(json.dumps(entry) + "\n" for entry in list_solution(TASK))
     marker = tmp_path / "executed"

@@ -33,7 +33,7 @@ def test_grading_uses_the_seed_of_the_submission() -> None:
     incident.solve()
     assert grade_session("", incident.session.dumps()).points == 100
     for seed in (42, "41", None):
-        incident.session.header["seed"] = seed
+        incident.session.replay.header["seed"] = seed
         grade = grade_session("", incident.session.dumps())
         assert grade.points == 0
         assert grade.remark

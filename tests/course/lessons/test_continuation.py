@@ -64,7 +64,7 @@ LESSONS = [
 ]
 
 
-START, OTHER_START = Session.from_header(HEADER), Session("two-servers")
+START, OTHER_START = Session._from_header(HEADER), Session("two-servers")
 
 
 def memoize(function: Callable[..., Any]) -> Callable[..., Any]:
@@ -196,7 +196,7 @@ class Learner(RuleBasedStateMachine):
         if action == "undo":
             if len(self.moments) > 1:
                 self.moments.pop()
-                session.seek(len(self.now.session.history))
+                session.replay.seek(len(self.now.session.history))
                 self.has_undone |= self.reached >= len(self.moments)
                 self.reached = min(self.reached, len(self.moments) - 1)
             return
@@ -224,7 +224,7 @@ class Learner(RuleBasedStateMachine):
     def restart_kernel(self, is_header_damaged: bool, action: str) -> None:
         self.act(action)
         if is_header_damaged:
-            self.session.set_metadata(ACCEPTED_KEY, "damaged")
+            self.session.replay.set_metadata(ACCEPTED_KEY, "damaged")
             self.accepted.clear()
         self.start_kernel()
         other = self.progress.decide_entry(1, OTHER_START, is_attended=True)
@@ -299,7 +299,7 @@ class Learner(RuleBasedStateMachine):
             self.mark_reached(len(self.moments) - 1)
 
     def restore(self, checkpoint: Session) -> None:
-        self.session.restore(checkpoint)
+        self.session.replay.restore(checkpoint)
         self.progress.mark_reached(self.session)
         self.moments = [Moment(self.session.fork())]
         self.mark_reached(0)

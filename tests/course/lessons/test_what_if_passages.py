@@ -42,8 +42,8 @@ def replay_to_passage(lesson: str, tools: str) -> Session:
         if cell.id == following["id"]:
             break
         if cell.header:
-            session = Session.from_header(cell.header)
-            session.tools = tools
+            session = Session._from_header(cell.header)
+            session.replay.tools = tools
         for entry in cell.inputs:
             session.apply(entry)
     return session
@@ -115,7 +115,7 @@ def test_fencing_recovers_blocked_resource(tools: str) -> None:
 def test_majority_does_not_wait_for_minority(tools: str) -> None:
     session = replay_to_passage("07-quorum", tools)
     assert compare(session, no_quorum_policy="freeze").outcomes[1].startswith("db runs on node1 and node3 (split")
-    old, new = session.timeline().placement
+    old, new = session.replay.timeline().placement
     assert (old.node, new.node) == ("node3", "node1")
     assert old.end is not None
     assert 0 < old.end - new.start < 1

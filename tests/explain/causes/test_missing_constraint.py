@@ -22,7 +22,7 @@ ORDERED = "order volumes-first Mandatory: volumes files\norder files-first Manda
 
 
 def start_cluster(text: str) -> Session:
-    session = Session.from_header(parse_config(text).build_header())
+    session = Session._from_header(parse_config(text).build_header())
     session.settle()
     return session
 

@@ -38,7 +38,7 @@ def test_stub_sets_attribute_on_healthy_node(agent: str, name: str, value: str) 
     config = parse_config(configure(agent, f"-inf: not_defined {name} or {name} ne {value}"))
     assert not [note for note in config.notes if note.key.startswith("attribute")]
     assert not config.create_explainer().why("app").is_problem
-    assert Session.from_header(config.build_header()).running()["app"]
+    assert Session._from_header(config.build_header()).running()["app"]
 
 
 def test_attribute_tracks_link_and_resource_state() -> None:
@@ -67,7 +67,7 @@ def test_recorded_attribute_value_is_preserved() -> None:
 def test_attribute_of_unknown_agent_is_undetermined(rule: str) -> None:
     config = parse_config(configure("ocf:acme:watcher", rule))
     assert any("the value of the node attribute ready is unknown" in line for line in config.list_warnings())
-    for explanation in (Session.from_header(config.build_header()).why("app"), config.create_explainer().why("app")):
+    for explanation in (Session._from_header(config.build_header()).why("app"), config.create_explainer().why("app")):
         assert explanation.cause.startswith("hasim cannot determine whether app would run")
         assert "ready" in explanation.cause
         assert explanation.remedies == ()

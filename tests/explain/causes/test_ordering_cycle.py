@@ -39,7 +39,7 @@ REAL_LOG = [  # The log of Pacemaker 2.1.5 for this configuration without resour
 
 def standby(text: str) -> Session:
     """Return a cluster in which `a` must move from node1 to the node of `b`."""
-    session = Session.from_header(parse_config(text).build_header())
+    session = Session._from_header(parse_config(text).build_header())
     session.settle()
     assert "node1" in session.run("node1", "crm_resource -W -r a").stdout
     session.run("node1", "crm_standby -N node1 -v on")
@@ -89,7 +89,7 @@ def test_remedy_lists_resources_that_it_would_stop() -> None:
 
 def test_cycle_between_clones_is_explained() -> None:
     clones = "clone ca a\nclone cb b\norder one Mandatory: ca cb\norder other Mandatory: cb ca\n"
-    session = Session.from_header(
+    session = Session._from_header(
         parse_config(
             CYCLE_CONFIG.partition("order harmless")[0] + clones + "property stonith-enabled=false\n"
         ).build_header()

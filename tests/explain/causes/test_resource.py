@@ -31,7 +31,7 @@ class ProblemCase:
 
     def session(self) -> Session:
         """Return the broken cluster."""
-        session = Session.from_header(parse_config((NODES + self.configure).encode()).build_header())
+        session = Session._from_header(parse_config((NODES + self.configure).encode()).build_header())
         session.settle()
         for step in self.steps:
             if isinstance(step, str):
@@ -144,7 +144,7 @@ def test_why_explains_state_at_earlier_time() -> None:
 
 
 def test_actual_placement_is_reported_during_split_brain() -> None:
-    session = Session.from_header(parse_config((NODES + DUMMY).encode()).build_header())
+    session = Session._from_header(parse_config((NODES + DUMMY).encode()).build_header())
     session.settle()
     session.fault("cut", between=["n1", "n2"])
     session.settle()

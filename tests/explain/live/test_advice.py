@@ -67,7 +67,7 @@ def test_fencing_is_confirmed_only_for_a_node_that_is_off() -> None:
 @pytest.mark.parametrize(("text", "is_offered"), [(APP, True), (f"{APP}{DB}clone dbs db meta promotable=true", False)])
 def test_disabling_fencing_is_suggested_only_without_shared_data(text: str, is_offered: bool) -> None:
     session = Session("two-servers", configure=f"property stonith-enabled=true\n{text}")
-    remedies = find_remedies(session.cib(), int(session.timestamp()), "app", "node1").remedies
+    remedies = find_remedies(session.cib(), int(session.world.now), "app", "node1").remedies
     assert [remedy.risk for remedy in remedies] == ["data"] * is_offered
 
 
@@ -119,7 +119,7 @@ def test_remedy_adds_the_colocation_that_the_explanation_asks_for(tools: str, di
         "primitive vip IPaddr2 params ip=192.168.0.50\norder o Mandatory: dbs:promote vip:start\n"
     )
     session = Session("two-servers", configure=text, dialect=dialect)
-    session.tools = tools
+    session.replay.tools = tools
     explanation = session.why("vip")
     assert "No colocation" in str(explanation)
     assert ("pcs " in str(explanation), "crm " in str(explanation)) == (tools == "pcs", tools == "crm")

@@ -141,7 +141,7 @@ def test_failure_is_reported_until_it_is_cleaned_up() -> None:
 @pytest.mark.parametrize("name", [lesson.name for lesson in find_lessons("core")])
 def test_lessons_raise_no_false_alarm(name: str, tools: str) -> None:
     for header, *inputs in read_sections(find_lessons(name)[0], tools):
-        session = Session.from_header({key: value for key, value in header.items() if key != "course"})
+        session = Session._from_header({key: value for key, value in header.items() if key != "course"})
         for line in inputs:
             session.apply(line)
             for finding in session.diagnose() if "settle" in line else ():

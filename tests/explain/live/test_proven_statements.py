@@ -89,7 +89,7 @@ def test_reconfigured_fence_device_is_captioned_as_restarted() -> None:
     session = build(PDU.format(OUTLETS, ""))
     session.run("node1", "crm resource param pdu set delay 3")
     session.settle()
-    assert build_headline(session.initial_world, session.history, "en").endswith("pdu restarted on node1.")
+    assert build_headline(session.replay.initial_world, session.history, "en").endswith("pdu restarted on node1.")
 
 
 @pytest.mark.parametrize(("options", "is_reported"), [("rw,noatime", False), ("rw,noatim", True)])

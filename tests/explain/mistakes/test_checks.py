@@ -71,7 +71,7 @@ def test_correct_configuration_has_no_findings(text: str) -> None:
 
 
 def start_cluster(text: str) -> Session:
-    session = Session.from_header(parse_config(text).build_header())
+    session = Session._from_header(parse_config(text).build_header())
     session.settle()
     return session
 

@@ -92,7 +92,7 @@ def states(start: Session) -> dict[str, Session]:
 def search(session: Session, resource: str, node: str) -> RemedySearchResult:
     cib = session.cib()
     assert cib is not None
-    return find_remedies(cib, int(session.timestamp()), resource, node)
+    return find_remedies(cib, int(session.world.now), resource, node)
 
 
 def apply_change(session: Session, change: RemedyChange, line: str) -> None:

@@ -27,7 +27,7 @@ def wait_for_current_state(page: Any) -> None:
 
 def count_failures(page: Any) -> int:
     """Return the number of httpd failures in the kernel's session."""
-    return int(browser.evaluate_in_kernel(page, "len(session.timeline().fail_counts)"))
+    return int(browser.evaluate_in_kernel(page, "len(session.replay.timeline().fail_counts)"))
 
 
 def check_reload_and_restart(page: Any) -> None:

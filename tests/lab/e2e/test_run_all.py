@@ -99,6 +99,6 @@ def test_boards_can_be_placed_in_a_layout(lab_page: LabPage) -> None:
     assert left.bounding_box()["y"] == right.bounding_box()["y"]
     left.locator(".hasim-action-kill").click()
     left.locator(".hasim-headline", has_text="restarted").wait_for()
-    assert browser.evaluate_in_kernel(page, "[len(each.timeline().fail_counts) for each in (a, b)]") == [1, 0]
+    assert browser.evaluate_in_kernel(page, "[len(each.replay.timeline().fail_counts) for each in (a, b)]") == [1, 0]
     left.scroll_into_view_if_needed()
     lab_page.save_screenshot("layout")

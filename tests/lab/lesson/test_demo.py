@@ -133,7 +133,7 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
             assert bool(row.get("fails")) == bool(result.exit), (row, result.stderr)
             assert re.search(row.get("prints", ""), result.stdout + result.stderr), (row, result)
             if client := build_cluster_view(session).client:
-                assert session.timeline().service_spans[-1].nodes == (client.servers if client.served else ())
+                assert session.replay.timeline().service_spans[-1].nodes == (client.servers if client.served else ())
                 # No note explains these states.
                 assert not client.is_served_by_workers, row
                 assert client.result != "error page", row

@@ -168,7 +168,7 @@ def test_rerun_restores_task(folder: Path, lang: str, notice: str) -> None:
     assert (again.result, again.session.world) == (solved, panel.session.world)
     assert notice in again.card.html
     again.restart()
-    assert again.session.world == again.session.initial_world
+    assert again.session.world == again.session.replay.initial_world
     restarted = cell(name, lang)
     assert (restarted.result, restarted.session.history) == (None, ())
     assert len(list(folder.glob("*.hasim.jsonl"))) == 1
@@ -282,7 +282,7 @@ def test_incomplete_replay_clears_result(folder: Path) -> None:
     (file,) = folder.glob("*.hasim.jsonl")
     head, *rest = file.read_text(encoding="utf-8").splitlines()
     file.write_text("\n".join([head, *rest[:-2], '{"wait": "long"}', ""]), encoding="utf-8")
-    assert "verdict" not in cell("failover/bring-back").session.header
+    assert "verdict" not in cell("failover/bring-back").session.replay.header
 
 
 @pytest.mark.parametrize("saved", [None, "done", [], {}, {"marks": [1]}, {"marks": [["a", True]]}])
@@ -348,7 +348,7 @@ def test_work_survives_revised_setup(folder: Path, monkeypatch: pytest.MonkeyPat
     grade = grade_session("", again.session.dumps())
     assert (grade.points, grade.hints) == (100, 1)
     again.restart()
-    assert again.session.header["revision"] == get_exercise(name).setup.revision
+    assert again.session.replay.header["revision"] == get_exercise(name).setup.revision
     assert translate("exercise.passed", "en") in again.card.html
 
 

@@ -40,7 +40,7 @@ class NotebookLearner(RuleBasedStateMachine):
         cells = parse_cells(get_builtin_path(name, "crm").read_text(encoding="utf-8"))
         stop = next((index for index in range(1, len(cells)) if not cells[index].uses_lesson_cluster), len(cells))
         self.cells = cells[:stop]
-        start = Session.from_header(cells[0].header)
+        start = Session._from_header(cells[0].header)
         self.recording = ClusterProgress(cells, 0, start)
         self.indexes = [index for index in range(1, stop) if cells[index].kind in ("shell", *CARD_KINDS)]
         self.folder, self.kernel = TemporaryDirectory(), ExitStack()

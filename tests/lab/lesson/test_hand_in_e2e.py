@@ -150,7 +150,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     notebook = download_notebook(page)
 
     answered = get_exercise(QUIZ).setup.create_session(lang, QUIZ)
-    answered.set_metadata("answer", "nowhere")
+    answered.replay.set_metadata("answer", "nowhere")
     with ZipFile(tmp_path / "class.zip", "w") as archive:
         archive.writestr("Ann_1_assignsubmission_file/01-failover.ipynb", notebook)
         archive.writestr("Bo_2_assignsubmission_file/quiz.hasim.jsonl", answered.dumps())

@@ -134,9 +134,9 @@ def test_rerun_resumes_variant_and_hints(is_restoring: bool, folder: Path, monke
     run_cell(incident, NAME).open_new_session()
     run_cell(incident, NAME).show_hint()
     again = run_cell(incident, NAME)
-    assert (again.exercise.seed, again.session.header["seed"], again.hint_count) == (6, 6, 1)
+    assert (again.exercise.seed, again.session.replay.header["seed"], again.hint_count) == (6, 6, 1)
     fixed = run_cell(incident, NAME, seed=2)
-    assert (fixed.session.header["seed"], fixed.hint_count) == (2, 0)
+    assert (fixed.session.replay.header["seed"], fixed.hint_count) == (2, 0)
 
 
 def test_edited_file_starts_new_attempt(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:

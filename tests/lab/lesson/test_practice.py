@@ -83,7 +83,7 @@ def test_later_review_starts_new_session(folder: Path) -> None:
     later = run_again(today + timedelta(60))
     assert (later.exercise.name, later.result, later.answer) == (NAME, None, "")
     assert get_first_answer(later.exercise) == ""
-    assert (later.session.history, later.session.redo_stack) == ((), ())
+    assert (later.session.history, later.session.replay.redo_stack) == ((), ())
 
 
 @pytest.mark.slow

@@ -95,7 +95,7 @@ def test_worst_run_opens_without_losing_the_cluster(tmp_path: Path) -> None:
     assert session.world is world
 
     form.open.click()
-    controller.seek(len(session.history) + len(session.redo_stack))
+    controller.seek(len(session.history) + len(session.replay.redo_stack))
     assert form.study is not None
     assert session.availability() == pytest.approx(form.study.runs.availability.min())
     form.back.click()
@@ -112,7 +112,7 @@ def test_short_outage_is_shown_after_it_has_ended() -> None:
     session.wait(200_000)
     session.wait(100)
     assert 0 < _seek_longest_outage(session) < 60
-    assert (len(session.history), len(session.redo_stack)) == (2, 1)
+    assert (len(session.history), len(session.replay.redo_stack)) == (2, 1)
     assert "2.3 d  wait 100 s" in render_history(session, "en")
     assert "wait 2.3 d" in render_history(session, "en")
 

@@ -47,7 +47,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
 def test_states_match_article(tools: str) -> None:
     cells = parse_cells(get_builtin_path(LESSON.removesuffix(".ipynb"), tools).read_text(encoding="utf-8"))
-    session, states = Session.from_header(cells[0].header), {}
+    session, states = Session._from_header(cells[0].header), {}
     for cell in cells:
         for data in cell.inputs:
             session.apply(data)

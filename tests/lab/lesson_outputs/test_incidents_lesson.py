@@ -11,7 +11,7 @@ from tests.support.exercise_cases import is_met
 @pytest.mark.slow
 def test_backup_fences_the_node_only_before_the_repair() -> None:
     cells = parse_cells(get_builtin_path("15-incidents", "crm").read_text(encoding="utf-8"))
-    session = Session.from_header(next(cell.header for cell in cells if cell.header))
+    session = Session._from_header(next(cell.header for cell in cells if cell.header))
     replay = session.run("node1", "crm_simulate -Ssx /var/lib/pacemaker/pengine/pe-warn-0.bz2").stdout
     assert "FAILED node1" in replay
     assert "httpd allocation score on node1: -INFINITY" in replay

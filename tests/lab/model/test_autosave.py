@@ -73,7 +73,7 @@ def test_new_board_offers_to_resume(folder: str, lang: str) -> None:
     assert again.view._autosave_bar is not None
     again.view._autosave_bar._resume()
     assert get_status_text(again) == ""
-    assert (len(again.session.history), len(again.session.redo_stack)) == (1, 1)
+    assert (len(again.session.history), len(again.session.replay.redo_stack)) == (1, 1)
     assert again.session.dumps() == board.session.dumps()
     again.session.wait(3)
     (name,) = list_files(folder)
@@ -98,7 +98,9 @@ def test_resume_restores_all_branches(folder: str) -> None:
         again.controller.switch_branch(name)
         board.controller.switch_branch(name)
         assert again.session.dumps() == board.session.dumps()
-        assert [step.input for step in again.session.redo_stack] == [step.input for step in board.session.redo_stack]
+        assert [step.input for step in again.session.replay.redo_stack] == [
+            step.input for step in board.session.replay.redo_stack
+        ]
     again.session.wait(5)
     third = create_board(folder)
     assert third.controller.autosave is not None
@@ -290,7 +292,7 @@ def test_concurrent_kernels_do_not_overwrite_each_other(steps: list[tuple[int, s
                 case "afresh":
                     autosave.decline_resume()
         for controller, autosave in kernels:
-            now = build_saved_state(controller.branches, controller.session.header)
+            now = build_saved_state(controller.branches, controller.session.replay.header)
             if autosave.resumable is None and now.current.done:
                 assert autosave.error == ""
                 assert now.dumps() in [each.read_text(encoding="utf-8") for each in Path(folder).iterdir()]

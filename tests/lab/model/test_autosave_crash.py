@@ -45,13 +45,13 @@ def apply_action(session: Session, action: str, number: int) -> None:
     elif action == "wait":
         session.wait(number)
     elif action == "travel":
-        session.seek(number)
+        session.replay.seek(number)
     else:
         getattr(session, action)()
 
 
 def get_state(session: Session) -> State:
-    done, undone = ([step.input.to_json() for step in steps] for steps in (session.history, session.redo_stack))
+    done, undone = ([step.input.to_json() for step in steps] for steps in (session.history, session.replay.redo_stack))
     return tuple(done), tuple(undone)
 
 
@@ -149,7 +149,7 @@ RESUME = """
 offer = board.controller.autosave.resumable
 board.view._autosave_bar._resume()
 import json
-stacks = board.session.history, board.session.redo_stack
+stacks = board.session.history, board.session.replay.redo_stack
 print(json.dumps([[step.input.to_json() for step in steps] for steps in stacks]))
 """
 

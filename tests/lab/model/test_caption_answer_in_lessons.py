@@ -22,8 +22,8 @@ OBSERVATIONS = ("monitor_failed", "attribute", "contact_lost", "joined", "expire
 
 def list_mentioned(card: Card) -> set[str]:
     """Return the names in the caption, and the parts of the services that are down."""
-    session, timeline = card.session, card.session.timeline()
-    before = session.history[card.steps.start - 1].world if card.steps.start else session.initial_world
+    session, timeline = card.session, card.session.replay.timeline()
+    before = session.history[card.steps.start - 1].world if card.steps.start else session.replay.initial_world
     narrative = build_narrative(before, session.history[card.steps.start :])
     headline = compose_headline(narrative, "en")
     claims = [*headline.causes, *headline.results] or narrative.claims[-1:]
@@ -54,8 +54,8 @@ def observe(session: Session, subject: str, since_ms: int) -> object:
 
 def is_confirmed(session: Session, subject: str, trigger: Effect) -> bool:
     """Return whether the subject fares otherwise in its episode if the input behind the trigger is left out."""
-    history, episodes = session.history, session.timeline().episodes
-    worlds = [session.initial_world, *(step.world for step in history)]
+    history, episodes = session.history, session.replay.timeline().episodes
+    worlds = [session.replay.initial_world, *(step.world for step in history)]
     position = max(index for index, episode in enumerate(episodes) if trigger in episode.triggers)
     end = len(history)
     if later := [each for each in episodes[position + 1 :] if each.before is not episodes[position].before]:
@@ -68,8 +68,8 @@ def is_confirmed(session: Session, subject: str, trigger: Effect) -> bool:
     # The link faults of a partition are simultaneous.
     omitted = [index for index in inputs if worlds[index].time == worlds[inputs[-1]].time]
     original, without = session.fork(), session.fork()
-    original.seek(end)
-    without.seek(omitted[0])
+    original.replay.seek(end)
+    without.replay.seek(omitted[0])
     for index in range(omitted[0], end):
         if index in omitted:
             without.wait((worlds[index + 1].time - worlds[index].time) / 1000)
@@ -107,7 +107,7 @@ def test_first_lesson_names_its_triggers() -> None:
 def test_innocent_input_is_not_confirmed() -> None:
     session = Session("tutorial")
     session.standby("node2")
-    (trigger,) = session.timeline().episodes[-1].triggers
+    (trigger,) = session.replay.timeline().episodes[-1].triggers
     assert not is_confirmed(session, "httpd", trigger)
 
 

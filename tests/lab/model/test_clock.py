@@ -72,9 +72,9 @@ def test_diagram_follows_a_rewind_while_the_clock_runs(start: Session, is_replac
     session.wait(1)
     checkpoint = session.fork()
     session.wait(1)
-    session.tick(0.5)
+    session.replay.tick(0.5)
     animator.show_present(session, "session")
-    session.tick(0.5)
+    session.replay.tick(0.5)
     animator.show_present(session, "session")
     assert widget.present["frame"]["time"] == session.world.time
     if is_replaced:
@@ -117,10 +117,10 @@ def test_undo_reverts_the_last_command_and_pauses(board: Board, wait: Wait) -> N
     assert (board.session.time, board.controller.clock_running) == (1, False)
     board.controller.toggle_clock()
     wait(board, 1)
-    assert (board.session.time, board.session.can_redo) == (2, False)
+    assert (board.session.time, board.session.replay.can_redo) == (2, False)
     board.session.undo()  # Bypass the Board, as a cell would.
     wait(board, 1)
-    assert (board.session.can_redo, board.controller.clock_running) == (True, False)
+    assert (board.session.replay.can_redo, board.controller.clock_running) == (True, False)
 
 
 def test_clock_does_not_advance_while_cell_runs(board: Board, wait: Wait, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -153,7 +153,7 @@ def test_error_stops_clock(board: Board, monkeypatch: pytest.MonkeyPatch) -> Non
         board.controller.toggle_clock()
         await asyncio.wait(asyncio.all_tasks() - {asyncio.current_task()})
 
-    monkeypatch.setattr(board.session, "tick", fail)
+    monkeypatch.setattr(type(board.session.replay), "tick", fail)
     asyncio.run(run())
     assert not board.controller.clock_running
     assert "broken model" in board.controller.outcome.error

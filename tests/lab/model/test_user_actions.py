@@ -159,4 +159,6 @@ def test_split_commands_follows_shell_syntax(cell: str, expected: list[str]) -> 
 def test_history_lists_the_lines_typed_in_the_crm_shell() -> None:
     session = Session("tutorial")
     step = session.apply({"at": "node1", "run": "crm configure", "typed": ["primitive db Dummy", "commit", "\x04"]})
-    assert describe_input(step, session.initial_world, "en").endswith("# crm configure ⏎ primitive db Dummy ⏎ commit")
+    assert describe_input(step, session.replay.initial_world, "en").endswith(
+        "# crm configure ⏎ primitive db Dummy ⏎ commit"
+    )

@@ -48,7 +48,7 @@ def test_branches_have_independent_undo_history(board: Board) -> None:
     assert board.session.history == ()
     board.view.panels.open("inputs")._branch.value = "main"
     assert board.session is main
-    assert len(main.redo_stack) == 2
+    assert len(main.replay.redo_stack) == 2
     board.redo()
     assert board.session.view().failcounts == {"httpd": {"node1": 2}}  # type: ignore[union-attr]
 

@@ -180,7 +180,7 @@ def test_search_without_services_is_inconclusive() -> None:
 
 
 def test_cluster_without_single_point_of_failure_passes() -> None:
-    board = Board(Session.from_header(parse_config(REDUNDANT_CLUSTER).build_header()))
+    board = Board(Session._from_header(parse_config(REDUNDANT_CLUSTER).build_header()))
 
     async def search() -> None:
         board.view.panels.open("outages").toggle()

@@ -27,7 +27,7 @@ def test_what_if_equals_doing_it_by_hand(seed: int) -> None:
     repeated, by_hand = measure(alternative), measure(play(story, hosts, **setting)[0])
     assert {name: nodes for name, (nodes, _) in repeated.items()} == {name: on for name, (on, _) in by_hand.items()}
     # The time of an impossible action passes only in the alternative.
-    has_skipped = any(action.is_skipped for action in alternative.timeline().actions)
+    has_skipped = any(action.is_skipped for action in alternative.replay.timeline().actions)
     if not has_skipped and not story.has_chosen_moment:
         assert agree(repeated, by_hand), (story, setting, repeated, by_hand)
 
@@ -62,7 +62,9 @@ def test_why_names_the_last_event_that_moved_a_resource(seed: int) -> None:
     story = make_story(seed)
     cluster, hosts = play(story._replace(actions=[*story.actions, ("wait", ""), (kind, "web")]))
     last_wait = max(step.world.time for step in cluster.history if step.input.to_json().get("wait") == 1000)
-    starts = [row for row in cluster.timeline().placement if row.resource == "web" and row.start > last_wait / 1000]
+    starts = [
+        row for row in cluster.replay.timeline().placement if row.resource == "web" and row.start > last_wait / 1000
+    ]
     if starts and cluster.running()["web"]:
         reaction = cluster.why("web").reaction
         assert reaction is not None

@@ -55,7 +55,7 @@ def test_threshold_of_one_turns_three_kills_into_stopped_website() -> None:
     assert session.dumps() == saved
     # The alternative is an ordinary session, which remembers the kill that had no target.
     restored = Session.loads(comparison.alternative.dumps())
-    assert restored.replay_mismatch is None
+    assert restored.replay.mismatch is None
     assert restored.what_if(migration_threshold=3).alternative.downtime().equals(session.downtime())
 
 
@@ -66,7 +66,7 @@ def load_recording(path: Path) -> Iterator[Session]:
         if cell.header:
             if session:
                 yield session
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
         for data in cell.inputs:
             session.apply(data)
     yield session
@@ -106,7 +106,7 @@ def test_random_session_is_reproduced_and_matches_configuration_by_hand(seed: in
         session.add_resource("vip")
         session.add_resource("httpd", migration_threshold=2)
         session.add_colocation("httpd", "vip")
-    session.tools = random.choice(["crm", "pcs"])
+    session.replay.tools = random.choice(["crm", "pcs"])
     # A short failure timeout would make the result depend on the phase of the monitors, which `configure` shifts.
     choices = {name: setting.typical or session.nodes for name, setting in get_settings().items()}
     choices["failure_timeout"] = [3000]
@@ -159,7 +159,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     larger = fenced.alternative.what_if(node_count=3, no_quorum_policy="stop").alternative
     larger.power("node1", on=True)
     larger.power("node3", on=False)
-    assert larger.timeline().fencings[-1].node == "node3"
+    assert larger.replay.timeline().fencings[-1].node == "node3"
 
 
 @pytest.mark.slow
@@ -229,7 +229,7 @@ def test_clicked_kill_strikes_mid_interval_in_both_sessions() -> None:
 @pytest.mark.slow
 def test_file_without_calls_is_repeated_as_typed() -> None:
     session = kill_three_times()
-    rows = [session.header, *(step.input.to_json() for step in session.history)]
+    rows = [session.replay.header, *(step.input.to_json() for step in session.history)]
     old = [{key: value for key, value in row.items() if key not in ("call", "quick")} for row in rows]
     loaded = Session.loads("\n".join(map(json.dumps, old)))
     assert loaded.what_if(migration_threshold=1).alternative.fail_count("httpd", "node2") == 1
@@ -252,7 +252,7 @@ def test_command_changes_what_has_no_setting() -> None:
     (host,) = cluster.running()["job"]
     cluster.kill("job")
     alternative = cluster.what_if(command="crm configure op_defaults on-fail=fence").alternative
-    assert [event.node for event in alternative.timeline().fencings] == [host]
+    assert [event.node for event in alternative.replay.timeline().fencings] == [host]
 
 
 @pytest.mark.slow
@@ -269,7 +269,7 @@ def test_command_changes_token_timeout_of_every_node(command: str) -> None:
     cluster.power("a", on=False)
     alternative = cluster.what_if(command=command).alternative
     assert cluster.downtime("web")["seconds"].sum() < 15 < 20 < alternative.downtime("web")["seconds"].sum()
-    assert Session.loads(alternative.dumps()).timeline() == alternative.timeline()
+    assert Session.loads(alternative.dumps()).replay.timeline() == alternative.replay.timeline()
 
 
 @pytest.mark.slow
@@ -278,7 +278,7 @@ def test_command_changes_token_timeout_of_every_node(command: str) -> None:
 def test_node_count_is_offered_only_if_it_applies(path: Path) -> None:
     for cell in checkpoints.parse_cells(path.read_text(encoding="utf-8")):
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
             for total in (2, 4):
                 if total in list_possible_values(session, "node_count"):
                     assert len(session.what_if(node_count=total).alternative.nodes) == total
@@ -323,7 +323,7 @@ def test_adoption_is_saved_and_can_be_undone(tmp_path: Path) -> None:
     for state in states[1:]:
         board.redo()
         assert session.dumps() == state
-    assert not session.can_redo
+    assert not session.replay.can_redo
 
 
 @pytest.mark.slow
@@ -335,7 +335,7 @@ def test_sampling_while_repeating_gives_the_same_result_as_a_replay() -> None:
     alternative = session.what_if(migration_threshold=1).alternative
     replayed = Session.loads(alternative.dumps())
     assert alternative.world == replayed.world
-    assert alternative.timeline() == replayed.timeline()
+    assert alternative.replay.timeline() == replayed.replay.timeline()
 
 
 @pytest.mark.slow
@@ -345,7 +345,7 @@ def test_adopted_preview_has_same_history_and_complete_logs() -> None:
     panel = Board(session, autosave=False).view.panels.open("what_if")
     panel.slider.value = "1"
     panel.model.advance()
-    assert panel.model.comparison.alternative.timeline() == expected.timeline()
+    assert panel.model.comparison.alternative.replay.timeline() == expected.replay.timeline()
     panel.adopt.click()
     assert session.run("node2", "journalctl") == expected.run("node2", "journalctl")
 

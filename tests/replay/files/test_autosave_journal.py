@@ -18,7 +18,9 @@ from hasim.session import Session, SessionError
 
 def capture_state(session: Session) -> SavedState:
     done = tuple(step.input for step in session.history)
-    return SavedState(session.header, BranchLog("", done, tuple(step.input for step in session.redo_stack)))
+    return SavedState(
+        session.replay.header, BranchLog("", done, tuple(step.input for step in session.replay.redo_stack))
+    )
 
 
 def test_file_can_be_replayed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -44,7 +46,7 @@ def test_inputs_append_to_file_and_undo_rewrites_it(tmp_path: Path) -> None:
             super().append(path, text)
 
     session, file = Session("bare"), AutosaveJournal(str(tmp_path / "x"), Spy())
-    session.add_listener(lambda: file.save(capture_state(session)))
+    session.replay.add_listener(lambda: file.save(capture_state(session)))
     session.wait(1)
     session.wait(2)
     session.undo()
@@ -62,18 +64,18 @@ def test_undone_inputs_and_branches_are_restored(tmp_path: Path) -> None:
         session.wait(seconds)
     other = session.fork("other")
     other.wait(9)
-    session.seek(1)
+    session.replay.seek(1)
     file = AutosaveJournal(str(tmp_path / "x"), HostStorage())
     others = (BranchLog("other", tuple(step.input for step in other.history)),)
-    done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.redo_stack))
-    file.save(SavedState(session.header, BranchLog("main", done, undone), others))
+    done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.replay.redo_stack))
+    file.save(SavedState(session.replay.header, BranchLog("main", done, undone), others))
     contents = file.read()
     assert contents is not None
     assert contents.branches == {
         "main": (({"wait": 1},), ({"wait": 2}, {"wait": 3})),
         "other": (({"wait": 1}, {"wait": 2}, {"wait": 3}, {"wait": 9}), ()),
     }
-    assert contents.header == session.header
+    assert contents.header == session.replay.header
     assert contents.input_count == 7
     assert [step.input for step in Session.load(file.path).history] == list(done)
 
@@ -194,12 +196,12 @@ def test_file_matches_session_after_any_navigation(walk: list[str], moment: int)
             memory[path] += text
 
     session, file = Session("bare"), AutosaveJournal("x", Memory())
-    session.add_listener(lambda: file.save(capture_state(session)))
+    session.replay.add_listener(lambda: file.save(capture_state(session)))
     for number, action in enumerate(walk):
         if action == "wait":
             session.wait(number)
         elif action == "seek":
-            session.seek(moment)
+            session.replay.seek(moment)
         else:
             getattr(session, action)()
     if memory:
@@ -207,7 +209,7 @@ def test_file_matches_session_after_any_navigation(walk: list[str], moment: int)
         assert contents is not None
         assert contents.branches[""] == (
             tuple(step.input.to_json() for step in session.history),
-            tuple(step.input.to_json() for step in session.redo_stack),
+            tuple(step.input.to_json() for step in session.replay.redo_stack),
         )
     else:
         assert session.dumps() == Session("bare").dumps()

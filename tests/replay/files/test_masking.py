@@ -156,7 +156,7 @@ def test_exports_contain_no_typed_secrets(tmp_path: Path) -> None:
     assert [] == list_leaks(texts)
     assert "mkdir -p /srv/data" in texts["link"]
     replay = Session.from_link(session.to_link())
-    assert replay.replay_mismatch is None
+    assert replay.replay.mismatch is None
     assert [(record.time, record.kind) for record in session.records()] == [
         (record.time, record.kind) for record in replay.records()
     ]

@@ -10,7 +10,7 @@ pytestmark = pytest.mark.slow
 
 def find_triggers(session: Session, resource: str) -> tuple[str, list[str]]:
     """Return the kind of a resource's last outcome, and the kinds of its triggers."""
-    pairs = [(episode, outcome) for episode in session.timeline().episodes for outcome in episode.outcomes]
+    pairs = [(episode, outcome) for episode in session.replay.timeline().episodes for outcome in episode.outcomes]
     episode, outcome = [pair for pair in pairs if pair[1].resource == resource][-1]
     return outcome.kind, [trigger.kind for trigger in episode.find_triggers(outcome)]
 
@@ -41,7 +41,7 @@ def test_overlapping_faults_make_one_episode() -> None:
     cluster = create_cluster(no_quorum_policy="ignore")
     cluster.power("ash", on=False, settle=False)
     cluster.power("elm", on=False)
-    (episode,) = cluster.timeline().episodes
+    (episode,) = cluster.replay.timeline().episodes
     assert [trigger.nodes for trigger in episode.triggers] == [("ash",), ("elm",)]
 
 
@@ -50,7 +50,7 @@ def test_unnoticed_fault_is_an_episode_without_a_reaction() -> None:
     session.run("node1", "crm -w configure property maintenance-mode=true")
     session.wait(60)
     session.kill("httpd")
-    episode = session.timeline().episodes[-1]
+    episode = session.replay.timeline().episodes[-1]
     assert ([trigger.kind for trigger in episode.triggers], episode.has_reacted) == (["killed"], False)
 
 
@@ -90,7 +90,7 @@ def test_join_is_not_attributed_to_an_old_trigger() -> None:
     cluster.power("elm", on=True)
     cluster.run("fir", "iptables -F")
     cluster.settle()
-    assert [trigger.kind for trigger in cluster.timeline().episodes[-1].triggers] == ["command"]
+    assert [trigger.kind for trigger in cluster.replay.timeline().episodes[-1].triggers] == ["command"]
 
 
 def test_extended_episodes_equal_those_of_a_reloaded_session() -> None:
@@ -105,8 +105,10 @@ def test_extended_episodes_equal_those_of_a_reloaded_session() -> None:
     ]
     for call in calls:
         call()
-        cluster.timeline()
+        cluster.replay.timeline()
     copies = cluster, Session.loads(cluster.dumps())
-    first, second = ([(each.start, each.triggers, len(each.records)) for each in c.timeline().episodes] for c in copies)
+    first, second = (
+        [(each.start, each.triggers, len(each.records)) for each in c.replay.timeline().episodes] for c in copies
+    )
     assert first == second
     assert list_episodes(cluster.world, ()) == ()

@@ -81,8 +81,8 @@ def test_fencing_resets_fail_count() -> None:
     session = start_session("fenced 2.1")
     session.kill("two")
     assert session.failcounts()[["fail_count", "cause"]].to_numpy().tolist() == [[1, "failure"], [0, "lost"]]
-    assert [action.verb for action in session.timeline().actions] == ["kill"]
-    assert [event.node for event in session.timeline().fencings] == [session.failcounts()["node"][0]]
+    assert [action.verb for action in session.replay.timeline().actions] == ["kill"]
+    assert [event.node for event in session.replay.timeline().fencings] == [session.failcounts()["node"][0]]
 
 
 def test_timeline_is_independent_of_step_size() -> None:
@@ -90,7 +90,7 @@ def test_timeline_is_independent_of_step_size() -> None:
     for session in (coarse, fine):
         session.kill("two", settle=False)
     coarse.wait(40)
-    rows = coarse.timeline().placement
+    rows = coarse.replay.timeline().placement
     for _ in range(80):
         fine.wait(0.5)
         active = {row[:2] for row in rows if row.start <= fine.time and (row.end is None or row.end > fine.time)}
@@ -102,12 +102,12 @@ def test_timeline_is_independent_of_step_size() -> None:
 def test_cached_timeline_follows_undo_and_forks() -> None:
     session = Session("tutorial")
     session.kill("httpd")
-    killed, fork = session.timeline(), session.fork()
+    killed, fork = session.replay.timeline(), session.fork()
     session.reset()
     assert session.failcounts().empty
     session.standby("node1")
-    assert session.timeline() == Session.loads(session.dumps()).timeline()
-    assert fork.timeline() == killed
+    assert session.replay.timeline() == Session.loads(session.dumps()).replay.timeline()
+    assert fork.replay.timeline() == killed
 
 
 def test_timeline_lists_only_commands_that_change_cluster() -> None:
@@ -115,7 +115,7 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
     session.kill("vip", settle=False)
     session.run("node1", "sleep 30; crm_mon -1; grep kill /var/log/messages")
     session.cleanup("vip")
-    assert [action.verb for action in session.timeline().actions] == ["kill", "cleanup"]
+    assert [action.verb for action in session.replay.timeline().actions] == ["kill", "cleanup"]
 
 
 @pytest.mark.parametrize(
@@ -154,7 +154,8 @@ def test_action_is_named_by_verb_and_targets(line: str, expected: str) -> None:
     session = Session("tutorial")
     session.run("node1", line)
     assert (
-        " ".join(word for action in session.timeline().actions for word in (action.verb, *action.targets)) == expected
+        " ".join(word for action in session.replay.timeline().actions for word in (action.verb, *action.targets))
+        == expected
     )
 
 
@@ -168,7 +169,7 @@ def test_empty_tables_keep_dtypes(table: str) -> None:
 def test_kill_that_stops_several_resources_names_all_of_them() -> None:
     session = Session("tutorial")
     session.run("node1", "ip address del 192.168.0.203/24 dev ens33 && pkill -9 httpd")
-    assert {*session.timeline().actions[0].targets} == {"vip", "httpd"}
+    assert {*session.replay.timeline().actions[0].targets} == {"vip", "httpd"}
 
 
 def test_call_with_several_commands_is_one_action() -> None:
@@ -176,7 +177,7 @@ def test_call_with_several_commands_is_one_action() -> None:
     session.kill("web")
     session.move("web", "node2", force=True)
     session.remove_resource("httpd")
-    actions = session.timeline().actions
+    actions = session.replay.timeline().actions
     assert [" ".join([each.verb, *each.targets]) for each in actions] == [
         "kill web",
         "move web node2 force",

@@ -36,7 +36,7 @@ def run_crm_mon(session: Session) -> str:
 
 def reimport(session: Session) -> Session:
     """Import the session's current CIB into a new session."""
-    return Session.from_header(
+    return Session._from_header(
         parse_config(
             session.run(next(node for node in session.nodes if session.view(node)), "cibadmin -Q").stdout
         ).build_header()
@@ -45,7 +45,7 @@ def reimport(session: Session) -> Session:
 
 @pytest.fixture(scope="module")
 def healthy() -> Session:
-    session = Session.from_header(parse_config(CONFIGURATION).build_header())
+    session = Session._from_header(parse_config(CONFIGURATION).build_header())
     session.settle()
     return session
 
@@ -128,7 +128,7 @@ def test_promotion_scores_are_restored(healthy: Session) -> None:
     text = session.run("alpha", "cibadmin -Q").stdout.replace(
         'name="master-db" value="5"', 'name="master-db" value="-INFINITY"'
     )
-    resumed = Session.from_header(parse_config(text).build_header())
+    resumed = Session._from_header(parse_config(text).build_header())
     resumed.fault("power-off", node=promoted)
     resumed.settle()
     view = resumed.view()

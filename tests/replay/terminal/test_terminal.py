@@ -251,7 +251,7 @@ def test_live_program_output_tracks_session_state(
     terminal.submit(line)
     first = get_screen(terminal)
     assert expected not in first
-    with session.undo_group():
+    with session.replay.undo_group():
         session.run("node1", "pkill -9 httpd")
         session.settle()
     saved, world = session.dumps(), session.world
@@ -262,7 +262,7 @@ def test_live_program_output_tracks_session_state(
     session.undo()
     assert get_screen(terminal) == first
     terminal.interrupt()
-    assert (terminal.mode, session.can_redo) == (SHELL, True)
+    assert (terminal.mode, session.replay.can_redo) == (SHELL, True)
 
 
 def test_tail_prints_lines_once_without_rerunning_commands(session: Session, terminal: Terminal) -> None:
@@ -463,7 +463,7 @@ def test_replay_reproduces_world_and_undo_restores_terminal(events: list[tuple[i
     changes: dict[str, Callable[[], object]] = {
         "undo": session.undo,
         "redo": session.redo,
-        "tick": lambda: session.tick(7),
+        "tick": lambda: session.replay.tick(7),
         "off": lambda: session.fault("power-off", node="node2"),
         "on": lambda: session.power("node2", on=True),
     }
@@ -474,7 +474,7 @@ def test_replay_reproduces_world_and_undo_restores_terminal(events: list[tuple[i
         if kind == "change":
             changes[value]()
             continue
-        with session.undo_group():
+        with session.replay.undo_group():
             if kind == "key":
                 getattr(terminal, value)()
             elif kind == "save":

@@ -76,7 +76,7 @@ def test_node_that_never_had_quorum_does_not_self_fence() -> None:
 def test_remote_node_fencing_reason_is_logged() -> None:
     path = DATA / "remote-sessions" / "fenced-power.session.jsonl"
     head, *lines = map(json.loads, path.read_text("utf-8").splitlines())
-    session = Session.from_header(head)
+    session = Session._from_header(head)
     for line in lines:
         session.apply(line)
     log = session.run("node1", "journalctl").stdout

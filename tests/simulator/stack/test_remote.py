@@ -151,7 +151,7 @@ def test_import_resumes_from_recorded_status(started: Callable[[], Session]) -> 
         for found in taken.notes
         for lang in LANGUAGES
     )
-    own = apply_and_settle(Session.from_header(taken.build_header()))
+    own = apply_and_settle(Session._from_header(taken.build_header()))
     view, before = own.view(), real.view()
     assert view is not None
     assert before is not None

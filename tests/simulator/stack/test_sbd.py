@@ -66,7 +66,7 @@ def test_stable_name_refers_to_the_same_disk() -> None:
 
 def test_imported_cluster_can_use_a_stable_name() -> None:
     device = f"primitive fence stonith:fence_sbd params devices={STABLE_NAME}"
-    session = Session.from_header(parse_config(f"node 1: a\nnode 2: b\n{device}").build_header("en"))
+    session = Session._from_header(parse_config(f"node 1: a\nnode 2: b\n{device}").build_header("en"))
     session.settle()
     assert "\tb\t" in run_command(session, f"sbd -d {STABLE_NAME} list", "a")
 

@@ -74,7 +74,7 @@ def collect_uses(recording: str) -> set[SettingUse]:
     """Replay a recording and return every setting that was in the CIB at some point."""
     text = (DATA / f"{recording}.session.jsonl").read_text(encoding="utf-8")
     header, *lines = map(json.loads, text.splitlines())
-    worlds = [Session.from_header(header).world]
+    worlds = [Session._from_header(header).world]
     for line in lines:
         worlds.append(run_step(worlds[-1], parse_input(line, worlds[-1].nodes)).world)
     cibs = (get_node_cib(world, node) for world in worlds for node in world.nodes)

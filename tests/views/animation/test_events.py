@@ -11,7 +11,7 @@ pytestmark = pytest.mark.slow
 
 
 def list_events(session: Session, start: int = 0, lang: str = "en") -> list[AnimationEvent]:
-    before = session.history[start - 1].world if start else session.initial_world
+    before = session.history[start - 1].world if start else session.replay.initial_world
     return [event for frame in build_animation(before, session.history[start:], lang).frames for event in frame.events]
 
 

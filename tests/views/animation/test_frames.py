@@ -52,7 +52,7 @@ def test_kill_summary_reports_failure_and_restart() -> None:
 def test_kill_of_any_resource_is_shown_before_its_detection(agent: str) -> None:
     session = Session.from_config(f"property stonith-enabled=false\nprimitive job {agent} op monitor interval=20s")
     session.kill("job")
-    before, steps = session.initial_world, session.history
+    before, steps = session.replay.initial_world, session.history
     animation = check_narration(before, steps, "en")
     for frame in (animation.frames[0], build_first_frame(before, steps[:1], "en")):
         assert frame.text.startswith("job was killed on node1.")

@@ -32,7 +32,7 @@ def play_lesson(name: str) -> Iterator[Cell]:
     """Yield the state before each cell of a recorded lesson, and the steps of the cell."""
     for cell in checkpoints.parse_cells((checkpoints.FOLDER / f"{name}{checkpoints.SUFFIX}").read_text("utf-8")):
         if cell.header:
-            session = Session.from_header(cell.header)
+            session = Session._from_header(cell.header)
         before, steps = session.world, [session.apply(data) for data in cell.inputs]
         if steps and steps[0].input.is_pause:
             before, steps = steps[0].world, steps[1:]

@@ -33,7 +33,7 @@ def test_narration_is_valid_for_every_demo_scene(name: str) -> None:
             starts.append(len(session.history))
         if ACTION_KEYS & row.keys():
             session.apply(row)
-    worlds = [session.initial_world, *(step.world for step in session.history)]
+    worlds = [session.replay.initial_world, *(step.world for step in session.history)]
     for start, end in pairwise(sorted({*starts, len(session.history)})):
         for lang in LANGUAGES:
             check_narration(worlds[start], session.history[start:end], lang)
@@ -108,7 +108,7 @@ def test_headline_lists_each_cut_link() -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3", "node4"])
     for node in ("node2", "node3"):
         session.fault("cut", between=["node1", node])
-    headline = build_headline(session.initial_world, session.history, "en")
+    headline = build_headline(session.replay.initial_world, session.history, "en")
     assert "between node1 and node2" in headline
     assert "between node1 and node3" in headline
 

@@ -31,10 +31,10 @@ class Explainer:
         self.question, self.answer, self.truth, self.lang = question, answer, truth, lang
         self.before, self.after, self.world, self.resource = before, after, after.world, question.resource
         self.events, self.zone = after.records()[len(before.records()) :], get_timezone(after.world.timezone)
-        self.episodes = after.timeline().episodes
+        self.episodes = after.replay.timeline().episodes
         self.chosen, self.actual = ([] if names == NOWHERE else names.split(",") for names in (answer, truth))
         if answer == SEVERAL or answer.startswith("#"):
-            names = measurements.list_running_services(before) if question.kind == "restarted" else after.machines
+            names = measurements.list_running_services(before) if question.kind == "restarted" else after.world.machines
             self.chosen = list(names) if answer == SEVERAL or int(answer[1:]) > len(self.actual) else []
 
     def explain(self) -> Iterator[str]:

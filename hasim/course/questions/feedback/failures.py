@@ -84,7 +84,7 @@ class FailureExplainer(Explainer):
                     yield self._say(f"phase.{phase}", seconds=format_seconds(phases.seconds[phase]))
 
     def _describe_lasting_outage(self, parts: Mapping[str, ServicePartKind]) -> str:
-        running, timeline = self.after.running(), self.after.timeline()
+        running, timeline = self.after.running(), self.after.replay.timeline()
         answers = [each for each in self.after.records() if isinstance(each, records.ClientRecord)]
         is_website = not (self.resource or timeline.main_resource)
         for name, kind in parts.items() if not is_website or (answers and answers[-1].servers[1:]) else ():

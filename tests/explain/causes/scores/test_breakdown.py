@@ -26,7 +26,7 @@ def session() -> Session:
 @pytest.mark.parametrize(("resource", "node"), list(product(["vip", "httpd", "ping:0", "ping:1"], ["node1", "node2"])))
 def test_terms_add_up_to_scheduler_score(session: Session, resource: str, node: str) -> None:
     breakdown = session.why(resource, node)
-    decisive = [row[3] for row in list_scores(session.cib(), int(session.timestamp())) if row[1:3] == (resource, node)]  # type: ignore[arg-type]
+    decisive = [row[3] for row in list_scores(session.cib(), int(session.world.now)) if row[1:3] == (resource, node)]  # type: ignore[arg-type]
     assert decisive[-1:] == [breakdown.score]
     assert breakdown.score == sum_causes(breakdown.causes)
 

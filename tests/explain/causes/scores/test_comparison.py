@@ -21,11 +21,11 @@ def start() -> Session:
 def compare(session: Session, resource: str) -> ResourceScores:
     cib = session.cib()
     assert cib is not None
-    return compare_scores(cib, int(session.timestamp()), resource)
+    return compare_scores(cib, int(session.world.now), resource)
 
 
 def test_comparison_accepts_primitives_but_not_groups(start: Session) -> None:
-    assert list_primitives(start.cib(), int(start.timestamp())) == ["vip", "httpd", "ping:0", "ping:1"]  # type: ignore[arg-type]
+    assert list_primitives(start.cib(), int(start.world.now)) == ["vip", "httpd", "ping:0", "ping:1"]  # type: ignore[arg-type]
     with pytest.raises(KeyError, match="no such resource"):
         compare(start, "web")
 

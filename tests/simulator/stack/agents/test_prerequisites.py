@@ -28,7 +28,7 @@ order disk-first Mandatory: ms-disk:promote fs:start
 
 
 def create_settled_session(text: str) -> Session:
-    session = Session.from_header(parse_config(NODES + text).build_header())
+    session = Session._from_header(parse_config(NODES + text).build_header())
     session.settle()
     return session
 

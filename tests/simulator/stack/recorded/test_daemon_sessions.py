@@ -59,7 +59,7 @@ def test_session_matches_real_nodes(recording: Path) -> None:
 @pytest.mark.parametrize("path", sorted(FOLDER.glob("*.warnings.txt")), ids=get_name)
 def test_real_warnings_are_logged(path: Path) -> None:
     head, *lines = map(json.loads, (FOLDER / f"{get_name(path)}.session.jsonl").read_text("utf-8").splitlines())
-    session = Session.from_header(head)
+    session = Session._from_header(head)
     for line in lines:
         session.apply({key: value for key, value in line.items() if key not in RESULT_KEYS})
     log = "".join(machine.files.read(PACEMAKER_LOG) for machine in session.world.machines.values())

@@ -46,7 +46,7 @@ def test_recordings_exist() -> None:
 @pytest.mark.parametrize("file", FILES, ids=lambda path: path.name.partition(".")[0])
 def test_session_states_match_real_nodes(file: Path) -> None:
     head, *lines = map(json.loads, file.read_text(encoding="utf-8").splitlines())
-    world = Session.from_header(head).world
+    world = Session._from_header(head).world
     for number, line in enumerate(lines, 2):
         expected = line.pop("state", None)
         step = run_step(world, parse_input(line, world.nodes))
