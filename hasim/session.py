@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from hasim.explain.explanation import Explanation
     from hasim.explain.remedies import Remedy
     from hasim.plotting.accessor import PlotAccessor
+    from hasim.simulator.engine import EventRecord
     from hasim.study import FailureStudy
 
 __all__ = [
@@ -171,25 +172,27 @@ class Session(Replay):
         domains: list[str] | None = None,
     ) -> None:
         """Build the initial state of the scenario."""
-        options: dict[str, Any] = {
+        options = {
             "dialect": dialect,
             "start": start,
             "timezone": timezone,
             "lang": lang,
             "nodes": nodes,
+            "remotes": remotes,
+            "links": links,
+            "corosync_conf": corosync_conf,
+            "sbd": dict(sbd) if isinstance(sbd, Mapping) else sbd,
+            "os": os,
+            "addresses": addresses,
+            "interface": interface,
+            "system_vg": system_vg,
+            "power_switch": power_switch,
+            "domains": domains,
+            "cib": cib,
+            "configure": configure,
         }
-        options |= {"remotes": remotes, "links": links, "corosync_conf": corosync_conf}
-        options |= {"sbd": dict(sbd) if isinstance(sbd, Mapping) else sbd}
-        options |= {"os": os, "addresses": addresses, "interface": interface}
-        options |= {"system_vg": system_vg, "power_switch": power_switch, "domains": domains}
-        options |= {"cib": cib, "configure": configure}
-        header = {
-            "hasim": 1,
-            "scenario": scenario,
-            **{name: value for name, value in options.items() if value is not None},
-            **self._HEADER,
-        }
-        super().__init__(header)
+        given = {name: value for name, value in options.items() if value is not None}
+        super().__init__({"hasim": 1, "scenario": scenario, **given, **self._HEADER})
         if lines := format_setting_warnings(cluster_status.read_unsimulated_settings(self.world), lang):
             warnings.warn("\n".join(lines), stacklevel=2)
 
@@ -260,9 +263,9 @@ class Session(Replay):
         if lang is None:
             lang = source.lang if isinstance(source, Session) else "en"
         if isinstance(source, Session):
-            source = copy(source)
-            source.heal()
-            source = ConfigEditor(source, {}).cib.text()
+            healed = copy(source)
+            healed.heal()
+            source = ConfigEditor(healed, {}).cib.text()
         config = import_config(source, nodes, lang, corosync_conf)
         options = {**config.stack_options, **options}
         session = object.__new__(cls)  # A Cluster has other parameters.
@@ -480,10 +483,13 @@ class Session(Replay):
         >>> cluster.constraints
         ()
         """
-        ids = [name.id if isinstance(name, ConstraintSummary) else name]
-        if other is not None:
-            ids = [each.id for each in self.constraints if {name, other} == {*each.resources, each.node} - {None}]
-        check_name("constraint", ids[0] if ids else (name, other), [each.id for each in self.constraints], self.lang)
+        constraints = self.constraints
+        if other is None:
+            ids = [name.id if isinstance(name, ConstraintSummary) else name]
+        else:
+            ids = [each.id for each in constraints if {*each.resources, each.node} - {None} == {name, other}]
+        wanted = ids[0] if ids else (name, other)
+        check_name("constraint", wanted, [each.id for each in constraints], self.lang)
         with self._edit() as editor:
             editor.begin({"verb": "delete", "target": None})
             editor.commit(configuration.remove_constraints(editor.cib, ids))
@@ -541,6 +547,7 @@ class Session(Replay):
         super().__setattr__(name, value)
 
     def _read_defaults(self) -> dict[str, Any]:
+        """Return the settings that `configure` has given to all resources."""
         defaults: dict[str, Any] = {}
         for step in self._steps:
             defaults |= step.input.metadata.get(DEFAULTS_KEY, {})
@@ -548,6 +555,7 @@ class Session(Replay):
 
     @contextmanager
     def _edit(self, new_name: str = "") -> Iterator[ConfigEditor]:
+        """Yield an editor whose commands become one undo step, after which the cluster settles."""
         if new_name in self.nodes:  # Graphs and explanations identify both by name.
             raise VerbError(translate("session.name_in_use", self.lang, name=new_name))
         is_initial = self.replay.header.get(CLUSTER_KEY) and all(step.input.is_initial for step in self._steps)
@@ -882,6 +890,7 @@ class Session(Replay):
 
     @contextmanager
     def _record(self, settle: bool) -> Iterator[Self]:
+        """Yield a fork whose inputs become one undo step, optionally together with the cluster's reaction."""
         with self._open_transaction() as draft:
             yield draft
             if settle:
@@ -1009,7 +1018,9 @@ class Session(Replay):
         ('online', 'off')
         """
         view = self.view(node)
-        return view.nodes.get(node, "pending") if view else NodeStateReader().read(self.world)[node]
+        if view is None:
+            return NodeStateReader().read(self.world)[node]
+        return view.nodes.get(node, "pending")
 
     # Tables, graphs, and plots
 
@@ -1055,8 +1066,13 @@ class Session(Replay):
         3    httpd  node2    False           0
         """
         counts, running = cluster_status.read_fail_counts(self.world), self.running()
-        nodes = dict.fromkeys([*self.nodes, *(node for on in running.values() for node in on), *(n for _, n in counts)])
-        rows = [(id, node, node in on, counts.get((id, node), 0)) for id, on in running.items() for node in nodes]
+        # Guest nodes are not in `nodes`, but they can run resources and have fail counts.
+        hosts = [node for on in running.values() for node in on]
+        with_failures = [node for _, node in counts]
+        nodes = dict.fromkeys([*self.nodes, *hosts, *with_failures])
+        rows = []
+        for id, on in running.items():
+            rows += [(id, node, node in on, counts.get((id, node), 0)) for node in nodes]
         return build_frame(rows, {"resource": str, "node": str, "running": bool, "fail_count": "int64"})
 
     def events(self) -> pd.DataFrame:
@@ -1219,7 +1235,10 @@ class Session(Replay):
 
         timeline = self.replay.timeline()
         seconds = sum_periods(timeline.list_unavailable_periods(self._select_services(resource)))
-        return max(0.0, 1 - seconds / round(timeline.end - timeline.start, 3)) if seconds else 1.0
+        if not seconds:
+            return 1.0
+        total_seconds = round(timeline.end - timeline.start, 3)
+        return max(0.0, 1 - seconds / total_seconds)
 
     def _select_services(self, resource: str | None) -> Sequence[str]:
         timeline = self.replay.timeline()
@@ -1252,7 +1271,8 @@ class Session(Replay):
         """
         from hasim.explain import list_scores
 
-        viewpoint, zone = choose_viewpoint(self.world, seen_from, self.lang), get_timezone(self.world.timezone)
+        viewpoint = choose_viewpoint(self.world, seen_from, self.lang)
+        zone = get_timezone(self.world.timezone)
         rows = list_scores(viewpoint.cib, int(self.world.now), zone=zone) if viewpoint else []
         frame = build_frame(rows, {"step": str, "resource": str, "node": str, "score": "int64"})
         if viewpoint and viewpoint.is_partitioned:
@@ -1577,8 +1597,6 @@ class Session(Replay):
         >>> Session("tutorial").why("httpd").nodes
         ('node1',)
         """
-        from hasim.explain import ScoreBreakdown, break_down_score
-        from hasim.explain.causes.scores import describe_unscored_causes
         from hasim.explain.live.reactions import add_reaction
         from hasim.explain.live.remedy_trials import Verifier
         from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
@@ -1591,20 +1609,15 @@ class Session(Replay):
         records = [record for step in (*self._setup_steps, *steps) for record in step.records]
         viewpoint = _require_subject(world, resource, node, seen_from, lang)
         verifier = Verifier(world, records, lang, seen_from)
-        if viewpoint is None:
-            if node is not None:
+        if node is not None:
+            if viewpoint is None:
                 raise SessionError(translate("session.cluster_down", lang))
+            breakdown = _break_down_score(world, records, viewpoint, resource, node, lang)
+            return replace(breakdown, lang=lang, seen_from=viewpoint.label)
+        if viewpoint is None:
             return verifier.verify(explain_stopped_cluster(world, resource, lang, records)).with_tools(
                 self.replay.tools
             )
-        if node is not None:
-            now, terms = int(world.now), ScoreBreakdown(resource, node, None)
-            if cluster_status.unpack_cached(viewpoint.cib, now, world.timezone).node(node) is not None:
-                query, zone = (viewpoint.cib, now, resource, node), get_timezone(world.timezone)
-                facts = collect_runtime_facts(world, viewpoint.node, records)
-                notes = describe_unscored_causes(*query, lang, facts, zone=zone)
-                terms = replace(break_down_score(*query, zone=zone), notes=notes)
-            return replace(terms, lang=lang, seen_from=viewpoint.label)
         explanation = verifier.verify(explain_subject(world, records, resource, lang, seen_from))
         return add_reaction(explanation, self._list_episodes(moment), world).with_tools(self.replay.tools)
 
@@ -1639,12 +1652,13 @@ class Session(Replay):
         from hasim.explain.live.refusals import PastCommand
 
         lang = self._choose_language(lang)
-        worlds = (self._initial_world, *(step.world for step in self._steps))
-        commands = [
-            PastCommand(action.node, action.line, step.result, before)
-            for before, step in zip(worlds, self._steps, strict=False)
-            if isinstance(action := step.input.action, RunAction)
-        ]
+        commands = []
+        before = self._initial_world
+        for step in self._steps:
+            action = step.input.action
+            if isinstance(action, RunAction):
+                commands.append(PastCommand(action.node, action.line, step.result, before))
+            before = step.world
         viewpoint = choose_viewpoint(self.world, seen_from, lang)
         findings = diagnose_cluster(self.world, self.records(), commands, viewpoint, lang)
         for index, finding in enumerate(findings):
@@ -1692,13 +1706,14 @@ class Session(Replay):
         from hasim.explain.live.remedy_trials import Verifier
         from hasim.explain.live.subject import needs_setup
 
-        lang, now, zone = self._choose_language(lang), int(self.world.now), get_timezone(self.world.timezone)
+        lang = self._choose_language(lang)
         viewpoint = _require_subject(self.world, resource, node, seen_from, lang)
         if viewpoint is None:
             return list(self.why(resource, lang=lang).remedies)
         if node is None or needs_setup(self.world, self.records(), viewpoint, node):
             remedies = list(self.why(node or resource, seen_from=seen_from, lang=lang).remedies)
         else:
+            now, zone = int(self.world.now), get_timezone(self.world.timezone)
             facts = collect_runtime_facts(self.world, viewpoint.node)
             remedies = suggest_remedies(viewpoint.cib, now, resource, node, lang=lang, facts=facts, zone=zone)
             remedies = Verifier(self.world, self.records(), lang, seen_from).verify_placement(remedies, resource, node)
@@ -1891,8 +1906,28 @@ def _require_subject(world: World, name: str, node: str | None, seen_from: str |
         return None
     cluster = cluster_status.unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     if cluster.resource(name) is None:
-        kind, nodes = ("subject", world.nodes) if node is None else ("resource", ())
-        check_name(kind, name, [*index_resources(cluster), *nodes], lang)
+        resources = list(index_resources(cluster))
+        if node is None:
+            check_name("subject", name, [*resources, *world.nodes], lang)
+        else:
+            check_name("resource", name, resources, lang)
     if node is not None:
-        check_name("node", node, dict.fromkeys([*(node.name for node in cluster.nodes), *world.nodes]), lang)
+        configured = [each.name for each in cluster.nodes]
+        check_name("node", node, dict.fromkeys([*configured, *world.nodes]), lang)
     return viewpoint
+
+
+def _break_down_score(
+    world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, resource: str, node: str, lang: str
+) -> ScoreBreakdown:
+    """Return the terms of a resource's score on a node. There are none if the CIB does not list the node."""
+    from hasim.explain import ScoreBreakdown, break_down_score
+    from hasim.explain.causes.scores import describe_unscored_causes
+
+    cib, now = viewpoint.cib, int(world.now)
+    if cluster_status.unpack_cached(cib, now, world.timezone).node(node) is None:
+        return ScoreBreakdown(resource, node, None)
+    zone = get_timezone(world.timezone)
+    facts = collect_runtime_facts(world, viewpoint.node, records)
+    notes = describe_unscored_causes(cib, now, resource, node, lang, facts, zone=zone)
+    return replace(break_down_score(cib, now, resource, node, zone=zone), notes=notes)

@@ -125,9 +125,10 @@ class Replay:
         return f"<{type(self).__name__} {self.name or self.replay.scenario!r}, dialect={self.dialect}, {state}>"
 
     def __str__(self) -> str:
-        return "\n".join(
-            [repr(self), *(f"  {name}: {', '.join(nodes) or '-'}" for name, nodes in self.running().items())]
-        )
+        lines = [repr(self)]
+        for name, nodes in self.running().items():
+            lines.append(f"  {name}: {', '.join(nodes) or '-'}")
+        return "\n".join(lines)
 
     def __getstate__(self) -> dict[str, Any]:
         inputs = (step.input for step in (*self._steps, *self.replay.redo_stack))
@@ -144,11 +145,9 @@ class Replay:
 
     def __copy__(self) -> Self:
         duplicate = self.fork(self.name)
-        duplicate._header, duplicate._undone, duplicate._mismatch = (
-            deepcopy(self._header),
-            list(self._undone),
-            self._mismatch,
-        )
+        duplicate._header = deepcopy(self._header)
+        duplicate._undone = list(self._undone)
+        duplicate._mismatch = self._mismatch
         return duplicate
 
     def __deepcopy__(self, memo: dict[int, object]) -> Self:
@@ -254,7 +253,8 @@ class Replay:
         """
         if node is not None:
             self._check_node(node)
-        return viewpoint.cib if (viewpoint := find_viewpoint(self.world, node)) else None
+        viewpoint = find_viewpoint(self.world, node)
+        return viewpoint.cib if viewpoint else None
 
     def running(self) -> dict[str, list[str]]:
         """Return where each primitive actually runs, which can differ from what Pacemaker reports.
@@ -427,15 +427,20 @@ class Replay:
         >>> Session("tutorial").apply(step.input.action).result.stdout
         'node2\n'
         """
-        data: Any = SessionInput(action).to_json() if isinstance(action, InputAction) else action
-        data = dict(data) if isinstance(data, Mapping) else data  # `parse_input` rejects any other type.
-        session_input = parse_input(resolve_input(data, self.world, self._tools or CRM), self.world.machines)
+        data: Any = action  # `parse_input` rejects any type other than these two.
+        if isinstance(action, InputAction):
+            data = SessionInput(action).to_json()
+        elif isinstance(action, Mapping):
+            data = dict(action)
+        resolved = resolve_input(data, self.world, self._tools or CRM)
+        session_input = parse_input(resolved, self.world.machines)
         if self._group_start is not None:
             session_input = session_input.with_joined(len(self._steps) > self._group_start)
         return self._append(self._run_input(session_input))
 
     @contextmanager
     def _open_transaction(self) -> Iterator[Self]:
+        """Yield a fork, and take over its new inputs as one undo step unless the ``with`` block raises."""
         draft = self.fork()
         draft._group_start, draft._sampler = self._group_start, self._sampler
         with draft.replay.undo_group():
@@ -458,13 +463,14 @@ class Replay:
             self._sampler = outer
 
     def _run_input(self, session_input: SessionInput) -> Step:
+        """Run an input and return its step with a new checksum. Note the first saved checksum that differs."""
         run = self._sampler.run_step if self._sampler else run_step
         step = run(self.world, session_input)
-        checksum = f"{__version__} {cluster_status.compute_fingerprint(step.world)}"
-        version, _, saved = session_input.checksum.rpartition(" ")
-        if saved and saved != checksum.rpartition(" ")[2] and self._mismatch is None:
-            self._mismatch = ReplayMismatch(len(self._steps) + 1, version)
-        checked = replace(step, input=replace(session_input, checksum=checksum))
+        fingerprint = cluster_status.compute_fingerprint(step.world)
+        saved_version, _, saved_fingerprint = session_input.checksum.rpartition(" ")
+        if saved_fingerprint and saved_fingerprint != fingerprint and self._mismatch is None:
+            self._mismatch = ReplayMismatch(len(self._steps) + 1, saved_version)
+        checked = replace(step, input=replace(session_input, checksum=f"{__version__} {fingerprint}"))
         checked._derived.update(step._derived)
         return checked
 
@@ -561,10 +567,12 @@ class Replay:
             return None
         earlier, adopted = self._before_adoption
         # A running clock replaces its last wait with a longer one.
-        kept, current = ([id(step) for step in steps if not step.input.is_tick] for steps in (adopted, self._steps))
+        kept = [id(step) for step in adopted if not step.input.is_tick]
+        current = [id(step) for step in self._steps if not step.input.is_tick]
         return earlier if kept == current else None
 
     def _find_redo_target(self) -> Replay | None:
+        """Return the adopted session that `undo` reverted, unless the world has changed since."""
         if self._undone_adoption is None:
             return None
         adopted, world = self._undone_adoption
@@ -593,11 +601,9 @@ class Replay:
         duplicate = object.__new__(type(self))
         duplicate._header = dict(self._header)
         duplicate.name, duplicate._tools = name, self._tools
-        duplicate._scenario_world, duplicate._setup_steps, duplicate._initial_world = (
-            self._scenario_world,
-            self._setup_steps,
-            self._initial_world,
-        )
+        duplicate._scenario_world = self._scenario_world
+        duplicate._setup_steps = self._setup_steps
+        duplicate._initial_world = self._initial_world
         duplicate._steps = list(self._steps)
         duplicate._undone = []
         duplicate._listeners = []

@@ -57,10 +57,12 @@ class Sandbox:
 def resolve_inputs(world: World, inputs: Sequence[Mapping[str, Any]], tools: str) -> list[dict[str, Any]]:
     """Replace each Board action with the input that performs it, if the inputs are applied to `world` in order."""
     resolved, sandbox = [], Sandbox(world)
-    for index, entry in enumerate(inputs, 1):
-        resolved.append(resolve_input(dict(entry), sandbox.world, tools))
-        if resolved[-1].keys() & INPUT_KEYS and any(map(find_board_action, inputs[index:])):
-            sandbox.apply(resolved[-1])
+    for count, entry in enumerate(inputs, 1):
+        data = resolve_input(dict(entry), sandbox.world, tools)
+        resolved.append(data)
+        # Only a later Board action needs the world after this input.
+        if data.keys() & INPUT_KEYS and any(map(find_board_action, inputs[count:])):
+            sandbox.apply(data)
     return resolved
 
 

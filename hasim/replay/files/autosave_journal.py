@@ -69,8 +69,11 @@ class SavedState:
 
 
 def _serialize_branch(branch: BranchLog) -> dict[str, Any]:
-    done, undone = ([session_input.to_json() for session_input in inputs] for inputs in (branch.done, branch.undone))
-    return {"name": branch.name, "done": done, "undone": undone}
+    return {
+        "name": branch.name,
+        "done": [session_input.to_json() for session_input in branch.done],
+        "undone": [session_input.to_json() for session_input in branch.undone],
+    }
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +90,8 @@ class JournalContents:
     @property
     def done(self) -> tuple[Any, ...]:
         """The applied inputs of the current branch."""
-        return self.branches[self.current_name][0]
+        done, _ = self.branches[self.current_name]
+        return done
 
     @property
     def learner_metadata(self) -> dict[str, Any]:
@@ -119,17 +123,18 @@ def parse_journal(text: str) -> JournalContents | None:
         return None
     header, rows = parse_session_file(complete)
     extra = header.get(AUTOSAVE_KEY)
-    extra = extra if isinstance(extra, dict) else {}
+    if not isinstance(extra, dict):
+        extra = {}
     current = str(extra.get("branch", ""))
-    checksums = tuple(data.pop(CHECKSUM_KEY, "") if isinstance(data, dict) else "" for _, data in rows)
-    branches = {current: (tuple(data for _, data in rows), _get_list(extra, "undone"))}
+    done = tuple(data for _, data in rows)
+    checksums = tuple(data.pop(CHECKSUM_KEY, "") if isinstance(data, dict) else "" for data in done)
+    branches = {current: (done, _get_list(extra, "undone"))}
     for other in _get_list(extra, "others"):
         if isinstance(other, dict):
             branches.setdefault(str(other.get("name", "")), (_get_list(other, "done"), _get_list(other, "undone")))
     session_header = {name: value for name, value in header.items() if name != AUTOSAVE_KEY}
-    return JournalContents(
-        session_header, current, branches, complete != text, _get_list(extra, "predictions"), checksums
-    )
+    is_truncated = complete != text
+    return JournalContents(session_header, current, branches, is_truncated, _get_list(extra, "predictions"), checksums)
 
 
 def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
@@ -140,7 +145,9 @@ def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
 def has_same_start(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two headers describe the same initial world."""
     ignored = ("lang", VERSION_KEY, REVISION_KEY, *LEARNER_KEYS, AUTOSAVE_KEY)
-    return {k: v for k, v in first.items() if k not in ignored} == {k: v for k, v in second.items() if k not in ignored}
+    first_start = {name: value for name, value in first.items() if name not in ignored}
+    second_start = {name: value for name, value in second.items() if name not in ignored}
+    return first_start == second_start
 
 
 class JournalConflictError(Exception):
@@ -180,10 +187,8 @@ class AutosaveJournal:
         previous, self._header = self._header, None  # The header is unknown until the file has been written.
         try:
             if signature is not None and previous == header and _starts_with(state.current.done, self._done):
-                self._append(
-                    "".join(session_input.to_line() for session_input in state.current.done[len(self._done) :]),
-                    signature,
-                )
+                added = state.current.done[len(self._done) :]
+                self._append("".join(session_input.to_line() for session_input in added), signature)
             else:
                 self._write(state.dumps())
         except OSError:
@@ -247,7 +252,8 @@ class AutosaveJournal:
 def compute_signature(text: str, prefix: tuple[int, int] = (0, 0)) -> tuple[int, int]:
     """Return the length and CRC-32 of a string. `prefix` is the signature of any text that precedes it."""
     data = text.encode("utf-8", "surrogatepass")
-    return prefix[0] + len(data), zlib.crc32(data, prefix[1])
+    length, checksum = prefix
+    return length + len(data), zlib.crc32(data, checksum)
 
 
 def iter_sibling_paths(path: str, label: str) -> Iterator[str]:

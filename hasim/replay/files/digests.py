@@ -23,12 +23,22 @@ def recompute_digests(before: Cib, after: Cib) -> Cib:
     old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
     operations: dict[tuple[str, ...], str] = {}
     for key, digest in _iter_operation_digests(old, new):
-        if key not in operations or digest != key[-1]:
+        *_, recorded = key
+        if key not in operations or digest != recorded:
             operations[key] = digest
     devices = dict(_iter_device_digests(old, new))
 
+    def renew_device(entry: str) -> str:
+        if entry in devices:
+            return devices[entry]
+        if not entry:
+            return ""
+        device, _, _ = entry.rpartition(":")
+        return f"{device}:{PLACEHOLDER_DIGEST}"
+
     def renew(element: Element, node: str) -> Element:
-        node = (element.get("uname") or element.id) if element.tag == "node_state" else node
+        if element.tag == "node_state":
+            node = element.get("uname") or element.id
         changes = {
             name: operations.get((node, element.id, name, text), PLACEHOLDER_DIGEST)
             for name, text in element.attributes.items()
@@ -36,9 +46,7 @@ def recompute_digests(before: Cib, after: Cib) -> Cib:
         }
         if element.tag == "nvpair" and (element.get("name") or "").startswith("#digests-"):
             entries = (element.get("value") or "").split(",")
-            changes["value"] = ",".join(
-                devices.get(entry, entry and f"{entry.rpartition(':')[0]}:{PLACEHOLDER_DIGEST}") for entry in entries
-            )
+            changes["value"] = ",".join(map(renew_device, entries))
         return element.with_attributes(changes).with_children(renew(child, node) for child in element.children)
 
     return after.with_section(renew(after.status, ""))
@@ -55,26 +63,24 @@ def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[
                 recorded = operation.other.get(name)
                 original, masked = (compute_parameter_digest(values, **options) for values in (before, after))
                 if recorded is not None and original in (recorded, masked):
-                    yield (
-                        (old_history.node.name, operation.id, name, recorded),
-                        masked if original == recorded else recorded,
-                    )
+                    key = old_history.node.name, operation.id, name, recorded
+                    yield key, masked if original == recorded else recorded
 
 
 def _list_digest_options(operation: HistoryEntry, parameters: dict[str, str]) -> list[tuple[str, dict[str, Any]]]:
     """Return pairs of a digest attribute name and the keyword arguments for computing that digest."""
     recurring = {"recurring": operation.interval_ms > 0}
-    fixed, private = (operation.other.get(name) for name in ("op-force-restart", "op-secure-params"))
-    only, without = fixed.split() if fixed is not None else None, (private or "").split()
+    restart_names = operation.other.get("op-force-restart")
+    only = None if restart_names is None else restart_names.split()
+    private = (operation.other.get("op-secure-params") or "").split()
     fencer_only = [name for name in parameters if name.startswith("pcmk_")]
     return [
         ("op-digest", recurring),
         ("op-restart-digest", {**recurring, "only": only}),
-        *(
-            ("op-secure-digest", {**timeout, "without": without + hidden})
-            for timeout in (recurring, {})
-            for hidden in ([], fencer_only)
-        ),
+        ("op-secure-digest", {**recurring, "without": private}),
+        ("op-secure-digest", {**recurring, "without": private + fencer_only}),
+        ("op-secure-digest", {"without": private}),
+        ("op-secure-digest", {"without": private + fencer_only}),
     ]
 
 

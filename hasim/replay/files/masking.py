@@ -115,7 +115,9 @@ def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
 
     stripped, ids = rewrite_attributes(masked, strip)
     changed = tuple(dict.fromkeys((*secret_ids, *ids)))
-    return recompute_digests(cib, stripped) if changed and cib.status.children else stripped, changed
+    if changed and cib.status.children:
+        stripped = recompute_digests(cib, stripped)
+    return stripped, changed
 
 
 def _is_setting(name: str) -> bool:
@@ -126,8 +128,8 @@ def _is_setting(name: str) -> bool:
 
 
 def _keep_first_word(value: str) -> str:
-    first, *rest = value.split(maxsplit=1) or [value]
-    return f"{first} {MASK}" if rest else value
+    words = value.split(maxsplit=1)
+    return f"{words[0]} {MASK}" if len(words) > 1 else value
 
 
 def _list_varying_parameters(cib: Cib) -> set[str]:
@@ -145,7 +147,8 @@ def mask_header(header: Mapping[str, Any], *, for_export: bool = False) -> dict[
     if isinstance(result.get("cib"), str):
         original = Cib.parse(result["cib"])
         cib, _ = strip_cib(original) if is_imported else mask_cib(original)
-        result |= {"cib": cib.text()} if cib.root is not original.root else {}
+        if cib.root is not original.root:
+            result["cib"] = cib.text()
     if isinstance(result.get("configure"), str):
         result["configure"] = mask_text(result["configure"])
     return result
@@ -183,17 +186,8 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
     SessionError
         If `MAX_REPLAYS` replays do not suffice.
     """
-    programs = {*list_programs(), *BUILTINS}
     inputs = _map_texts(inputs, truncate_hashes)
-    found: dict[str, list[Span]] = {}
-    _map_texts(inputs, lambda text: found.setdefault(text, find_secrets(text, programs)))
-    for row in inputs:  # A file such as those of cibsecret contains nothing but the secret.
-        if (
-            "run" not in row
-            and _SECRET_PATH.search(str(row.get("write")))
-            and (word := re.fullmatch(r"\s*+(.++)\s*+", row.get("text", "")))
-        ):
-            found[word[0]] = [] if is_masked(word[1]) else [word.span(1)]
+    found = _locate_secrets(inputs)
     values = list(dict.fromkeys(text[start:end] for text, spans in found.items() for start, end in spans))
     placeholders = _choose_placeholders(values, {checksum for text in found for checksum in find_checksums(text)})
 
@@ -207,9 +201,8 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
 
         return _map_texts(inputs, mask)
 
-    # A short or plain word, such as the password "hacluster", has other meanings elsewhere.
-    distinctive = [value for value in values if len(value) >= 6 and not re.fullmatch(r"[a-z]+|/.*", value)]
-    pending = [[*(_Secret(value, False) for value in values), *(_Secret(value, True) for value in distinctive)]]
+    # Try all candidates at once, and halve each group that changes the outcome.
+    pending = [_list_candidates(values)]
     accepted: set[_Secret] = set()
     for _ in range(MAX_REPLAYS + 1):
         if not any(pending):
@@ -218,13 +211,38 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
         if is_equivalent(apply(accepted.union(group))):
             accepted.update(group)
         elif len(group) > 1:
-            pending += [group[len(group) // 2 :], group[: len(group) // 2]]
+            middle = len(group) // 2
+            pending += [group[middle:], group[:middle]]
         elif not group[0].is_repeat:
             rows = zip(inputs, apply(group), strict=True)
             number = next(number for number, (row, masked) in enumerate(rows, 1) if row != masked)
             message = f"input {number} keeps a value that looks like a password, because the replay depends on it"
             warnings.warn(message, stacklevel=3)
     raise SessionError("too many commands depend on values that look like passwords; share the session file instead")
+
+
+def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
+    """Return the spans of the secrets in each text of the inputs."""
+    programs = {*list_programs(), *BUILTINS}
+    found: dict[str, list[Span]] = {}
+    _map_texts(inputs, lambda text: found.setdefault(text, find_secrets(text, programs)))
+    for row in inputs:
+        if "run" in row or not _SECRET_PATH.search(str(row.get("write"))):
+            continue
+        # A file such as those of cibsecret contains nothing but the secret.
+        if line := re.fullmatch(r"\s*+(.++)\s*+", row.get("text", "")):
+            found[line.string] = [] if is_masked(line[1]) else [line.span(1)]
+    return found
+
+
+def _list_candidates(values: Sequence[str]) -> list[_Secret]:
+    """Return what to mask: each value where it looks like a secret, and a distinctive one everywhere else, too."""
+    candidates = [_Secret(value, is_repeat=False) for value in values]
+    for value in values:
+        # A short or plain word, such as the password "hacluster", has other meanings elsewhere.
+        if len(value) >= 6 and not re.fullmatch(r"[a-z]+|/.*", value):
+            candidates.append(_Secret(value, is_repeat=True))
+    return candidates
 
 
 def _choose_placeholders(values: Sequence[str], checksums: Collection[str]) -> dict[str, str]:
@@ -234,18 +252,26 @@ def _choose_placeholders(values: Sequence[str], checksums: Collection[str]) -> d
     """
 
     def find_match(password: str) -> str:
-        return checksum if (checksum := compute_checksum(password)) in checksums else ""
+        checksum = compute_checksum(password)
+        return checksum if checksum in checksums else ""
 
     names = (f"REDACTED{number}" for number in count(1))
-    wanted = {value: find_match(value) for value in values}
-    return {value: next(name for name in names if find_match(name) == wanted[value]) for value in values}
+    placeholders = {}
+    for value in values:
+        wanted = find_match(value)
+        placeholders[value] = next(name for name in names if find_match(name) == wanted)
+    return placeholders
 
 
 def _map_texts(inputs: Sequence[dict[str, Any]], convert: Callable[[str], Any]) -> list[Any]:
+    """Return the inputs with `convert` applied to every command, reply, and file content."""
+
     def visit(value: Any) -> Any:
         if isinstance(value, dict):
             return {key: visit(item) for key, item in value.items()}
-        return list(map(visit, value)) if isinstance(value, list) else convert(value)
+        if isinstance(value, list):
+            return [visit(item) for item in value]
+        return convert(value)
 
     def has_text(row: dict[str, Any], key: str) -> bool:
         if "run" in row:

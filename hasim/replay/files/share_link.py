@@ -56,10 +56,9 @@ def is_link(text: str) -> bool:
 def encode_link(session_file: str) -> str:
     """Encode the text of a session file. Raises LinkError if the result is too long."""
     header, rows = parse_session_file(session_file)
-    last = len(rows) - 1  # To save space, only the last input keeps its checksum.
-    inputs = [
-        {k: v for k, v in data.items() if k != CHECKSUM_KEY or index == last} for index, (_, data) in enumerate(rows)
-    ]
+    inputs = [row for _, row in rows]
+    for row in inputs[:-1]:  # To save space, only the last input keeps its checksum.
+        row.pop(CHECKSUM_KEY, None)
     lines = [header, *inputs]
     compact = "".join(json.dumps(line, ensure_ascii=False, separators=(",", ":")) + "\n" for line in lines).encode()
     compressor = zlib.compressobj(9, zlib.DEFLATED, -zlib.MAX_WBITS, 9, zdict=_DICTIONARY)
@@ -82,8 +81,8 @@ def decode_link(text: str) -> str:
             raise LinkError("the link is truncated; copy the whole link and try again")
         raise LinkError('this is not a session link: it has no part of the form "hasim1.DATA.CHECK"')
     data = _decode_payload(match)
-    if data is None and _LINK_PATTERN.search(unwrapped):  # An email client may have wrapped the link.
-        data = _decode_payload(_LINK_PATTERN.search(unwrapped) or match)
+    if data is None and (rejoined := _LINK_PATTERN.search(unwrapped)):  # An email client may have wrapped the link.
+        data = _decode_payload(rejoined)
     if data is None:
         raise LinkError("the link was changed or truncated: its checksum is wrong")
     return _inflate(data)

@@ -91,18 +91,20 @@ def describe_action(before: World, history: Sequence[Step], steps: range, sample
         return None
     if skipped := read_skipped(step.input):
         return Action(time, skipped["name"], tuple(map(str, skipped["targets"])), is_skipped=True, steps=steps)
+    has_succeeded = not step.result.exit
     if isinstance(given, FaultAction):
         verb, *targets = _name_fault(given, history[steps[-1]].world, is_single=len(steps) == 1)
-    elif isinstance(given, WriteAction) and not step.result.exit:
+    elif isinstance(given, WriteAction) and has_succeeded:
         verb, targets = "edit", []
     elif not isinstance(given, RunAction):
         return None
-    elif step.input.call.get("verb") in _CALL_VERBS and not step.result.exit:
+    elif step.input.call.get("verb") in _CALL_VERBS and has_succeeded:
         verb, *targets = _name_call(step.input.call)
-    elif sampler.sample_step(before, step)[1]:
-        verb, *targets = _name_command(before, step, given, sampler)
     else:
-        return None
+        _, has_intervened = sampler.sample_step(before, step)
+        if not has_intervened:
+            return None
+        verb, *targets = _name_command(before, step, given, sampler)
     return Action(time, verb, tuple(targets), steps=steps)
 
 
@@ -115,75 +117,113 @@ def read_skipped(session_input: SessionInput) -> Mapping[str, Any]:
     return {}
 
 
+def _list_constraint_ends(world: World, id: str) -> list[str]:
+    """Return the resources and the node that a constraint names."""
+    cib = get_current_cib(world)
+    constraint = cib.by_id(id) if cib else None
+    if constraint is None:
+        return []
+    return [name for key in _CONSTRAINT_ENDS if (name := constraint.get(key))]
+
+
 # Each of the following functions returns a verb, followed by its targets.
 
 
 def _name_fault(fault: FaultAction, after: World, *, is_single: bool) -> Sequence[str]:
     """Name a partition by the node that it isolates, or else by the sizes of its sides, which fit on an axis."""
-    if is_single or not (sides := read_sides(after)):
+    sides = () if is_single else read_sides(after)
+    if not sides:
         where = fault.where
-        return fault.kind, *(where.get("between") or [where.get("node") or where["host"]])
+        if where.get("between"):
+            return fault.kind, *where["between"]
+        return fault.kind, where.get("node") or where["host"]
     if len(sides) == 1:
         return ["heal-all"]
     smallest = min(sides, key=len)
     if len(sides) == 2 and len(smallest) == 1:
         return "partition", *smallest
-    return "partition", " + ".join(map(str, sorted(map(len, sides))))
+    sizes = sorted(len(side) for side in sides)
+    return "partition", " + ".join(map(str, sizes))
 
 
 def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
+    """Name a click or a method call by its own verb and arguments."""
     verb, target = call["verb"], call["target"]
     if verb == "kill" and target:
         return verb, target
     if verb == "configure" and target is None:
         options = [setting.option for name, setting in get_settings().items() if name in call["settings"]]
         return verb, *options[:1]
-    names = [target, call.get("node"), call.get("other"), call.get("force") and "force"]
-    return verb, *(name for name in names if isinstance(name, str))
+    names = [name for name in (target, call.get("node"), call.get("other")) if isinstance(name, str)]
+    if call.get("force"):
+        names.append("force")
+    return verb, *names
 
 
 def _name_command(before: World, step: Step, command: RunAction, sampler: StateSampler) -> Sequence[str]:
-    after, start = step.world, sampler.sample_start(before, step)
-    samples, _ = sampler.sample_step(before, step)
-    # Killing a volume also takes down its file system, and the order does not tell which one was meant.
-    killed = [name for name, node in start.roles if (name, node) not in samples[0].roles and after.machines[node].on]
-    signal = _find_signal(before, step)
-    if killed and not (signal and signal[0] == "freeze"):
-        return "kill", *list(dict.fromkeys(killed))[:3]
-    if signal:
-        is_resource = signal[1] in start.catalog.members
-        return signal[:2] if is_resource else signal
+    """Name a typed command by its most important effect, or else by its program."""
+    after = step.world
+    if named := _name_disruption(before, step, sampler):
+        return named
     (effects,) = list_effects(before, [step])
     if named := _name_effects(effects) or _name_configuration(effects, after) or _name_records(step):
         return named
-    pairs = ((machine.files, after.machines[name].files) for name, machine in before.machines.items())
-    if not all(old.has_same_entries(new, *_DAEMON_DIRECTORIES) for old, new in pairs):
-        return ["edit"]
+    for name, machine in before.machines.items():
+        if not machine.files.has_same_entries(after.machines[name].files, *_DAEMON_DIRECTORIES):
+            return ["edit"]
     programs = set(list_programs()) - {"sleep", "ssh", "sudo"}
-    return "run", *[word for word in re.split(r"[\s;&|]", command.line) if word in programs][:1]
+    used = [word for word in re.split(r"[\s;&|]", command.line) if word in programs]
+    return "run", *used[:1]
 
 
-def _find_signal(before: World, step: Step) -> tuple[str, str, str] | None:
-    """Return the verb, the process, and the node if a daemon was killed, or a process was frozen or resumed."""
+def _name_disruption(before: World, step: Step, sampler: StateSampler) -> Sequence[str]:
+    """Name a command that took down resources or sent a signal to a process."""
+    start = sampler.sample_start(before, step)
+    samples, _ = sampler.sample_step(before, step)
+    # Killing a volume also takes down its file system, and the order does not tell which one was meant.
+    gone = [(name, node) for name, node in start.roles if (name, node) not in samples[0].roles]
+    killed = list(dict.fromkeys(name for name, node in gone if step.world.machines[node].on))
+    signal = _find_signal(before, step)
+    is_freeze = signal is not None and signal.verb == "freeze"
+    if killed and not is_freeze:
+        return "kill", *killed[:3]
+    if signal is None:
+        return ()
+    if signal.process in start.catalog.members:
+        return signal.verb, signal.process
+    return signal.verb, signal.process, signal.node
+
+
+class _Signal(NamedTuple):
+    verb: str
+    process: str
+    node: str
+
+
+def _find_signal(before: World, step: Step) -> _Signal | None:
+    """Return the signal with which a daemon was killed, or a process was frozen or resumed."""
     for record in step.records:
         if isinstance(record, records.KillRecord):
-            return "kill", record.process, record.node
+            return _Signal("kill", record.process, record.node)
     for node, machine in before.machines.items():
         for pid, old in machine.processes.by_pid.items():
             new = step.world.machines[node].processes.by_pid.get(pid, old)
             if new.stopped != old.stopped:
-                return "freeze" if new.stopped else "resume", new.name, node
+                return _Signal("freeze" if new.stopped else "resume", new.name, node)
     return None
 
 
 def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
+    """Name the first effect that `_EFFECT_VERBS` lists."""
     for kind, verb in _EFFECT_VERBS.items():
-        effect = next((each for each in effects if each.kind == kind), None)
-        if effect is None:
+        matching = [effect for effect in effects if effect.kind == kind]
+        if not matching:
             continue
+        effect = matching[0]
         if kind.startswith("software."):
-            nodes = [each.nodes[0] for each in effects if each.kind == kind]
-            return verb, "cluster", *(nodes if len(nodes) == 1 else ())
+            if len(matching) > 1:
+                return verb, "cluster"
+            return verb, "cluster", effect.nodes[0]
         if kind.startswith("service."):
             return verb, effect.values["service"], *effect.nodes
         if verb in ("move", "ban"):
@@ -193,23 +233,26 @@ def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
 
 
 def _name_configuration(effects: Sequence[Effect], after: World) -> Sequence[str]:
+    """Name the first effect that concerns a constraint or an option."""
     for effect in effects:
         if effect.kind == "constraint.added":
-            cib = get_current_cib(after)
-            constraint = cib.by_id(effect.values["id"]) if cib else None
-            names = [constraint.get(key) for key in _CONSTRAINT_ENDS] if constraint is not None else []
-            return effect.values["kind"], *filter(None, names)
+            return effect.values["kind"], *_list_constraint_ends(after, effect.values["id"])
         if effect.kind == "constraint.removed":
             return ["delete"]
-        if effect.kind.startswith("maintenance."):
-            return "configure", "maintenance-mode=true" if effect.kind.endswith(".on") else "maintenance-mode=false"
+        if effect.kind == "maintenance.on":
+            return "configure", "maintenance-mode=true"
+        if effect.kind == "maintenance.off":
+            return "configure", "maintenance-mode=false"
         if not effect.kind.startswith(("interface.", "quorum.")):
-            subject = effect.values.get("id") or next(iter(effect.resources), "") or effect.values.get("name")
-            return ("configure", subject) if subject else ("configure", *effect.nodes)
+            resource = next(iter(effect.resources), "")
+            if subject := effect.values.get("id") or resource or effect.values.get("name"):
+                return "configure", subject
+            return "configure", *effect.nodes
     return ()
 
 
 def _name_records(step: Step) -> Sequence[str]:
+    """Name a crash, a manual fencing, or a cleanup, which only the records of a step show."""
     for record in step.records:
         match record:
             case records.FaultRecord(fault="crash"):
@@ -218,4 +261,6 @@ def _name_records(step: Step) -> Sequence[str]:
                 return "fence", record.target
             case records.FailCountRecord(cause="cleanup"):
                 return "cleanup", record.resource.partition(":")[0]
-    return ["cleanup"] if any(isinstance(record, records.CleanupRecord) for record in step.records) else ()
+    if any(isinstance(record, records.CleanupRecord) for record in step.records):
+        return ["cleanup"]
+    return ()

@@ -118,6 +118,7 @@ def classify_reset(record: records.PanicRecord | records.WatchdogRecord) -> str:
 
 
 def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
+    """Return the effects of a step, which are cached in it."""
     if "effects" not in step._derived:
         make = partial(Effect, time=before.time, event_count=1 if step.records else None)
         # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
@@ -140,18 +141,31 @@ def _find_kills(before: World, step: Step, make: Callable[..., Effect]) -> Itera
                 continue
             if not any(node in status.settled.get(name, ()) for status in read_statuses(after).values()):
                 continue  # The cluster has stopped it, or is doing so.
-            time, count = before.time, None
-            if after.time - before.time > MAX_COMMAND_MS:  # The kill may have followed a pause.
-                samples, _ = StateSampler().sample_step(before, step)
-                time = next((round(1000 * each.time) for each in samples if (name, node) not in each.roles), after.time)
-                count = next((count for count, record in enumerate(step.records, 1) if record.time > time), None)
+            time, count = _date_kill(before, step, name, node)
             yield make("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
+
+
+def _date_kill(before: World, step: Step, resource: str, node: str) -> tuple[int, int | None]:
+    """Return the `time` and the `event_count` of a kill. In a long command line, it may have followed a pause."""
+    if step.world.time - before.time <= MAX_COMMAND_MS:
+        return before.time, None
+    samples, _ = StateSampler().sample_step(before, step)
+    times_gone = (round(1000 * sample.time) for sample in samples if (resource, node) not in sample.roles)
+    time = next(times_gone, step.world.time)
+    later_counts = (count for count, record in enumerate(step.records, 1) if record.time > time)
+    return time, next(later_counts, None)
+
+
+def _is_same_boot(old: Machine, new: Machine) -> bool:
+    """Return whether a machine is on and has not booted since its `old` state."""
+    return new.on and new.booted == old.booted
 
 
 def _has_died(before: World, after: World, resource: str, node: str) -> bool:
     """Return whether a resource no longer serves on a machine that stayed on. A daemon outlives its PID file."""
-    old, new, cib = before.machines.get(node), after.machines.get(node), get_current_cib(after)
-    if old is None or new is None or cib is None or not new.on or new.booted != old.booted:
+    old, new = before.machines.get(node), after.machines.get(node)
+    cib = get_current_cib(after)
+    if old is None or new is None or cib is None or not _is_same_boot(old, new):
         return False
     primitives = (each for each in primitive_lookup.list_primitives(cib) if each.id == resource)
     parts = (read_part(each, after.stub_agents, ()) for each in primitives)
@@ -167,37 +181,60 @@ def _find_changes(before: World, step: Step, make: Callable[..., Effect]) -> Ite
     if not isinstance(action, RunAction):
         return
     yield from _find_freezes(before, action, after, make)
-    died = {record.node for record in step.records if isinstance(record, records.KillRecord) and record.pid is None}
-    killed = {(record.node, record.process) for record in step.records if isinstance(record, records.KillRecord)}
-    shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
-    for name in after.nodes:
-        if before.machines[name] is not after.machines[name] and name not in shutting_down:
-            for effect in _find_machine_changes(name, before.machines[name], after.machines[name], make):
-                if effect.kind != "service.stopped" or (name, effect.values["service"]) not in killed:
-                    yield effect
-        old, new = before.stacks[name].launcher, after.stacks[name].launcher
-        if name in died:  # The exit has its own record, and systemd may restart the service.
-            continue
-        if (old is None) != (new is None) and after.machines[name].on:
-            yield make("software.started" if old is None else "software.stopped", nodes=(name,))
-        elif old is not None and new is not None and old.pid != new.pid:
-            yield make("software.restarted", nodes=(name,))
+    yield from _find_node_changes(before, step, make)
     if quorate := tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name)):
         yield make("quorum.gained", nodes=quorate)
+    yield from _find_cib_changes(before, step, action.node, make)
+
+
+def _find_node_changes(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe the changes to each node's machine and cluster software, except those that a kill explains."""
+    after = step.world
+    kills = [record for record in step.records if isinstance(record, records.KillRecord)]
+    died = {kill.node for kill in kills if kill.pid is None}
+    killed = {(kill.node, kill.process) for kill in kills}
+    shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
+    for name in after.nodes:
+        old, new = before.machines[name], after.machines[name]
+        if old is not new and name not in shutting_down:
+            for effect in _find_machine_changes(name, old, new, make):
+                is_killed = effect.kind == "service.stopped" and (name, effect.values["service"]) in killed
+                if not is_killed:
+                    yield effect
+        if name not in died:  # The exit of a daemon has its own record, and systemd may restart the service.
+            yield from _find_software_changes(before, after, name, make)
+
+
+def _find_software_changes(before: World, after: World, node: str, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe a start, stop, or restart of Pacemaker on a node."""
+    old, new = before.stacks[node].launcher, after.stacks[node].launcher
+    is_on = after.machines[node].on
+    if old is None and new is not None and is_on:
+        yield make("software.started", nodes=(node,))
+    elif old is not None and new is None and is_on:
+        yield make("software.stopped", nodes=(node,))
+    elif old is not None and new is not None and old.pid != new.pid:
+        yield make("software.restarted", nodes=(node,))
+
+
+def _find_cib_changes(before: World, step: Step, typed_on: str, make: Callable[..., Effect]) -> Iterator[Effect]:
+    """Describe the changes to the configuration of the main partition, or else of the node that ran the command."""
+    viewpoint = find_viewpoint(before)
+    main_node = viewpoint.node if viewpoint else typed_on
     # Each partition has its own CIB, so only copies of the same node can be compared.
-    for name in (viewpoint.node if (viewpoint := find_viewpoint(before)) else action.node, action.node):
-        old_cib, new_cib = (_read_cib(world, name) for world in (before, after))
-        if new_cib is not None and old_cib is not None and old_cib.configuration is not new_cib.configuration:
-            side = name if _is_cut_off(after, name) else ""
-            yield from _date_changes(before, step, name, (old_cib, new_cib), partial(make, side=side))
-            break
+    for node in (main_node, typed_on):
+        old, new = _read_cib(before, node), _read_cib(step.world, node)
+        if old is not None and new is not None and old.configuration is not new.configuration:
+            side = node if _is_cut_off(step.world, node) else ""
+            yield from _date_changes(before, step, node, (old, new), partial(make, side=side))
+            return
 
 
 def _find_freezes(before: World, command: RunAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
     """Describe the programs in `FREEZES` that a command froze or resumed."""
     for node, old in before.machines.items():
         new = after.machines[node]
-        if old.processes is new.processes or not new.on or new.booted != old.booted:
+        if old.processes is new.processes or not _is_same_boot(old, new):
             continue
         for program, (frozen, resumed) in FREEZES.items():
             old_pids, new_pids = _find_frozen_pids(old, program), _find_frozen_pids(new, program)
@@ -230,8 +267,14 @@ def _describe_partition(before: World, after: World, sides: Sides) -> Effect | N
 
 def _is_cut_off(world: World, node: str) -> bool:
     """Return whether another node has a live CIB that the changes on this node do not reach."""
-    rings = {name: ring for name in world.nodes if (ring := world.stacks[name].corosync) and get_node_cib(world, name)}
-    return node in rings and not rings.keys() <= set(rings[node].members)
+    rings = {}
+    for name in world.nodes:
+        ring = world.stacks[name].corosync
+        if ring and get_node_cib(world, name):
+            rings[name] = ring
+    if node not in rings:
+        return False
+    return any(name not in rings[node].members for name in rings)
 
 
 def _date_changes(
@@ -239,37 +282,47 @@ def _date_changes(
 ) -> Iterator[Effect]:
     """Describe the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it."""
     old, new = cibs
-    seen, waiting = old.configuration, _find_config_changes(old, new, make)
+    undated = _find_config_changes(old, new, make)
     told: list[Effect] = []
-    for count, record in enumerate(step.records, 1):
-        if not isinstance(record, records.TransitionRecord) or record.cib.configuration is seen:
-            continue
-        if is_outside_partition(record.cib, node):
-            continue
-        seen = record.cib.configuration
+    for count, record in _list_informed_transitions(step, node, old):
         is_late = record.time - before.time > MAX_COMMAND_MS
         for effect in _find_config_changes(old, record.cib, make):
             if effect in told:
                 continue
             told.append(effect)
-            if effect in waiting:
-                waiting.remove(effect)
-            else:
+            if effect in undated:
+                undated.remove(effect)
+            else:  # The final configuration no longer has this change.
                 kind = "restart_requested" if effect.kind == "role.stopped" else effect.kind
                 effect = replace(effect, kind=kind, is_transient=True)
-            yield replace(effect, time=record.time, event_count=count) if is_late else effect
+            if is_late:
+                effect = replace(effect, time=record.time, event_count=count)
+            yield effect
     count, end = len(step.records), step.world.time
-    if waiting and count and end - before.time > MAX_COMMAND_MS:
+    if undated and count and end - before.time > MAX_COMMAND_MS:
         # No transition saw these changes, so they may have followed the last event.
-        last = _read_cib(replay_snapshots(before, step.input, [count]).get(count, step.world), node)
-        visible = _find_config_changes(old, last or new, make)
-        waiting = [effect if effect in visible else replace(effect, time=end, event_count=count) for effect in waiting]
-    yield from waiting
+        at_last_event = replay_snapshots(before, step.input, [count]).get(count, step.world)
+        visible = _find_config_changes(old, _read_cib(at_last_event, node) or new, make)
+        undated = [effect if effect in visible else replace(effect, time=end, event_count=count) for effect in undated]
+    yield from undated
+
+
+def _list_informed_transitions(step: Step, node: str, old: Cib) -> Iterator[tuple[int, records.TransitionRecord]]:
+    """Yield the event count and the record of each transition in a node's partition that saw a new configuration."""
+    seen = old.configuration
+    for count, record in enumerate(step.records, 1):
+        if not isinstance(record, records.TransitionRecord) or record.cib.configuration is seen:
+            continue
+        if not is_outside_partition(record.cib, node):
+            seen = record.cib.configuration
+            yield count, record
 
 
 def _read_cib(world: World, node: str) -> Cib | None:
     """Return the live CIB of a node, or else the one on its disk."""
-    return (get_node_cib(world, node) or world.stacks[node].disk) if node in world.stacks else None
+    if node not in world.stacks:
+        return None
+    return get_node_cib(world, node) or world.stacks[node].disk
 
 
 def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
@@ -280,8 +333,10 @@ def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
 
 def _describe_fault(before: World, fault: FaultAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
     """Describe a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that."""
-    where, key, values = fault.where, f"fault.{fault.kind}", {}
-    nodes, link = tuple(where.get("between") or ([where["node"]] if "node" in where else [])), where.get("link") or 0
+    where, key = fault.where, f"fault.{fault.kind}"
+    nodes = (where["node"],) if "node" in where else tuple(where.get("between", ()))
+    link = where.get("link") or 0
+    values = {}
     if "host" in where:
         values["host"] = where["host"]
         if any(machine.gateway == where["host"] for machine in after.machines.values()):
@@ -292,9 +347,11 @@ def _describe_fault(before: World, fault: FaultAction, after: World, make: Calla
     if fault.kind == "heal" and not after.network.links[link].is_connected(*nodes):
         key = "fault.heal.masked"
     elif fault.kind in ("unreachable", "reachable"):
-        if not after.machines[nodes[0]].on:
+        node, host = where["node"], where["host"]
+        if not after.machines[node].on:
             return
-        if _can_reach(before, nodes[0], where["host"]) == _can_reach(after, nodes[0], where["host"]):
+        is_masked = _can_reach(before, node, host) == _can_reach(after, node, host)
+        if is_masked:
             if fault.kind == "unreachable":
                 return
             key = "fault.reachable.masked"
@@ -309,6 +366,20 @@ def _can_reach(world: World, node: str, host: str) -> bool:
 
 def _find_config_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -> list[Effect]:
     """Describe the differences between two configurations. `make` constructs the effects."""
+    structural = _find_resource_changes(before, after, make)
+    described = (_describe_change(change, after, make) for change in diff_configurations(before, after))
+    others = [effect for effect in described if effect]
+    can_be_counted = {effect.kind for effect in others} in ({"constraint.added"}, {"constraint.removed"})
+    if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
+        others = [make("changed")]
+    if structural or any(effect.kind == "operation.set" for effect in others):
+        # These effects already tell what the vague "changed" stands for.
+        others = [effect for effect in others if effect.kind != "changed"]
+    return structural + others
+
+
+def _find_resource_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -> list[Effect]:
+    """Describe the primitives that were removed, added, or put into a group, clone, or bundle."""
     old, new = _find_parents(before), _find_parents(after)
     effects = []
     if removed := tuple(name for name in old if name not in new):
@@ -319,13 +390,9 @@ def _find_config_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -
     for name, parents in new.items():
         if name in old and parents and parents[-1] not in old[name]:
             nested.setdefault(parents[-1], []).append(name)
-    effects += [make("nested", resources=tuple(members), values={"id": id}) for id, members in nested.items()]
-    others = [effect for item in diff_configurations(before, after) if (effect := _describe_change(item, after, make))]
-    can_be_counted = {effect.kind for effect in others} in ({"constraint.added"}, {"constraint.removed"})
-    if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
-        others = [make("changed")]
-    is_told = bool(effects) or any(effect.kind == "operation.set" for effect in others)
-    return effects + [effect for effect in others if effect.kind != "changed" or not is_told]
+    for id, members in nested.items():
+        effects.append(make("nested", resources=tuple(members), values={"id": id}))
+    return effects
 
 
 def _find_parents(cib: Cib) -> dict[str, list[str]]:
@@ -345,52 +412,62 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
         return before.storage != after.storage
     if fault.kind not in ("power-off", "power-on", "broken"):
         return before.network != after.network
+    machine = before.machines[fault.where["node"]]
     if fault.kind == "broken":
-        return not before.machines[fault.where["node"]].broken
-    return (before.machines[fault.where["node"]].power == "off") != (fault.kind == "power-off")
+        return not machine.broken
+    if fault.kind == "power-off":
+        return machine.power != "off"
+    return machine.power == "off"
 
 
 def _find_restarts(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
     """Describe reboots and shutdowns by the user, which take effect some time after the command."""
-    forced = {
-        record.node
-        for record in step.records
-        if isinstance(
-            record, records.FaultRecord | records.FenceSuccessRecord | records.PanicRecord | records.WatchdogRecord
-        )
-    }
-    # A command that fences its own node ends before the result is recorded.
-    forced |= {r.target for r in step.records if isinstance(r, records.FenceRequestRecord) and r.asker == r.target}
+    forced = _list_forced_nodes(step)
     for name, new in step.world.machines.items():
         old = before.machines[name]
-        if name in forced or not old.on or (new.on and new.booted == old.booted):
+        if name in forced or not old.on or _is_same_boot(old, new):
             continue
-        left_index = next(
-            (i for i, r in enumerate(step.records) if isinstance(r, records.MembershipRecord) and name in r.left), None
-        )
         key = "machine.off" if new.power == "off" else "machine.restarted"
-        if left_index is None:
-            yield make(key, nodes=(name,))
-        else:
-            yield make(key, nodes=(name,), time=step.records[left_index].time, event_count=left_index + 1)
+        effect = make(key, nodes=(name,))
+        for count, record in enumerate(step.records, 1):
+            if isinstance(record, records.MembershipRecord) and name in record.left:
+                effect = replace(effect, time=record.time, event_count=count)
+                break
+        yield effect
+
+
+def _list_forced_nodes(step: Step) -> set[str]:
+    """Return the nodes for which a step records a fault, a fencing, or a reset."""
+    forcing = (records.FaultRecord, records.FenceSuccessRecord, records.PanicRecord, records.WatchdogRecord)
+    nodes = set()
+    for record in step.records:
+        if isinstance(record, forcing):
+            nodes.add(record.node)
+        elif isinstance(record, records.FenceRequestRecord) and record.asker == record.target:
+            nodes.add(record.target)  # A command that fences its own node ends before the result is recorded.
+    return nodes
 
 
 def _find_machine_changes(name: str, old: Machine, new: Machine, make: Callable[..., Effect]) -> Iterator[Effect]:
     """Describe installed packages, switched interfaces, and started or stopped services."""
-    was_up = {interface.name: interface.up for interface in old.interfaces}
-    for interface in new.interfaces if old.on and new.on and new.booted == old.booted else ():
-        if was_up.get(interface.name, interface.up) != interface.up:
-            yield make(
-                f"interface.{'up' if interface.up else 'down'}", nodes=(name,), values={"device": interface.name}
-            )
+    if old.on and _is_same_boot(old, new):
+        was_up = {interface.name: interface.up for interface in old.interfaces}
+        for interface in new.interfaces:
+            if was_up.get(interface.name, interface.up) != interface.up:
+                key = "interface.up" if interface.up else "interface.down"
+                yield make(key, nodes=(name,), values={"device": interface.name})
     if new.packages.keys() - old.packages.keys():
         yield make("packages", nodes=(name,))
-    for unit, service in SERVICES.items():
-        was_active, is_active = (
-            unit in machine.units and machine.units[unit].active == "active" for machine in (old, new)
-        )
-        if was_active != is_active and new.on and new.booted == old.booted:
-            yield make(f"service.{'started' if is_active else 'stopped'}", nodes=(name,), values={"service": service})
+    if _is_same_boot(old, new):
+        for unit, service in SERVICES.items():
+            is_active = _is_unit_active(new, unit)
+            if is_active != _is_unit_active(old, unit):
+                key = "service.started" if is_active else "service.stopped"
+                yield make(key, nodes=(name,), values={"service": service})
+
+
+def _is_unit_active(machine: Machine, unit: str) -> bool:
+    return unit in machine.units and machine.units[unit].active == "active"
 
 
 def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Effect]) -> Effect | None:
@@ -404,11 +481,9 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
             return _describe_constraint(element, make, new=True)
         case changes.OperationChange(resource, old, new) if new is not None:
             # An operation with another interval counts as a new one.
-            edited = (
-                dict(new.attributes.items() - old.attributes.items())
-                if old is not None
-                else {"interval": new.get("interval")}
-            )
+            edited: dict[str, str | None] = {"interval": new.get("interval")}
+            if old is not None:
+                edited = dict(new.attributes.items() - old.attributes.items())
             edited.pop("id", None)
             if len(edited) == 1 and (old is not None or new.get("name") == "monitor"):
                 ((name, value),) = edited.items()
@@ -424,55 +499,87 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
 def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: bool) -> Effect:
     """Describe an added or removed constraint."""
     rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
-    resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
-    is_ban = element.id.startswith("cli-ban")
+    node = element.get("node") or next(rule_nodes, None)
     # A constraint for the promoted role does not say where the resource runs.
-    if is_cli_constraint(element) and node and element.get("role") in (None, "Started") and (new or is_ban):
-        key = "ban_removed" if not new else "ban" if is_ban else "move_requested"
-        return make(key, resources=(resource,), nodes=(node,))
+    is_for_placement = element.get("role") in (None, "Started")
+    if is_cli_constraint(element) and node and is_for_placement:
+        resources = (element.get("rsc") or "",)
+        if element.id.startswith("cli-ban"):
+            return make("ban" if new else "ban_removed", resources=resources, nodes=(node,))
+        if new:
+            return make("move_requested", resources=resources, nodes=(node,))
     kind = element.tag.removeprefix("rsc_")
     return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})
 
 
 def _describe_option(change: changes.AttributeChange, after: Cib, make: Callable[..., Effect]) -> Effect | None:
     """Describe a changed option, or return None if it is not worth mentioning."""
-    kinds, name = changes.AttributeKind, change.name
-    if name in AUTOMATIC_PROPERTIES:
+    name = change.name
+    if name in AUTOMATIC_PROPERTIES or _is_role_inherited(change):
         return None
     owner = changes.find_value_owner(after, change.kind, change.owner) if change.owner else None
-    resources = (change.owner,) if change.kind.section == "resources" else ()
-    nodes = ((owner and owner.get("uname")) or change.owner,) if change.kind.section == "nodes" else ()
-    if (change.kind, name) == (kinds.META, "target-role"):
-        old, new = ((value or "").lower() for value in (change.old, change.new))
-        if not new and old != "stopped":
-            return None  # The parent's value applies and has its own effect.
-        if new == "stopped" or (old == "stopped" and new in ("", "started")):
-            return make("role.stopped" if new == "stopped" else "role.started", resources=resources)
-    if switch := SWITCHES.get((change.kind, name)):
-        default, keys = switch
-        was_on, is_on = (default if value is None else parse_boolean(value) for value in (change.old, change.new))
-        if is_on is not None and is_on != (default if was_on is None else was_on):
-            return make(keys[is_on], resources=resources, nodes=nodes)
-    prefix = "resource." if resources else "node." if nodes else ""
+    resources: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()
+    prefix = ""
+    if change.kind.section == "resources":
+        prefix, resources = "resource.", (change.owner,)
+    elif change.kind.section == "nodes":
+        node_name = owner.get("uname") if owner else None
+        prefix, nodes = "node.", (node_name or change.owner,)
+    if key := _classify_role_change(change) or _classify_switch(change):
+        return make(key, resources=resources, nodes=nodes)
     if change.new is None:
         return make(f"{prefix}unset", resources=resources, nodes=nodes, values={"name": name})
     if not _is_known(change, owner):
-        key = "set.unknown_parameter" if change.kind is kinds.PARAMETER else "set.unknown"
+        key = "set.unknown_parameter" if change.kind is changes.AttributeKind.PARAMETER else "set.unknown"
         return make(key, resources=resources, values={"name": name})
     values = {"name": name, "value": mask_value(name, change.new)}
     return make(f"{prefix}set", resources=resources, nodes=nodes, values=values)
+
+
+def _is_target_role(change: changes.AttributeChange) -> bool:
+    return change.kind is changes.AttributeKind.META and change.name == "target-role"
+
+
+def _is_role_inherited(change: changes.AttributeChange) -> bool:
+    """Return whether a target role other than Stopped was removed. The parent's value applies, with its own effect."""
+    return _is_target_role(change) and not change.new and (change.old or "").lower() != "stopped"
+
+
+def _classify_role_change(change: changes.AttributeChange) -> str:
+    """Return the kind of effect if a change of the target role stops or starts a resource, or else ""."""
+    if not _is_target_role(change):
+        return ""
+    old, new = (change.old or "").lower(), (change.new or "").lower()
+    if new == "stopped":
+        return "role.stopped"
+    if old == "stopped" and new in ("", "started"):
+        return "role.started"
+    return ""
+
+
+def _classify_switch(change: changes.AttributeChange) -> str:
+    """Return the kind of effect if an option in `SWITCHES` was turned on or off, or else ""."""
+    if (change.kind, change.name) not in SWITCHES:
+        return ""
+    default, (off_key, on_key) = SWITCHES[change.kind, change.name]
+    was_on = default if change.old is None else parse_boolean(change.old)
+    is_on = default if change.new is None else parse_boolean(change.new)
+    if was_on is None:  # The old value was invalid.
+        was_on = default
+    if is_on is None or is_on == was_on:
+        return ""
+    return on_key if is_on else off_key
 
 
 def _is_known(change: changes.AttributeChange, owner: Element | None) -> bool:
     """Return False if neither Pacemaker nor the OCF agent has an option with this name where it was set."""
     if scope := SCOPES.get(change.kind):
         return SettingUse(scope, change.name, change.new or "").find_setting() is not None
-    agent = ":".join(owner.get(part) or "" for part in ("class", "provider", "type")) if owner else ""
-    if (
-        change.kind is not changes.AttributeKind.PARAMETER
-        or not agent.startswith("ocf:")
-        or agent not in split_toml("agents")
-    ):
+    if change.kind is not changes.AttributeKind.PARAMETER or not owner:
+        return True
+    agent = ":".join(owner.get(part) or "" for part in ("class", "provider", "type"))
+    if not agent.startswith("ocf:") or agent not in split_toml("agents"):
         return True
     known = load_table("agents", agent).get("parameters", ())
     return not known or change.name in known or change.name.startswith(("trace_", "OCF_", "CRM_"))

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Final, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.replay.history.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
@@ -48,6 +48,8 @@ _LATE_TRIGGERS: Final = ("expired", "fenced.confirmed")
 """The triggers that are recorded after the transition that finds them or waits for them."""
 _ONE_COMMAND_MS: Final = 1000
 """The time within which the records of one command appear on all nodes."""
+_OUTCOME_KINDS: Final = {"stop": "stopped", "promote": "promoted", "demote": "demoted"}
+"""The kind of outcome of each operation other than a start, whose kind depends on where the resource ran before."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,31 +151,39 @@ class Episode:
 
     def find_triggers(self, outcome: Outcome) -> list[Effect]:
         """Return the triggers that the scheduler knew of when it decided on an outcome, and had not yet acted on."""
-        known = [
-            trigger
-            for trigger in self.triggers
-            if trigger.time <= (outcome.time if trigger.kind in _LATE_TRIGGERS else outcome.decision.time)
-        ]
+        known = []
+        for trigger in self.triggers:
+            deadline = outcome.time if trigger.kind in _LATE_TRIGGERS else outcome.decision.time
+            if trigger.time <= deadline:
+                known.append(trigger)
         handled_at = -1
         for earlier in self.outcomes:
-            if earlier.resource == outcome.resource and earlier.kind != "stopped":
-                if earlier.time <= outcome.decision.time:
-                    handled_at = earlier.decision.time
-        return [trigger for trigger in known if trigger.time > handled_at] or known
+            is_before = earlier.time <= outcome.decision.time
+            if is_before and earlier.resource == outcome.resource and earlier.kind != "stopped":
+                handled_at = earlier.decision.time
+        unhandled = [trigger for trigger in known if trigger.time > handled_at]
+        return unhandled or known
+
+
+class _Plan(NamedTuple):
+    """The first transition that planned an operation, and the row of its summary."""
+
+    decision: records.TransitionRecord
+    row: ResourceRow
+
+
+_Plans = dict[tuple[str, str, str], _Plan]
+"""Plans by primitive, node, and operation."""
 
 
 def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
     """Yield the outcome of each successful operation that a transition among the events planned."""
-    plans: dict[tuple[str, str, str], tuple[records.TransitionRecord, ResourceRow]] = {}
+    plans: _Plans = {}
     stopped_on: dict[str, str] = {}
     not_started: set[tuple[str, str]] = set()
     for record in events:
         if isinstance(record, records.TransitionRecord):
-            planned = {key: (record, row) for row in record.actions for key in _list_planned_operations(row)}
-            # Each partition has its own DC. What this one no longer plans has been dropped.
-            plans = planned | {
-                key: plan for key, plan in plans.items() if key in planned or plan[0].node != record.node
-            }
+            plans = _update_plans(plans, record)
         if not isinstance(record, records.OperationRecord):
             continue
         name = record.resource.partition(":")[0]
@@ -183,21 +193,34 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
             not_started.add((name, record.node))
         if plan is None or record.failed:
             continue
-        decision, row = plan
-        origin = row.origin
         if operation == "stop":
             stopped_on[name] = record.node
-        elif operation == "start" and ":" not in row.resource:  # Another instance of a clone may have been stopped.
-            origin = origin or stopped_on.get(name, "")
+        if operation != "start":
+            yield Outcome(name, _OUTCOME_KINDS[operation], record.node, record.time, plan.decision)
+            continue
+        origin = plan.row.origin
+        if not origin and ":" not in plan.row.resource:  # Another instance of a clone may have been stopped.
+            origin = stopped_on.get(name, "")
         if (name, origin) in not_started:  # It has only been tried there.
             origin = ""
-        if operation != "start":
-            kind = {"stop": "stopped", "promote": "promoted", "demote": "demoted"}[operation]
-            yield Outcome(name, kind, record.node, record.time, decision)
-        elif origin == record.node:
-            yield Outcome(name, "restarted", record.node, record.time, decision)
-        else:
-            yield Outcome(name, "moved" if origin else "started", record.node, record.time, decision, origin)
+        yield _describe_start(name, record, plan.decision, origin)
+
+
+def _update_plans(plans: _Plans, transition: records.TransitionRecord) -> _Plans:
+    """Return the plans after a transition. An operation that is planned again keeps its earlier plan."""
+    planned = {key: _Plan(transition, row) for row in transition.actions for key in _list_planned_operations(row)}
+    # Each partition has its own DC. What this one no longer plans has been dropped.
+    kept = {key: plan for key, plan in plans.items() if key in planned or plan.decision.node != transition.node}
+    return planned | kept
+
+
+def _describe_start(name: str, start: EventRecord, decision: records.TransitionRecord, origin: str) -> Outcome:
+    """Return the outcome of starting a primitive that last ran on `origin`, or nowhere if that is empty."""
+    if not origin:
+        return Outcome(name, "started", start.node, start.time, decision)
+    if origin == start.node:
+        return Outcome(name, "restarted", start.node, start.time, decision)
+    return Outcome(name, "moved", start.node, start.time, decision, origin)
 
 
 def _list_planned_operations(row: ResourceRow) -> Iterator[tuple[str, str, str]]:
@@ -255,8 +278,10 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
     done = len(steps)
     while done and steps[done - 1]._derived.get("episodes_from") is not before:
         done -= 1
-    builder = _EpisodeBuilder(steps[done - 1]._derived["episodes"] if done else ())
-    world = steps[done - 1].world if done else before
+    world, cached = before, ()
+    if done:
+        world, cached = steps[done - 1].world, steps[done - 1]._derived["episodes"]
+    builder = _EpisodeBuilder(cached)
     for step, effects in zip(steps[done:], list_effects(world, steps[done:]), strict=True):
         builder.add_step(world, step, effects)
         world = step.world
@@ -283,6 +308,7 @@ class _EpisodeBuilder:
         self.episodes = list(episodes)
 
     def add_step(self, before: World, step: Step, effects: Sequence[Effect]) -> None:
+        """Add the effects and the records of a step in the order of their times."""
         self._before, self._after = before, step.world
         if not self.episodes:
             self.episodes.append(Episode(before.time, before))
@@ -307,6 +333,7 @@ class _EpisodeBuilder:
         return current.is_closed or (is_complete and current.has_reacted)
 
     def _begin(self, time: int) -> None:
+        """Begin an episode, which replaces the current one if that is empty."""
         current = self.episodes[-1]
         if not current.triggers and not current.records:
             self.episodes.pop()
@@ -320,14 +347,19 @@ class _EpisodeBuilder:
             self._continue(command)
 
     def _continue(self, *triggers: Effect) -> None:
+        """Reopen the current episode, and add any triggers to it."""
         self._update(triggers=(*self.episodes[-1].triggers, *triggers), is_closed=False)
 
     def _add_trigger(self, trigger: Effect, time: int) -> None:
-        if self._is_finished() or not (self.episodes[-1].triggers or self.episodes[-1].records):
+        """Add a trigger to the current episode or, if that is finished or empty, to a new one that begins at `time`."""
+        current = self.episodes[-1]
+        is_empty = not current.triggers and not current.records
+        if self._is_finished() or is_empty:
             self._begin(time)
         self._continue(trigger)
 
     def _add_effect(self, effect: Effect) -> None:
+        """Add the effect of an input as a trigger, unless it only completes a shutdown or a fencing."""
         current = self.episodes[-1]
         if effect.kind.startswith("machine."):
             # A machine goes down only after the cluster has reacted to the announcement of its shutdown, or fenced it.
@@ -341,46 +373,76 @@ class _EpisodeBuilder:
         self._add_trigger(effect, effect.time)
 
     def _was_fenced(self, node: str) -> bool:
+        """Return whether the open episode has a request to fence a node, or a reset of it."""
         current = self.episodes[-1]
         targets = [request.target for request in current.select(records.FenceRequestRecord)]
         targets += [reset.node for reset in current.select(records.PanicRecord, records.WatchdogRecord)]
         return node in targets and not current.is_closed
 
     def _add_record(self, record: EventRecord) -> None:
-        current, time, here = self.episodes[-1], record.time, (record.node,)
+        """Add a record to the current episode, after adding the trigger that it reveals, if any."""
         match record:
             case records.KillRecord():
-                kind = "died" if record.died else "killed.daemon" if record.pid is None else "killed"
-                self._add_once(Effect(kind, (), here, {"process": record.process}, time))
-            case records.FaultRecord(fault="crash"):
-                self._add_trigger(Effect("fault.crash", (), here, time=time), time)
+                self._add_kill(record)
             case records.CleanupRecord() | records.FailCountRecord(cause="cleanup"):
-                self._add_once(Effect("cleanup", (record.resource.partition(":")[0],), here, time=time))
-            case records.FenceRequestRecord() if record.client.startswith("stonith_admin"):
-                self._add_trigger(Effect("fence_requested", (), (record.target,), time=time), time)
-            case records.AttributeRecord(name="terminate") if record.value:
-                self._add_trigger(Effect("fence_requested", (), here, time=time), time)
-            case records.FenceSuccessRecord(devices=[]) if record.client.startswith("stonith_admin"):
-                self._add_trigger(Effect("fenced.confirmed", (), (record.target,), time=time), time)
+                resource = record.resource.partition(":")[0]
+                self._add_once(Effect("cleanup", (resource,), (record.node,), time=record.time))
             case records.FailCountRecord(cause="expired"):
                 self._add_expiry(record)
             case records.MonitorFailureRecord():
                 self._add_failure(record)
+            case records.AttributeRecord(name="terminate") if record.value:
+                self._add_trigger(Effect("fence_requested", (), (record.node,), time=record.time), record.time)
             case records.AttributeRecord(name="shutdown"):
-                is_known = any(each.kind in SHUTDOWNS and each.nodes == here for each in current.triggers)
-                if record.value and (current.is_closed or not is_known):
-                    self._add_trigger(Effect("shutdown", (), here, time=time), time)
+                self._add_shutdown(record)
             case records.AttributeRecord():
                 self._add_attribute(record)
             case records.MembershipRecord():
                 self._add_membership(record)
-            case records.PanicRecord() | records.WatchdogRecord() if not self._has_node_loss():
-                self._add_trigger(Effect(classify_reset(record), (), here, time=time), time)
             case records.TransitionRecord() if record.actions:
-                latest = current.records[-1].time if current.records else current.start
-                if current.is_closed or time - latest > QUIET_MS:
-                    self._begin_unexplained(time)
+                self._add_transition(record)
+            case _:
+                if trigger := self._find_takedown(record):
+                    self._add_trigger(trigger, record.time)
         self._update(records=(*self.episodes[-1].records, record))
+
+    def _find_takedown(self, record: EventRecord) -> Effect | None:
+        """Return the trigger for a crash, a manual fencing, or a reset that no earlier loss of a node explains."""
+        match record:
+            case records.FaultRecord(fault="crash"):
+                kind, node = "fault.crash", record.node
+            case records.FenceRequestRecord() if record.client.startswith("stonith_admin"):
+                kind, node = "fence_requested", record.target
+            case records.FenceSuccessRecord(devices=[]) if record.client.startswith("stonith_admin"):
+                kind, node = "fenced.confirmed", record.target
+            case records.PanicRecord() | records.WatchdogRecord() if not self._has_node_loss():
+                kind, node = classify_reset(record), record.node
+            case _:
+                return None
+        return Effect(kind, (), (node,), time=record.time)
+
+    def _add_kill(self, record: records.KillRecord) -> None:
+        if record.died:
+            kind = "died"
+        elif record.pid is None:
+            kind = "killed.daemon"
+        else:
+            kind = "killed"
+        self._add_once(Effect(kind, (), (record.node,), {"process": record.process}, record.time))
+
+    def _add_shutdown(self, record: records.AttributeRecord) -> None:
+        """Add a trigger for a node that announces its shutdown, unless the open episode already has one."""
+        current, nodes = self.episodes[-1], (record.node,)
+        is_known = any(each.kind in SHUTDOWNS and each.nodes == nodes for each in current.triggers)
+        if record.value and (current.is_closed or not is_known):
+            self._add_trigger(Effect("shutdown", (), nodes, time=record.time), record.time)
+
+    def _add_transition(self, record: records.TransitionRecord) -> None:
+        """Begin an episode for a transition that follows a rest or a long silence."""
+        current = self.episodes[-1]
+        latest = current.records[-1].time if current.records else current.start
+        if current.is_closed or record.time - latest > QUIET_MS:
+            self._begin_unexplained(record.time)
 
     def _add_once(self, trigger: Effect) -> None:
         """Add a trigger that has a record for each process or node, unless the previous trigger already tells it."""
@@ -436,19 +498,16 @@ class _EpisodeBuilder:
 
     def _add_attribute(self, record: records.AttributeRecord) -> None:
         """Attribute the change of a node attribute that a rule reads to a network fault, or make it a trigger."""
-        current, cib = self.episodes[-1], get_current_cib(self._after)
-        rules = (element for element in cib.constraints.walk()) if cib else ()
-        if record.value is None or all(element.get("attribute") != record.name for element in rules):
+        if record.value is None or not self._is_read_by_rule(record.name):
             return
-        if not current.is_closed and any(each.joined for each in current.select(records.MembershipRecord)):
-            return  # Nodes exchange their attributes when they meet.
+        current = self.episodes[-1]
         faults = [each for each in current.triggers if each.kind.startswith(NETWORK_FAULTS)]
-        starts = [each.node for each in current.select(records.OperationStartRecord) if each.operation == "start"]
-        if record.node in starts and not (faults or current.is_closed):
-            return  # An agent sets its attributes when it starts.
+        if self._is_routine(record, has_faults=bool(faults)):
+            return
         values = {"name": record.name, "value": record.value}
         trigger = Effect("attribute", (), (record.node,), values, record.time)
-        if not any(record.node in each.nodes or not each.nodes for each in faults):
+        follows_fault = any(record.node in fault.nodes or not fault.nodes for fault in faults)
+        if not follows_fault:
             self._add_trigger(trigger, record.time)
         elif current.outcomes and all(each.name != record.name for each in current.select(records.AttributeRecord)):
             # The fault has had another consequence first, which the attribute did not cause.
@@ -456,7 +515,24 @@ class _EpisodeBuilder:
         else:
             self._continue()
 
+    def _is_read_by_rule(self, attribute: str) -> bool:
+        cib = get_current_cib(self._after)
+        if not cib:
+            return False
+        return any(element.get("attribute") == attribute for element in cib.constraints.walk())
+
+    def _is_routine(self, change: records.AttributeRecord, *, has_faults: bool) -> bool:
+        """Return whether the change of a node attribute is only a side effect of the reaction that is under way."""
+        current = self.episodes[-1]
+        if current.is_closed:
+            return False
+        if any(each.joined for each in current.select(records.MembershipRecord)):
+            return True  # Nodes exchange their attributes when they meet.
+        starts = [each.node for each in current.select(records.OperationStartRecord) if each.operation == "start"]
+        return change.node in starts and not has_faults  # An agent sets its attributes when it starts.
+
     def _has_node_loss(self) -> bool:
+        """Return whether the open episode already explains why a node leaves the cluster."""
         current = self.episodes[-1]
         if current.is_closed:
             return False

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Iterable, Mapping
 from itertools import product
 from math import inf
 from typing import NamedTuple
@@ -43,32 +44,33 @@ class NodeStateReader:
         "split" (another partition also has quorum), "standby", "maintenance", or "online".
         """
         copies = {name: get_node_cib(world, name) for name in world.nodes}
-        fallback = viewpoint.cib if (viewpoint := find_viewpoint(world)) else None
-        distinct = {id(cib): cib for cib in (*copies.values(), fallback) if cib is not None}
-        reports = {key: self._unpack(cib, world) for key, cib in distinct.items()}
-        self._last_read = [(distinct[key], report) for key, report in reports.items()]
-        self.recheck_by = min((report.end for report in reports.values()), default=inf)
-        rings = {name: stack.corosync for name, stack in world.stacks.items() if world.machines[name].on}
-        quorate = {name: set(ring.members) for name, ring in rings.items() if ring is not None and ring.quorate}
+        viewpoint = find_viewpoint(world)
+        fallback = viewpoint.cib if viewpoint else None
+        reports = self._read_reports([*copies.values(), fallback], world)
+        partitions = _find_quorate_partitions(world)
         states = {}
         for name, machine in world.machines.items():
             own = copies.get(name)
             report = reports.get(id(own or fallback))
-            state = report.states.get(name, "offline") if report else "offline"
-            if machine.power == "off":
-                state = "off"
-            elif not machine.on or (own is None and state not in ("online", "standby", "maintenance")):
-                state = "offline"
-            elif own is not None and name not in quorate:
-                state = "inquorate"
-            elif own is not None and any(members.isdisjoint(quorate[name]) for members in quorate.values()):
-                state = "split"
-            elif state in ("pending", "unclean"):
-                state = "offline" if state == "pending" else "online"
-            states[name] = state
+            reported = report.states.get(name, "offline") if report else "offline"
+            if not machine.on:
+                states[name] = "off" if machine.power == "off" else "offline"
+            elif own is None:
+                states[name] = reported if reported in ("online", "standby", "maintenance") else "offline"
+            else:
+                states[name] = _classify_member(name, reported, partitions)
         return states
 
-    def _unpack(self, cib: Cib, world: World | Simulation) -> _Report:
+    def _read_reports(self, cibs: Iterable[Cib | None], world: World | Simulation) -> dict[int, _Report]:
+        """Return the report of each distinct CIB by its ``id()``, and update `recheck_by`."""
+        distinct = {id(cib): cib for cib in cibs if cib is not None}
+        reports = {key: self._get_report(cib, world) for key, cib in distinct.items()}
+        self._last_read = [(distinct[key], report) for key, report in reports.items()]
+        self.recheck_by = min((report.end for report in reports.values()), default=inf)
+        return reports
+
+    def _get_report(self, cib: Cib, world: World | Simulation) -> _Report:
+        """Return the report of a CIB, reusing that of the same or an equivalent CIB while it holds."""
         now = int(world.now)
         for last_cib, last_report in self._last_read:
             if last_cib is cib and last_report.start <= now < last_report.end:
@@ -76,27 +78,55 @@ class NodeStateReader:
         if cib.configuration is not self._configuration:
             self._configuration = cib.configuration
             self._needs_history = any(map(_affects_nodes, cib.configuration.walk()))
-        root = (cib if self._needs_history else _remove_resources(cib)).root.with_attributes({"num_updates": "0"})
-        report = next((each for each in self._unpacked if each.start <= now < each.end and each.root == root), None)
-        if report is None:
-            cluster = unpack_cluster(Cib(root), now, zone=get_timezone(world.timezone))
-            states = {node.name: read_node_state(node) for node in cluster.nodes}
-            if cluster.options.maintenance_mode:
-                states = {name: "maintenance" if state == "online" else state for name, state in states.items()}
-            for leaf, node in product(cluster.leaves(), (node for node in cluster.nodes if node.standby)):
-                apply_failure_timeout(leaf, node)  # Unpacking alone does not tell when on-fail=standby ends.
-            report = _Report(root, states, now, cluster.recheck_by or inf)
-            self._unpacked.appendleft(report)
+        relevant = cib if self._needs_history else _remove_resources(cib)
+        root = relevant.root.with_attributes({"num_updates": "0"})
+        for report in self._unpacked:
+            if report.start <= now < report.end and report.root == root:
+                return report
+        report = _unpack(root, now, world.timezone)
+        self._unpacked.appendleft(report)
         return report
+
+
+def _unpack(root: Element, now: int, timezone: str) -> _Report:
+    cluster = unpack_cluster(Cib(root), now, zone=get_timezone(timezone))
+    states = {node.name: read_node_state(node) for node in cluster.nodes}
+    if cluster.options.maintenance_mode:
+        states = {name: "maintenance" if state == "online" else state for name, state in states.items()}
+    in_standby = [node for node in cluster.nodes if node.standby]
+    for leaf, node in product(cluster.leaves(), in_standby):
+        apply_failure_timeout(leaf, node)  # Unpacking alone does not tell when on-fail=standby ends.
+    return _Report(root, states, now, cluster.recheck_by or inf)
+
+
+def _find_quorate_partitions(world: World | Simulation) -> dict[str, set[str]]:
+    """Return the members of each running node's partition, for the nodes that have quorum."""
+    partitions = {}
+    for name, stack in world.stacks.items():
+        if world.machines[name].on and stack.corosync is not None and stack.corosync.quorate:
+            partitions[name] = set(stack.corosync.members)
+    return partitions
+
+
+def _classify_member(name: str, reported: str, partitions: Mapping[str, set[str]]) -> str:
+    """Return the state of a node that runs Pacemaker. `reported` is the state in its own CIB."""
+    if name not in partitions:
+        return "inquorate"
+    if any(members.isdisjoint(partitions[name]) for members in partitions.values()):
+        return "split"
+    return {"pending": "offline", "unclean": "online"}.get(reported, reported)
 
 
 def _affects_nodes(element: Element) -> bool:
     """Return whether an element lets the operations of a resource decide the state of a node."""
-    is_remote = element.tag == "bundle" or element.get("type") == "remote" or element.get("name") == "remote-node"
-    return is_remote or "standby" in (element.get("on-fail"), element.get("name") == "on-fail" and element.get("value"))
+    name = element.get("name")
+    if element.tag == "bundle" or element.get("type") == "remote" or name == "remote-node":
+        return True
+    return element.get("on-fail") == "standby" or (name == "on-fail" and element.get("value") == "standby")
 
 
 def _remove_resources(cib: Cib) -> Cib:
+    """Return a CIB without resources, constraints, and operation histories."""
     entries = (state.with_children(state.all("transient_attributes")) for state in cib.status.all("node_state"))
     for section in (cib.status.with_children(entries), Element("resources"), Element("constraints")):
         cib = cib.with_section(section)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import pairwise
+from itertools import chain, pairwise
 from operator import attrgetter
 from typing import Final
 
@@ -86,14 +86,14 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     overlapping = episodes[max(first, 0) : max(last, first + 1)]
 
     triggers: Sequence[Effect] = ()
-    detected_ms, sign = start_ms, None
+    detected_ms, detected_by = start_ms, None
     is_planned = first >= 0 and _is_planned(episodes[first], primitives, start_ms)
     if is_planned:
         triggers = _find_plan_triggers(episodes[first], primitives, start_ms)
     elif first >= 0:
         earlier = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
         triggers = [trigger for trigger in earlier if trigger.time == earlier[-1].time]
-        detected_ms, sign = _find_detection(overlapping, primitives, start_ms, end_ms)
+        detected_ms, detected_by = _find_detection(overlapping, primitives, start_ms, end_ms)
 
     lengths_ms = dict.fromkeys(PHASES, 0)
     lengths_ms["detection"] = detected_ms - start_ms
@@ -101,7 +101,7 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     for (since, phase), (until, _) in pairwise([(start_ms, "waiting"), *changes, (end_ms, "")]):
         lengths_ms[phase] += max(0, min(until, end_ms) - max(since, detected_ms))
     detection, fencing, recovery, waiting = (length / 1000 for length in lengths_ms.values())
-    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), sign, is_planned)
+    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), detected_by, is_planned)
 
 
 def _find_first_episode(episodes: Sequence[Episode], primitives: Collection[str], start_ms: int) -> int:
@@ -138,6 +138,7 @@ def _is_planned(episode: Episode, primitives: Collection[str], start_ms: int) ->
 
 
 def _find_plan_triggers(episode: Episode, primitives: Collection[str], start_ms: int) -> list[Effect]:
+    """Return the triggers behind the operation with which the cluster began an outage."""
     for outcome in episode.outcomes:
         if outcome.resource in primitives and outcome.decision.time <= start_ms <= outcome.time:
             return episode.find_triggers(outcome)
@@ -152,7 +153,7 @@ def _find_detection(
     if not hosts:  # It was not running, so nothing failed.
         return start_ms, None
     observers = {node for node, stack in episodes[0].before.stacks.items() if stack.corosync}
-    for record in (record for episode in episodes for record in episode.records):
+    for record in chain.from_iterable(episode.records for episode in episodes):
         if record.time > end_ms:
             break
         if isinstance(record, records.MembershipRecord) and (record.node in hosts or record.time < start_ms):
@@ -164,7 +165,9 @@ def _find_detection(
             return record.time, record
         if not observers:
             return record.time, None
-    return (end_ms if observers else start_ms), None
+    if observers:  # The failure went unnoticed until the end.
+        return end_ms, None
+    return start_ms, None
 
 
 def _find_hosts(episode: Episode, primitives: Collection[str], time_ms: int) -> set[str]:
@@ -179,6 +182,7 @@ def _find_hosts(episode: Episode, primitives: Collection[str], time_ms: int) -> 
 
 
 def _reveals_failure(record: EventRecord, primitives: Collection[str], hosts: set[str]) -> bool:
+    """Return whether an event shows that the cluster has noticed the failure of the primitives or of their hosts."""
     match record:
         case records.OperationResultRecord(failed=True):
             # The connection to a remote node is a resource with the name of that node.

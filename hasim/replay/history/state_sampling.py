@@ -9,10 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from operator import is_
+from typing import NamedTuple
 
 from hasim.core.cib import Cib, Element
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.inputs import RunAction, SessionInput
 from hasim.replay.log.steps import Step, apply_within_budget
@@ -93,6 +95,14 @@ class StateSample:
     """The web servers whose main process is dead while their child processes still answer."""
 
 
+class _Inspection(NamedTuple):
+    """What the primitives on a machine do, and those of them whose main process runs."""
+
+    machine: Machine
+    activity: ServingPrimitives
+    running: frozenset[str]
+
+
 class StateSampler:
     """Take samples of successive states, inspecting only the machines that have changed.
 
@@ -104,7 +114,7 @@ class StateSampler:
         self._configuration: Element | None = None
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
-        self._machines: dict[str, tuple[Machine, ServingPrimitives, frozenset[str]]] = {}
+        self._machines: dict[str, _Inspection] = {}
         self._node_states = NodeStateReader()
         self._cluster_sources: list[object] = []
         self._read_at = 0.0
@@ -124,51 +134,83 @@ class StateSampler:
     def sample(self, world: World | Simulation) -> StateSample:
         """Return the current state. Most events change only a part of it, so the rest is reused."""
         sim = Simulation(world) if isinstance(world, World) else world
-        stacks: list[object] = [
-            part for stack in sim.stacks.values() for part in (stack.cib, stack.disk, stack.corosync, stack.frozen)
-        ]
-        stacks += [part for machine in sim.machines.values() for part in (machine.power, machine.interfaces)]
-        is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
-        if not (is_current and _are_identical([*stacks, sim.network], self._cluster_sources)):
-            self._cluster_sources, self._read_at = [*stacks, sim.network], sim.now
-            self._update_catalog(sim)
-            self._counts, self._states = read_fail_counts(sim), self._node_states.read(sim)
-        inspected = {node: self._inspect(machine) for node, machine in sim.machines.items()}
-        sources: list[object] = [self._configuration, self._catalog, sim.network, sim.storage, find_last_response(sim)]
-        for node, machine in sim.machines.items():
-            sources += [inspected[node][0], machine.zones, machine.selinux]
-        if not _are_identical(sources, self._response_sources):
-            self._response_sources, self._response = sources, probe_website(sim)
+        self._update_cluster_state(sim)
+        inspections = {node: self._inspect(machine) for node, machine in sim.machines.items()}
+        self._update_response(sim, inspections)
+
         catalog = self._catalog
         in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
-        activity, roles, workers = {}, {}, {}
         servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
-        for node, (state, running) in inspected.items():
+        activity, roles, workers = {}, {}, {}
+        for node, (_, state, running) in inspections.items():
             devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
-            activity[node] = state._replace(serving=(state.serving | devices) - _find_diskless(world, node, catalog))
-            workers.update({(name, node): True for name in sorted((state.serving & servers) - running)})
+            serving = (state.serving | devices) - _find_diskless(world, node, catalog)
+            activity[node] = state._replace(serving=serving)
+            for name in sorted((state.serving & servers) - running):
+                workers[name, node] = True
             for name in sorted(running | devices):
-                role = "Promoted" if name in state.promoted else "Unpromoted"
-                roles[name, node] = role if name in catalog.promotable else "Started"
-        unplugged = world.network.unplugged
-        response = self._response
-        if self._assessed != (activity, unplugged, response):
-            self._assessed, self._down, self._providers = (activity, unplugged, response), {}, {}
-            for name, service in catalog.resources.items():
-                served = assess_service(service, activity, unplugged)
-                request = response if name == catalog.website else None
-                if request is None and _is_bypassed(service, served, activity, catalog):
-                    self._down[name] = "unreachable"
-                elif request.seen == OK if request else served.is_available:
-                    self._providers[name] = request.servers if request else served.by
-                elif request and served.is_available:
-                    self._down[name] = "multiple active" if request.seen == DOUBLE else "unreachable"
+                if name in catalog.promotable:
+                    roles[name, node] = "Promoted" if name in state.promoted else "Unpromoted"
+                else:
+                    roles[name, node] = "Started"
+        self._update_services(activity, world.network.unplugged)
+        return StateSample(
+            time=world.time / 1000,
+            catalog=catalog,
+            roles=roles,
+            fail_counts=self._counts,
+            down=self._down,
+            node_states=self._states,
+            providers=self._providers,
+            response=self._response,
+            workers=workers,
+        )
+
+    def _update_cluster_state(self, sim: Simulation) -> None:
+        """Read the configuration, the fail counts, and the node states, unless their sources are unchanged."""
+        sources: list[object] = [sim.network]
+        for stack in sim.stacks.values():
+            sources += (stack.cib, stack.disk, stack.corosync, stack.frozen)
+        for machine in sim.machines.values():
+            sources += (machine.power, machine.interfaces)
+        is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
+        if is_current and _are_identical(sources, self._cluster_sources):
+            return
+        self._cluster_sources, self._read_at = sources, sim.now
+        self._update_catalog(sim)
+        self._counts = read_fail_counts(sim)
+        self._states = self._node_states.read(sim)
+
+    def _update_response(self, sim: Simulation, inspections: Mapping[str, _Inspection]) -> None:
+        """Request the website, unless everything that the response depends on is unchanged."""
+        sources: list[object] = [self._configuration, self._catalog, sim.network, sim.storage, find_last_response(sim)]
+        for node, machine in sim.machines.items():
+            sources += (inspections[node].activity, machine.zones, machine.selinux)
+        if not _are_identical(sources, self._response_sources):
+            self._response_sources, self._response = sources, probe_website(sim)
+
+    def _update_services(self, activity: Mapping[str, ServingPrimitives], unplugged: frozenset[str]) -> None:
+        """Find the providers of each resource, or the reason why it is down, unless nothing has changed."""
+        catalog, response = self._catalog, self._response
+        if self._assessed == (activity, unplugged, response):
+            return
+        self._assessed = activity, unplugged, response
+        self._down, self._providers = {}, {}  # Earlier samples keep the old mappings.
+        for name, service in catalog.resources.items():
+            served = assess_service(service, activity, unplugged)
+            if name == catalog.website and response is not None:  # What the client sees decides.
+                if response.seen == OK:
+                    self._providers[name] = response.servers
+                elif served.is_available:
+                    self._down[name] = "multiple active" if response.seen == DOUBLE else "unreachable"
                 else:
                     self._down[name] = _explain_outage(service, served, activity)
-        counts, states = self._counts, self._states
-        return StateSample(
-            world.time / 1000, catalog, roles, counts, self._down, states, self._providers, response, workers
-        )
+            elif _is_bypassed(service, served, activity, catalog):
+                self._down[name] = "unreachable"
+            elif served.is_available:
+                self._providers[name] = served.by
+            else:
+                self._down[name] = _explain_outage(service, served, activity)
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         """Return the distinct states during a step, and whether the step is a command that changed anything.
@@ -200,35 +242,46 @@ class StateSampler:
         return step
 
     def _finish(self, sim: _SampledWorld, step: Step) -> tuple[list[StateSample], bool]:
+        """Return the result of `sample_step`, whose last sample is the state after the step."""
         sim.detect_intervention()
         self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
         last = self.sample(step.world)
         samples = [sample for sample in sim.samples if sample.time < last.time]
-        return samples if samples[-1:] == [last] else [*samples, last], sim.has_intervened
+        if not samples or samples[-1] != last:
+            samples.append(last)
+        return samples, sim.has_intervened
 
     def _update_catalog(self, world: World | Simulation) -> None:
+        """Read the configuration if it has changed, or has rules whose result depends on the time."""
         cib = get_current_cib(world)
-        section = cib.configuration if cib is not None else None
-        if section is self._configuration and not self._has_date_rules:
+        configuration = cib.configuration if cib is not None else None
+        if configuration is self._configuration and not self._has_date_rules:
             return
-        self._configuration = section
-        sections = (cib.resources, cib.rsc_defaults) if cib is not None else ()
-        self._has_date_rules = any(child.tag == "date_expression" for section in sections for child in section.walk())
-        catalog = _read_catalog(cib, world) if cib is not None else SampledConfiguration()
+        self._configuration = configuration
+        if cib is None:
+            self._has_date_rules = False
+            catalog = SampledConfiguration()
+        else:
+            sections = (cib.resources, cib.rsc_defaults)
+            self._has_date_rules = any(child.tag == "date_expression" for each in sections for child in each.walk())
+            catalog = _read_catalog(cib, world)
         if catalog != self._catalog:
             self._catalog, self._machines, self._assessed = catalog, {}, None
 
-    def _inspect(self, machine: Machine) -> tuple[ServingPrimitives, frozenset[str]]:
+    def _inspect(self, machine: Machine) -> _Inspection:
+        """Return what runs on a machine, reusing the last result if the machine has the same resources."""
         cached = self._machines.get(machine.name)
-        if cached is not None and has_same_resources(cached[0], machine):
-            _, activity, running = cached
+        if cached is not None and cached.machine is machine:
+            return cached
+        if cached is not None and has_same_resources(cached.machine, machine):
+            activity, running = cached.activity, cached.running
         else:
             parts = [part for part in self._catalog.parts if not part.agent.in_executor]
             activity = read_activity(machine, parts)
             serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
             running = frozenset(part.id for part in serving if part.is_running(machine))
-        self._machines[machine.name] = machine, activity, running
-        return activity, running
+        inspection = self._machines[machine.name] = _Inspection(machine, activity, running)
+        return inspection
 
 
 def _are_identical(first: Sequence[object], second: Sequence[object]) -> bool:
@@ -259,22 +312,63 @@ def _is_bypassed(
 
 
 def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
+    """Return why a service is unavailable, by finding the condition without which it would be served."""
     if served.by:
         return "multiple active"
-    activity = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
-    if assess_service(service, activity, ()).by:
+    without_firewall = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
+    if assess_service(service, without_firewall, ()).by:
         return "unreachable"
-    return "not promoted" if assess_service(replace(service, promoted=0), activity, ()).by else "not running"
+    if assess_service(replace(service, promoted=0), without_firewall, ()).by:
+        return "not promoted"
+    return "not running"
 
 
 def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
-    cluster = unpack_cached(cib, int(world.now), world.timezone)
+    """Return what sampling needs to know about a configuration at the current time."""
+    now = int(world.now)
+    cluster = unpack_cached(cib, now, world.timezone)
+    parts, enabled = _read_parts(cib, cluster, world)
+    promoted_max = _read_promoted_max(cluster)
+    resources, members_by_id, services, disabled = {}, {}, [], set()
+    promotable: set[str] = set()
+    for top in cib.resources.children:
+        is_clone = top.tag not in ("primitive", "group")
+        promoted = promoted_max.get(top.id, 0)
+        clone_max = read_clone_max(top, cib, now, world.timezone)
+        for element in top.walk():
+            if element.tag in _RESOURCE_TAGS:
+                members = members_by_id[element.id] = tuple(_list_members(element))
+                required = select_required_parts({name: parts.get(name) for name in members}, enabled)
+                resources[element.id] = Service(element.id, required, is_clone, promoted, clone_max)
+        top_members = _list_members(top)
+        if promoted:
+            promotable.update(top_members)
+        if any(part is None or part.has_clients for part in map(parts.get, top_members)):
+            services.append(top.id)
+            if top_members[0] not in enabled:
+                disabled.add(top.id)
+    catalog = SampledConfiguration(
+        primitives=tuple(dict.fromkeys(primitive.id for primitive in list_primitives(cib))),
+        parts=tuple(filter(None, parts.values())),
+        resources=resources,
+        services=tuple(services),
+        disabled=frozenset(disabled),
+        promotable=frozenset(promotable),
+        thresholds=read_thresholds(cib, now, world.timezone),
+        members=members_by_id,
+    )
+    return _add_website(catalog, cib)
+
+
+def _read_parts(
+    cib: Cib, cluster: WorkingSet, world: World | Simulation
+) -> tuple[dict[str, ServicePart | None], set[str]]:
+    """Return the parts of all resources by ID, and the IDs of those whose target role is not Stopped."""
     unique = read_unique_instances(cib, int(world.now), world.timezone)
     parts = {
         primitive.id: read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
         for primitive in list_primitives(cib)
     }
-    configured = tuple(parts)
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
     for bundle in cluster.resources:
         if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
@@ -283,47 +377,36 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
             parts[bundle.id] = read_part(template, world.stub_agents, (container.id for container in containers))
             if containers[0].id in enabled:
                 enabled.add(bundle.id)
-    promoted_max = {
+    return parts, enabled
+
+
+def _read_promoted_max(cluster: WorkingSet) -> dict[str, int]:
+    """Return the number of instances that each bundle and promotable clone may promote."""
+    return {
         top.configured_id: top.promoted_max
         for top in cluster.resources
         if isinstance(top, Bundle) or (isinstance(top, Clone) and top.promotable)
     }
-    resources, primitives, services, disabled = {}, {}, [], set()
-    promotable: set[str] = set()
-    for top in cib.resources.children:
-        is_clone, promoted = top.tag not in ("primitive", "group"), promoted_max.get(top.id, 0)
-        clone_max = read_clone_max(top, cib, int(world.now), world.timezone)
-        for element in (element for element in top.walk() if element.tag in _RESOURCE_TAGS):
-            members = _list_members(element)
-            primitives[element.id] = tuple(members)
-            selected = select_required_parts({name: parts.get(name) for name in members}, enabled)
-            resources[element.id] = Service(element.id, selected, is_clone, promoted, clone_max)
-        members = _list_members(top)
-        promotable.update(members if promoted else ())
-        if any(part is None or part.has_clients for part in map(parts.get, members)):
-            services.append(top.id)
-            if members[0] not in enabled:
-                disabled.add(top.id)
+
+
+def _add_website(catalog: SampledConfiguration, cib: Cib) -> SampledConfiguration:
     website = find_website(cib)
-    return SampledConfiguration(
-        primitives=configured,
-        parts=tuple(filter(None, parts.values())),
-        resources=resources,
-        services=tuple(services),
-        disabled=frozenset(disabled),
-        promotable=frozenset(promotable),
-        thresholds=read_thresholds(cib, int(world.now), world.timezone),
-        website=website.services[0] if website and website.servers else "",
-        website_services=website.services if website else (),
-        members=primitives,
-        website_address=website.address_id if website and website.is_certain else "",
+    if not website:
+        return catalog
+    return replace(
+        catalog,
+        website=website.services[0] if website.servers else "",
+        website_services=website.services,
+        website_address=website.address_id if website.is_certain else "",
     )
 
 
 def _list_members(resource: Element) -> list[str]:
     """Return the IDs of a resource's parts. A bundle without a primitive is a single part with the bundle's ID."""
     members = [element.id for element in resource.walk() if element.tag == "primitive"]
-    return members or ([resource.id] if resource.tag == "bundle" else [])
+    if not members and resource.tag == "bundle":
+        return [resource.id]
+    return members
 
 
 class _SampledWorld(Simulation):
@@ -335,8 +418,12 @@ class _SampledWorld(Simulation):
         self.samples: list[StateSample] = []
         self.has_intervened = False
         self._sampler = sampler
-        self._baseline = self._capture() if isinstance(session_input.action, RunAction) else None
-        self.start_sample = self._baseline[1] if self._baseline else None
+        self._baseline: tuple[object, StateSample] | None = None
+        """The state after the last event, for as long as a command has not been seen to change anything."""
+        self.start_sample: StateSample | None = None
+        if isinstance(session_input.action, RunAction):
+            self._baseline = self._capture()
+            _, self.start_sample = self._baseline
         self._machines_before = dict(self.machines)
 
     @property
@@ -348,8 +435,9 @@ class _SampledWorld(Simulation):
         while value != self._time:
             with BudgetPause():
                 sample = self._sampler.sample(self)
-            if self.samples[-1:] != [sample]:
+            if not self.samples or self.samples[-1] != sample:
                 self.samples.append(sample)
+            # The state can change without an event, so stop at each time at which it may.
             recheck = self._time + max(1, 1000 * (self._sampler.recheck_by - self.now))
             self._time = round(min(value, recheck))
 

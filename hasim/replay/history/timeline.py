@@ -6,9 +6,9 @@ Except in `ServiceSpan`, times are simulated seconds since the start of the sess
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import accumulate, groupby
+from itertools import chain, groupby
 from typing import Final, NamedTuple, TypeVar
 
 from hasim.replay.history.actions import Action, describe_action, find_action_steps
@@ -23,6 +23,7 @@ from hasim.simulator.stack.status.service_availability import Service, ServicePa
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")
+Row = TypeVar("Row")
 
 WEBSITE: Final = ""
 """The name of the website among the services, which no resource can have."""
@@ -197,8 +198,8 @@ class Timeline:
     def list_duplications(self, resource: str) -> list[tuple[float, float | None]]:
         """Return the periods in which a resource was active on too many nodes."""
         if resource in self.cloned:  # Its limits may have changed, so only the samples of that time can tell.
-            rows = (row for row in self.outage_reasons if (row.resource, row.reason) == (resource, "multiple active"))
-            return [(row.start, row.end) for row in rows]
+            rows = (row for row in self.outage_reasons if row.resource == resource)
+            return [(row.start, row.end) for row in rows if row.reason == "multiple active"]
         first = self.list_members(resource)[:1]  # A group's first member starts first and stops last.
         changes: Counter[float] = Counter({self.start: 0})
         for interval in self.placement:
@@ -206,15 +207,19 @@ class Timeline:
                 changes[interval.start] += 1
                 if interval.end is not None:
                     changes[interval.end] -= 1
-        times = sorted(changes)
-        counts = accumulate(changes[time] for time in times)
-        states = ((time, {resource: True} if count > 1 else {}) for time, count in zip(times, counts, strict=True))
+        states = []
+        instances = 0
+        for time in sorted(changes):
+            instances += changes[time]
+            states.append((time, {resource: True} if instances > 1 else {}))
         return [(start, end) for _, _, start, end in find_intervals(states)]
 
     def list_unavailable_periods(self, resources: Collection[str]) -> list[tuple[float, float]]:
         """Return the separate periods in which any of the resources was down or active on too many nodes."""
-        outages = [(outage.start, outage.end) for outage in self.select_outages(resources)]
-        return self._merge([*outages, *(period for name in resources for period in self.list_duplications(name))])
+        periods = [(outage.start, outage.end) for outage in self.select_outages(resources)]
+        for name in resources:
+            periods += self.list_duplications(name)
+        return self._merge(periods)
 
     def measure_downtime(self, resources: Collection[str]) -> Downtime:
         """Add up `list_unavailable_periods`. A second counts once: as split brain, or else for the earliest outage."""
@@ -224,9 +229,12 @@ class Timeline:
         for outage in self.select_outages(resources):
             start, end = max(outage.start, counted_until), self.resolve_end(outage.end)
             for since, until in _subtract_periods(start, end, duplications):
+                # Phases are measured from the start of an outage, so those of a later part are a difference.
                 whole = self.split_outage(outage.resource, outage.start, until).seconds
-                earlier = self.split_outage(outage.resource, outage.start, since) if since > outage.start else None
-                for phase, seconds in (earlier or OutagePhases()).seconds.items():
+                earlier = OutagePhases()
+                if since > outage.start:
+                    earlier = self.split_outage(outage.resource, outage.start, since)
+                for phase, seconds in earlier.seconds.items():
                     totals[phase] += whole[phase] - seconds
             counted_until = max(counted_until, end)
         periods = self.list_unavailable_periods(resources)
@@ -238,10 +246,13 @@ class Timeline:
         )
 
     def _merge(self, periods: Iterable[tuple[float, float | None]]) -> list[tuple[float, float]]:
-        merged: list[tuple[float, float]] = []
-        for start, end in sorted((start, self.resolve_end(end)) for start, end in periods):
-            if merged and start <= merged[-1][1]:
-                merged[-1] = merged[-1][0], max(merged[-1][1], end)
+        """Return the periods in order, joining those that touch or overlap."""
+        closed = sorted((start, self.resolve_end(end)) for start, end in periods)
+        merged = closed[:1]
+        for start, end in closed[1:]:
+            last_start, last_end = merged[-1]
+            if start <= last_end:
+                merged[-1] = last_start, max(last_end, end)
             else:
                 merged.append((start, end))
         return merged
@@ -298,56 +309,71 @@ class TimelineBuilder:
         """
         if world is not self._origin:
             self._origin, self._traces, self._cached = world, [], {}
+        steps = (*setup, *history[first:])
+        last_world = steps[-1].world if steps else world
+        if actions in self._cached:
+            cached_world, timeline = self._cached[actions]
+            if cached_world is last_world:
+                return timeline
+        traces = self._update_traces(world, setup, history, first)
+        if actions is not None:
+            traces = traces[_find_recent_start(traces, actions) :]
+        episodes = list_episodes(setup[-1].world if setup else world, history[first:])
+        timeline = replace(_assemble(traces, last_world), episodes=episodes)
+        self._cached[actions] = last_world, timeline
+        return timeline
+
+    def _update_traces(
+        self, world: World, setup: Sequence[Step], history: Sequence[Step], first: int
+    ) -> list[_StepTrace]:
+        """Return a trace for the initial world and one for each step, reusing those that are still valid."""
         steps, traces = (*setup, *history[first:]), self._traces
-        cached = self._cached.get(actions)
-        if cached and cached[0] is (steps[-1].world if steps else world):
-            return cached[1]
         if not traces:
             sample = self._sampler.sample(world)
-            traces.append(_StepTrace(None, [sample], frozenset(sample.catalog.resources) - sample.catalog.disabled))
-        positions = range(first)
+            enabled = frozenset(sample.catalog.resources) - sample.catalog.disabled
+            traces.append(_StepTrace(None, [sample], enabled))
+        next_action_at = first
         for index, step in enumerate(steps, 1):
             if index == len(traces) or traces[index].step is not step:
                 traces[index:] = [self._trace(world, step, traces[index - 1])]
-            position = first + index - 1 - len(setup)
-            if position == positions.stop:
+            position = first + index - 1 - len(setup)  # The index of this step in `history`.
+            if position == next_action_at:
                 positions = find_action_steps(history, position)
-                if traces[index].described is not history[positions[-1]]:  # A partition may have gained a link fault.
+                next_action_at = positions.stop
+                last_step = history[positions[-1]]
+                if traces[index].described is not last_step:  # A partition may have gained a link fault.
                     action = describe_action(world, history, positions, self._sampler)
-                    traces[index] = traces[index]._replace(action=action, described=history[positions[-1]])
+                    traces[index] = traces[index]._replace(action=action, described=last_step)
             world = step.world
-        traces = traces[: len(steps) + 1]
-        start = 0 if actions is None else _find_recent_start(traces, actions)
-        episodes = list_episodes(setup[-1].world if setup else self._origin, history[first:])
-        self._cached[actions] = world, replace(_assemble(traces[start:], world), episodes=episodes)
-        return self._cached[actions][1]
+        return traces[: len(steps) + 1]
 
     def _trace(self, before: World, step: Step, earlier: _StepTrace) -> _StepTrace:
+        """Return the trace of a step, without its action. `earlier` is that of the previous step."""
         samples, _ = self._sampler.sample_step(before, step)
-        previous = earlier.samples[-1]
-        new = set[str]().union(*map(_list_started, earlier.samples)) - earlier.started
-        return _StepTrace(
-            step,
-            samples,
-            earlier.started | new if new else earlier.started,
-            list(_diff_fail_counts(previous, samples, step)),
-            [
-                FenceEvent(item.time / 1000, item.target)
-                for item in step.records
-                if isinstance(item, FenceSuccessRecord)
-            ],
-        )
+        started = earlier.started
+        for sample in earlier.samples:
+            if new := _list_started(sample) - started:
+                started |= new
+        fail_counts = list(_diff_fail_counts(earlier.samples[-1], samples, step))
+        successes = (record for record in step.records if isinstance(record, FenceSuccessRecord))
+        fencings = [FenceEvent(record.time / 1000, record.target) for record in successes]
+        return _StepTrace(step, samples, started, fail_counts, fencings)
 
 
 def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
     """Return the index of the trace before the last `actions` actions, and before any outage that ends among them."""
-    start = len(traces) - 1
-    while start and actions:
-        actions -= traces[start].action is not None
+    start, missing = len(traces) - 1, actions
+    while start and missing:
+        if traces[start].action is not None:
+            missing -= 1
         start -= 1
     outages = [_list_outages(sample).keys() for trace in traces[start:] for sample in trace.samples]
-    ending = set(outages[0]) - set(outages[0]).intersection(*outages)
-    while start and (ending := ending & _list_outages(traces[start].samples[0]).keys()):
+    down_at_start = set(outages[0])
+    ending = down_at_start - down_at_start.intersection(*outages)
+    while start:
+        ending &= set(_list_outages(traces[start].samples[0]))
+        if not ending:
+            break
         start -= 1
     return start
 
@@ -355,57 +381,115 @@ def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
 def _list_outages(sample: StateSample) -> Mapping[str, str]:
     """Return the reason for each resource that is down, and for the website."""
     response = sample.response
-    return {**sample.down, WEBSITE: response.seen} if response and response.seen != OK else sample.down
+    if response and response.seen != OK:
+        return {**sample.down, WEBSITE: response.seen}
+    return sample.down
 
 
 def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
-    samples = [next(same) for _, same in groupby(sample for trace in traces for sample in trace.samples)]
-    catalogs = list({id(sample.catalog): sample.catalog for sample in reversed(samples)}.values())
-    samples = list(_exclude_first_starts(_backdate_website(samples, catalogs[0]), traces[0].started))
-    placement = find_intervals((sample.time, sample.roles) for sample in samples)
-    workers = find_intervals((sample.time, sample.workers) for sample in samples)
-    thresholds = find_intervals((sample.time, sample.catalog.thresholds) for sample in samples)
-    states = find_intervals((sample.time, sample.node_states) for sample in samples)
-    reasons = find_intervals((sample.time, _list_outages(sample)) for sample in samples)
-    # A primitive that was later added to a group is reported as part of that group only.
-    nested = catalogs[0].resources.keys() - set(catalogs[0].services)
-    services = [name for catalog in catalogs for name in catalog.services if name not in catalog.disabled | nested]
-    known = {name: service for catalog in reversed(catalogs) for name, service in catalog.resources.items()}
-    ranked = sorted(
-        dict.fromkeys(services),
-        key=lambda name: (name in catalogs[0].services, _rank_service(known[name])),
-        reverse=True,
-    )
-    first, has_website = samples[0], any(sample.response for sample in samples)
-    counts = [FailCountChange(first.time, node, name, n, "initial") for (name, node), n in first.fail_counts.items()]
-    counts += [
-        change for trace in traces for change in trace.fail_counts if trace is not traces[0] or change.time > first.time
-    ]
+    """Return the timeline of consecutive traces that end at `world`, without its episodes."""
+    samples, configurations = _collect_samples(traces)
+    first, latest = samples[0], configurations[0]
+    services = _list_services(configurations)
+    ranked = _rank_services(services, configurations)
+    has_website = any(sample.response for sample in samples)
     return Timeline(
         start=first.time,
         end=world.time / 1000,
         nodes=tuple(world.machines),
-        primitives=tuple(dict.fromkeys(name for catalog in catalogs for name in catalog.primitives)),
-        resources=tuple(dict.fromkeys(name for catalog in catalogs for name in catalog.resources)),
-        services=tuple(dict.fromkeys(services)),
-        cloned=frozenset(name for catalog in catalogs for name, service in catalog.resources.items() if service.clone),
-        placement=tuple(PlacementInterval(*key, role, start, end) for key, role, start, end in placement),
+        primitives=_join_names(each.primitives for each in configurations),
+        resources=_join_names(each.resources for each in configurations),
+        services=services,
+        cloned=_list_cloned(configurations),
+        placement=_find_placement(samples),
         initial_placement=frozenset(first.roles),
-        workers=tuple(PlacementInterval(*key, "", start, end) for key, _, start, end in workers),
-        fail_counts=tuple(counts),
-        thresholds=tuple(ThresholdInterval(*row) for row in thresholds),
+        workers=_find_workers(samples),
+        fail_counts=_list_fail_counts(first, traces),
+        thresholds=_find_rows(ThresholdInterval, samples, lambda sample: sample.catalog.thresholds),
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
-        outage_reasons=tuple(OutageInterval(*row) for row in reasons),
+        outage_reasons=_find_rows(OutageInterval, samples, _list_outages),
         actions=tuple(trace.action for trace in traces[1:] if trace.action),
-        node_states=tuple(NodeStateInterval(*row) for row in states),
-        fencings=tuple(event for trace in traces for event in trace.fencings),
+        node_states=_find_rows(NodeStateInterval, samples, lambda sample: sample.node_states),
+        fencings=tuple(chain.from_iterable(trace.fencings for trace in traces)),
         main_resource=WEBSITE if has_website or not ranked else ranked[0],
         spans={name: find_service_spans(samples, name, world.time) for name in (WEBSITE, *ranked)},
-        configuration=catalogs[0],
+        configuration=latest,
         is_partial=traces[0].step is not None,
         origin=world.start,
         timezone=world.timezone,
     )
+
+
+def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], list[SampledConfiguration]]:
+    """Return the samples in which something changed, oldest first, and their configurations, newest first."""
+    all_samples = chain.from_iterable(trace.samples for trace in traces)
+    changed = [next(same) for _, same in groupby(all_samples)]
+    by_identity = {id(sample.catalog): sample.catalog for sample in reversed(changed)}
+    configurations = list(by_identity.values())
+    backdated = _backdate_website(changed, latest=configurations[0])
+    return list(_exclude_first_starts(backdated, traces[0].started)), configurations
+
+
+def _join_names(groups: Iterable[Iterable[str]]) -> tuple[str, ...]:
+    """Return the names of all groups in order, without repetitions."""
+    return tuple(dict.fromkeys(chain.from_iterable(groups)))
+
+
+def _list_services(configurations: Sequence[SampledConfiguration]) -> tuple[str, ...]:
+    """Return the services that were enabled in any of the configurations, which are given newest first."""
+    latest = configurations[0]
+    # A primitive that was later added to a group is reported as part of that group only.
+    nested = latest.resources.keys() - set(latest.services)
+    services = []
+    for configuration in configurations:
+        excluded = configuration.disabled | nested
+        services += [name for name in configuration.services if name not in excluded]
+    return tuple(dict.fromkeys(services))
+
+
+def _rank_services(names: Sequence[str], configurations: Sequence[SampledConfiguration]) -> list[str]:
+    """Sort services: those that still exist first, and then those that clients are most likely to use."""
+    current = configurations[0].services
+    definitions: dict[str, Service] = {}
+    for configuration in reversed(configurations):  # The newest definition wins.
+        definitions.update(configuration.resources)
+    return sorted(names, key=lambda name: (name in current, _rank_service(definitions[name])), reverse=True)
+
+
+def _list_cloned(configurations: Iterable[SampledConfiguration]) -> frozenset[str]:
+    """Return the resources that were cloned in any of the configurations."""
+    return frozenset(name for each in configurations for name, service in each.resources.items() if service.clone)
+
+
+def _find_placement(samples: Iterable[StateSample]) -> tuple[PlacementInterval, ...]:
+    rows = find_intervals((sample.time, sample.roles) for sample in samples)
+    return tuple(PlacementInterval(name, node, role, start, end) for (name, node), role, start, end in rows)
+
+
+def _find_workers(samples: Iterable[StateSample]) -> tuple[PlacementInterval, ...]:
+    rows = find_intervals((sample.time, sample.workers) for sample in samples)
+    return tuple(PlacementInterval(name, node, "", start, end) for (name, node), _, start, end in rows)
+
+
+def _find_rows(
+    row_type: Callable[[str, Value, float, float | None], Row],
+    samples: Iterable[StateSample],
+    read: Callable[[StateSample], Mapping[str, Value]],
+) -> tuple[Row, ...]:
+    """Return a row for each period in which a name kept its value in the mapping that `read` takes from a sample."""
+    rows = find_intervals((sample.time, read(sample)) for sample in samples)
+    return tuple(row_type(*row) for row in rows)
+
+
+def _list_fail_counts(first: StateSample, traces: Sequence[_StepTrace]) -> tuple[FailCountChange, ...]:
+    """Return the fail counts of the first sample, followed by their changes."""
+    rows = [
+        FailCountChange(first.time, node, name, count, "initial") for (name, node), count in first.fail_counts.items()
+    ]
+    rows += [change for change in traces[0].fail_counts if change.time > first.time]
+    for trace in traces[1:]:
+        rows += trace.fail_counts
+    return tuple(rows)
 
 
 def _backdate_website(samples: Iterable[StateSample], latest: SampledConfiguration) -> Iterator[StateSample]:
@@ -420,6 +504,7 @@ def _backdate_website(samples: Iterable[StateSample], latest: SampledConfigurati
 
 
 def _list_started(sample: StateSample) -> set[str]:
+    """Return the resources that have started: those that are up, and those that run but do not serve."""
     failed = (name for name, reason in sample.down.items() if reason not in ("not running", "not promoted"))
     return {*sample.providers, *failed}
 
@@ -450,25 +535,38 @@ def _rank_service(service: Service) -> tuple[bool, ...]:
 
 def find_service_spans(samples: Iterable[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
     """Return the periods of a resource, or of `WEBSITE`."""
+    spans = []
+    for _, provider, start, end in find_intervals(_read_providers(samples, resource)):
+        is_current = end is None
+        until_ms = end_ms if end is None else round(end * 1000)
+        spans.append(ServiceSpan(round(start * 1000), until_ms, provider.nodes, provider.address, is_current))
+    return tuple(spans)
 
-    def read_states() -> Iterator[tuple[float, dict[str, tuple[tuple[str, ...], str]]]]:
-        down = ((), "")
-        state: tuple[tuple[str, ...], str] | None = down
-        for sample in samples:
-            if resource in sample.providers:
-                state = sample.providers[resource], ""
-            elif resource:
-                state = down if resource in sample.down else None
-            elif response := sample.response:
-                state = (response.servers, response.address) if response.seen == OK else down
-            elif state != down or sample.catalog.website not in sample.down:  # Stopping the server ends no outage.
-                state = None
-            yield sample.time, {resource: state} if state else {}
 
-    return tuple(
-        ServiceSpan(round(start * 1000), end_ms if end is None else round(end * 1000), *state, end is None)
-        for _, state, start, end in find_intervals(read_states())
-    )
+class _Provider(NamedTuple):
+    """The nodes that provide a service, and the address of a website."""
+
+    nodes: tuple[str, ...]
+    address: str = ""
+
+
+_NOBODY: Final = _Provider(())
+
+
+def _read_providers(samples: Iterable[StateSample], resource: str) -> Iterator[tuple[float, dict[str, _Provider]]]:
+    """Yield the time of each sample and who provides a service. The mapping is empty while it is not offered."""
+    provider: _Provider | None = _NOBODY
+    for sample in samples:
+        response = sample.response
+        if resource in sample.providers:
+            provider = _Provider(sample.providers[resource])
+        elif resource != WEBSITE:
+            provider = _NOBODY if resource in sample.down else None
+        elif response:
+            provider = _Provider(response.servers, response.address) if response.seen == OK else _NOBODY
+        elif provider != _NOBODY or sample.catalog.website not in sample.down:  # Stopping the server ends no outage.
+            provider = None
+        yield sample.time, {} if provider is None else {resource: provider}
 
 
 def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[tuple[Key, Value, float, float | None]]:
@@ -486,7 +584,8 @@ def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[
         for key, value in previous.items():
             if state.get(key) != value:
                 index = open_rows.pop(key)
-                rows[index] = key, value, rows[index][2], time
+                _, _, start, _ = rows[index]
+                rows[index] = key, value, start, time
         for key, value in state.items():
             if key not in open_rows:
                 open_rows[key] = len(rows)
@@ -504,6 +603,7 @@ def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float,
 
 
 def _diff_fail_counts(previous: StateSample, samples: Iterable[StateSample], step: Step) -> Iterator[FailCountChange]:
+    """Yield the changes of fail counts in the samples of a step, with the causes that its records give."""
     causes = {
         (record.time / 1000, record.resource.partition(":")[0], record.node): record.cause
         for record in step.records

@@ -45,7 +45,9 @@ def get_movable(world: World, name: str, lang: str) -> Resource:
 
 def is_placed(resource: Resource, node: str) -> bool:
     """Return whether a resource is active on a node, in the promoted role if it has one."""
-    leaves = (leaf for leaf in resource.leaves() if leaf.role is Role.PROMOTED or not resource.promotable)
+    leaves = resource.leaves()
+    if resource.promotable:
+        return any(host.name == node for leaf in leaves if leaf.role is Role.PROMOTED for host in leaf.active_on)
     return any(host.name == node for leaf in leaves for host in leaf.active_on)
 
 
@@ -107,12 +109,10 @@ def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
 
 def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str, str]:
     """Return the node and the command line for a call whose verb is a Board action. Raises SessionError."""
-    action, name, node, tools = call["verb"], call["target"], call.get("node"), call.get("tools", LOW)
+    action, name = call["verb"], call["target"]
+    node, tools = call.get("node"), call.get("tools", LOW)
     if action == "kill":
-        commands = [build_kill_command(world, target) for target in list_kill_targets(world, name, node, lang)]
-        if len(places := sorted({place for place, _ in commands})) > 1:
-            raise VerbError(f'{name} runs on {", ".join(places)}; choose one with "node"')
-        return places[0], "; ".join(line for _, line in commands)
+        return _build_kill(world, name, node, lang)
     if action in ("standby", "online", "freeze_sbd"):
         check_name("node", name, world.machines, lang)
         if action == "freeze_sbd":
@@ -128,3 +128,12 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
     kind = "promotable" if movable.promotable else "resource"
     verb = "force" if call.get("force") else "move"
     return build_admin_command(world, f"{kind}.{verb}", tools, lang, target=movable.id, node=node or "")
+
+
+def _build_kill(world: World, resource: str, node: str | None, lang: str) -> tuple[str, str]:
+    """Return the node and the command line that kill a resource. Raises VerbError if that takes several nodes."""
+    commands = [build_kill_command(world, target) for target in list_kill_targets(world, resource, node, lang)]
+    places = sorted({place for place, _ in commands})
+    if len(places) > 1:
+        raise VerbError(f'{resource} runs on {", ".join(places)}; choose one with "node"')
+    return places[0], "; ".join(line for _, line in commands)

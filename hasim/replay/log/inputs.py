@@ -157,14 +157,18 @@ class SessionInput:
 
     def with_joined(self, joined: bool) -> SessionInput:
         """Return a copy that continues the previous undo group or starts a new one."""
-        others = {name: value for name, value in self.metadata.items() if name != JOINED_KEY}
-        return SessionInput(self.action, others | ({JOINED_KEY: True} if joined else {}), self.checksum)
+        metadata = {name: value for name, value in self.metadata.items() if name != JOINED_KEY}
+        if joined:
+            metadata[JOINED_KEY] = True
+        return SessionInput(self.action, metadata, self.checksum)
 
     def to_json(self) -> dict[str, Any]:
         """Return the JSON object for a session file, without the checksum."""
         match self.action:
             case RunAction(at, run, typed):
-                fields: dict[str, Any] = {"at": at, "run": run} | ({} if typed is None else {"typed": list(typed)})
+                fields: dict[str, Any] = {"at": at, "run": run}
+                if typed is not None:
+                    fields["typed"] = list(typed)
             case WriteAction(at, path, text):
                 fields = {"at": at, "write": path, "text": text}
             case WaitAction(seconds):
@@ -177,7 +181,10 @@ class SessionInput:
 
     def to_line(self) -> str:
         """Return the line for a session file."""
-        return _format_line(self.to_json() | ({CHECKSUM_KEY: self.checksum} if self.checksum else {}))
+        row = self.to_json()
+        if self.checksum:
+            row[CHECKSUM_KEY] = self.checksum
+        return _format_line(row)
 
 
 def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
@@ -194,13 +201,13 @@ def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
 
 
 def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], InputAction]:
+    """Return the keys that describe the action of an input, and that action."""
     if "run" in data:
         typed = _parse_replies(data["typed"]) if "typed" in data else None
         return {"at", "run", "typed"}, RunAction(_parse_node(data, "at", nodes), _parse_text(data, "run"), typed)
     if "write" in data:
-        return {"at", "write", "text"}, WriteAction(
-            _parse_node(data, "at", nodes), _parse_text(data, "write"), _parse_text(data, "text")
-        )
+        action = WriteAction(_parse_node(data, "at", nodes), _parse_text(data, "write"), _parse_text(data, "text"))
+        return {"at", "write", "text"}, action
     if "wait" in data:
         return {"wait"}, WaitAction(_parse_seconds(data["wait"]))
     if data.get("settle") is True:
@@ -254,12 +261,13 @@ def _parse_text(data: dict[str, Any], key: str) -> str:
 def _parse_replies(value: Any) -> tuple[Reply, ...]:
     if not isinstance(value, list) or not all(isinstance(reply, str | dict) for reply in value):
         raise SessionError('"typed" must be a list of lines and of edits with the keys "original" and "text"')
-    return tuple(
-        _repair_surrogates(reply)
-        if isinstance(reply, str)
-        else {key: _parse_text(reply, key) for key in ("original", "text")}
-        for reply in value
-    )
+    replies: list[Reply] = []
+    for reply in value:
+        if isinstance(reply, str):
+            replies.append(_repair_surrogates(reply))
+        else:
+            replies.append({"original": _parse_text(reply, "original"), "text": _parse_text(reply, "text")})
+    return tuple(replies)
 
 
 def _repair_surrogates(text: str) -> str:
@@ -287,11 +295,11 @@ def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]
             raise SessionError(f"line {number} is not JSON: {error}") from None
         except RecursionError:
             raise SessionError(f"line {number} is nested too deeply") from None
-    if not rows or not isinstance(rows[0][1], dict) or "hasim" not in rows[0][1]:
+    _, header = rows[0] if rows else (0, None)
+    if not isinstance(header, dict) or "hasim" not in header:
         raise SessionError(
             'not a session file: the first line is not a header such as {"hasim": 1, "scenario": "tutorial"}'
         )
-    header = rows[0][1]
     if header["hasim"] != FORMAT_VERSION:
         raise SessionError(
             f"the session file has format {header['hasim']!r}, but this version of hasim reads format {FORMAT_VERSION}"

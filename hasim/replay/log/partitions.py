@@ -23,11 +23,12 @@ class PartitionChange(NamedTuple):
 
 def read_sides(world: World) -> Sides:
     """Return the sides that the cut links form, or () if some nodes are only partly separated."""
-    sides = dict.fromkeys(
-        tuple(other for other in world.nodes if frozenset((node, other)) not in link.cuts)
-        for link in world.network.links
-        for node in world.nodes
-    )
+    sides = []
+    for link in world.network.links:
+        for node in world.nodes:
+            reachable = tuple(other for other in world.nodes if frozenset((node, other)) not in link.cuts)
+            if reachable not in sides:
+                sides.append(reachable)
     are_disjoint = sum(map(len, sides)) == len(world.nodes)
     return tuple(sides) if are_disjoint else ()
 

@@ -85,9 +85,11 @@ class Step:
 
     def __repr__(self) -> str:
         action = ", ".join(f"{key}={value!r}" for key, value in SessionInput(self.input.action).to_json().items())
-        status = (f", exit={self.result.exit}" if self.result.exit else "") + (
-            "" if self.settled else ", settled=False"
-        )
+        status = ""
+        if self.result.exit:
+            status += f", exit={self.result.exit}"
+        if not self.settled:
+            status += ", settled=False"
         return f"<Step {truncate(action)}{status}, time={self.world.time / 1000:.1f}s>"
 
 
@@ -244,7 +246,9 @@ def run_setup_steps(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]
         steps.append(run_step(world, parse_input(resolve_input(session_input, world), world.machines)))
         world = steps[-1].world
         spend()
-    return (*steps[:-1], replace(steps[-1], world=_clear_shell_histories(world))) if steps else ()
+    if steps:
+        steps[-1] = replace(steps[-1], world=_clear_shell_histories(world))
+    return tuple(steps)
 
 
 def _clear_shell_histories(world: World) -> World:

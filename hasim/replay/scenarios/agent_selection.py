@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
-
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.resource import Primitive
@@ -39,19 +37,26 @@ def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
             or _has_other_defaults(resource, agent)
         ):
             names.add(format_agent_name(resource.agent_class, resource.provider, resource.type))
-    # Each simulated server has a single web server, which two resources would share.
-    servers = Counter(leaf.id if leaf.unique else leaf.configured_id for leaf in resources if leaf.type == "apache")
-    return names | ({"ocf:heartbeat:apache"} if len(servers) > 1 else set())
+    if _count_web_servers(resources) > 1:  # Each simulated server has a single web server, which they would share.
+        names.add("ocf:heartbeat:apache")
+    return names
+
+
+def _count_web_servers(resources: list[Primitive]) -> int:
+    """Count the Apache resources. The instances of an anonymous clone count as one."""
+    return len({leaf.id if leaf.unique else leaf.configured_id for leaf in resources if leaf.type == "apache"})
 
 
 def _rejects_parameters(resource: Primitive, agent: ResourceAgent, cluster: WorkingSet) -> bool:
     """Return whether the agent's checks would reject the resource on every node."""
+    if not agent.checks:
+        return False
     meta = format_meta_attributes(resource.meta)
-    by_node = (merge_operation_parameters(resource, node, "start", 0) for node in cluster.nodes)
-    return bool(agent.checks) and all(
-        any(not rule.method for rule in iter_failed_rules(agent.checks, "validate-all", values))
-        for values in (merge_values(agent.checks, parameters, meta) for parameters in by_node)
-    )
+    for node in cluster.nodes:
+        values = merge_values(agent.checks, merge_operation_parameters(resource, node, "start", 0), meta)
+        if all(rule.method for rule in iter_failed_rules(agent.checks, "validate-all", values)):
+            return False
+    return True
 
 
 def _lacks_action(resource: Primitive, agent: ResourceAgent, *, reloads: bool) -> bool:

@@ -46,7 +46,7 @@ def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
 def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: int = 0) -> World:
     """Return a world with these machines. `time` is in milliseconds since the session start."""
     network = options.network.build_network(options.second_addresses)
-    if POWER_SWITCH == network.power_switch != network.hypervisor:
+    if network.power_switch == POWER_SWITCH and network.hypervisor != POWER_SWITCH:
         network = replace(network, power_switch_login=("apc", "apc"))  # Only the lessons define credentials.
     return World(
         start=options.start,

@@ -43,10 +43,11 @@ def format_corosync_conf(
     """
     templates = load_table("texts", "corosync.conf")
     is_knet = bool(second) and not dialect.has_corosync_2  # knet rejects the large IDs that addresses yield.
-    nodes = "".join(
-        _format_node(name, number if is_knet else derive_node_id(address), address, (second or {}).get(name, ""))
-        for number, (name, address) in enumerate(addresses.items(), 1)
-    )
+    nodes = ""
+    for number, (name, address) in enumerate(addresses.items(), 1):
+        node_id = number if is_knet else derive_node_id(address)
+        second_address = second.get(name, "") if second else ""
+        nodes += _format_node(name, node_id, address, second_address)
     nodelist = f"nodelist {{\n{nodes}}}\n"
     name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
     quorum = _format_quorum(len(addresses), has_expected_votes=not for_pcs)
@@ -69,9 +70,10 @@ def format_default_conf(
     dialect: Dialect, links: Sequence[Mapping[str, str]], cluster_name: str, sbd: SbdSetup | None, prefix: int = 24
 ) -> str:
     """Return a corosync.conf with the release's default timeouts, for a cluster imported without one."""
-    text = format_corosync_conf(dialect, links[0], cluster_name, links[1], prefix, for_pcs=not dialect.has_corosync_2)
+    first, second = links
+    text = format_corosync_conf(dialect, first, cluster_name, second, prefix, for_pcs=not dialect.has_corosync_2)
     text = text.replace("        token: 1000\n", "")
-    if sbd is not None and sbd.needs_tie_breaker(len(links[0])):
+    if sbd is not None and sbd.needs_tie_breaker(len(first)):
         text = text.replace("        two_node: 1\n", "")
         text = text.replace("corosync_votequorum\n", "corosync_votequorum\n        auto_tie_breaker: 1\n")
     return text
@@ -83,7 +85,8 @@ def _get_network_address(addresses: Mapping[str, str], prefix: int) -> str:
 
 def _format_node(name: str, node_id: int, address: str, second: str) -> str:
     lines = [f"name: {name}", f"nodeid: {node_id}", f"ring0_addr: {address}"]
-    lines += [f"ring1_addr: {second}"] if second else []
+    if second:
+        lines.append(f"ring1_addr: {second}")
     return "        node {\n" + "".join(f"                {line}\n" for line in lines) + "        }\n"
 
 

@@ -66,25 +66,42 @@ def match_entries(conf: CorosyncConf, nodes: Sequence[str], cib: Cib | None) -> 
     """Return the nodelist entry of each node, matched by name, node id or position. Raises ConfError."""
     entries = list_node_sections(conf.tree) or [ConfSection("node") for _ in nodes]
     ids = {node.get("uname"): node.id for node in cib.nodes.all("node")} if cib is not None else {}
+    matched = _assign_entries(entries, nodes, ids)
+    if not len(matched) == len(entries) == len(nodes):
+        listed = ", ".join(_get_entry_name(entry.keys) for entry in entries)
+        raise ConfError(f"its nodelist ({listed}) does not match the cluster nodes ({', '.join(nodes)})")
+    has_ids = all("nodeid" in entry.keys for entry in matched.values())
+    node_ids = _choose_node_ids(nodes, ids)
+    return {node: set_options(matched[node], {} if has_ids else {"nodeid": node_ids[node]}) for node in nodes}
+
+
+def _assign_entries(
+    entries: Sequence[ConfSection], nodes: Sequence[str], ids: Mapping[str | None, str]
+) -> dict[str, ConfSection]:
+    """Give each node the first free entry that matches it, trying the stricter rules for all nodes first."""
     rules: tuple[Callable[[str, Mapping[str, str]], bool], ...] = (
         lambda node, keys: _get_entry_name(keys) == node.lower(),
         lambda node, keys: _get_entry_name(keys).partition(".")[0] == node.lower().partition(".")[0],
         lambda node, keys: "name" not in keys and keys.get("nodeid", "") == ids.get(node),
         lambda node, keys: "name" not in keys,
     )
-    listed = ", ".join(_get_entry_name(entry.keys) for entry in entries)
+    free = list(entries)
     matched: dict[str, ConfSection] = {}
     for is_match in rules:
-        for node in (name for name in nodes if name not in matched):
-            index = next((index for index, entry in enumerate(entries) if is_match(node, entry.keys)), None)
+        for node in nodes:
+            if node in matched:
+                continue
+            index = next((index for index, entry in enumerate(free) if is_match(node, entry.keys)), None)
             if index is not None:
-                matched[node] = entries.pop(index)
-    if entries or len(matched) != len(nodes):
-        raise ConfError(f"its nodelist ({listed}) does not match the cluster nodes ({', '.join(nodes)})")
-    has_ids = all("nodeid" in entry.keys for entry in matched.values())
-    usable = all(ids.get(node, "").isdecimal() and int(ids[node]) for node in nodes)
-    fallback = {node: ids[node] if usable else str(number) for number, node in enumerate(nodes, 1)}
-    return {node: set_options(matched[node], {} if has_ids else {"nodeid": fallback[node]}) for node in nodes}
+                matched[node] = free.pop(index)
+    return matched
+
+
+def _choose_node_ids(nodes: Sequence[str], ids: Mapping[str | None, str]) -> dict[str, str]:
+    """Return the IDs that the nodes have in the CIB if all are positive integers, or else number the nodes."""
+    if all(ids.get(node, "").isdecimal() and int(ids[node]) for node in nodes):
+        return {node: ids[node] for node in nodes}
+    return {node: str(number) for number, node in enumerate(nodes, 1)}
 
 
 def _get_entry_name(keys: Mapping[str, str]) -> str:
@@ -98,7 +115,8 @@ def adapt_conf(conf: CorosyncConf, dialect: Dialect, links: Sequence[Mapping[str
         addresses = {f"ring{number}_addr": link[node] for number, link in enumerate(links[: conf.links])}
         entries.append(set_options(entry, {"name": node, **addresses}))
     totem = {"transport": "udpu" if dialect.has_corosync_2 else "knet"}
-    if conf.transport != "knet" and (dialect.has_corosync_2 or not (conf.links > 1 or conf.encrypted)):
+    needs_knet = not dialect.has_corosync_2 and (conf.links > 1 or conf.encrypted)
+    if conf.transport != "knet" and not needs_knet:
         totem["transport"] = conf.transport
     if dialect.has_corosync_2 and conf.links > 1 and "rrp_mode" not in conf.tree.first("totem").keys:
         totem["rrp_mode"] = "passive"
@@ -106,6 +124,5 @@ def adapt_conf(conf: CorosyncConf, dialect: Dialect, links: Sequence[Mapping[str
         totem["token_coefficient"] = "0"  # Corosync adds to the token timeout only if the file has a nodelist.
     tree = set_section_options(conf.tree, "totem", totem)
     others = [section for section in tree.sections if section.name not in ("nodelist", "quorum")]
-    return format_conf(
-        replace(tree, sections=(*others, ConfSection("nodelist", {}, tuple(entries)), tree.first("quorum")))
-    )
+    nodelist = ConfSection("nodelist", {}, tuple(entries))
+    return format_conf(replace(tree, sections=(*others, nodelist, tree.first("quorum"))))

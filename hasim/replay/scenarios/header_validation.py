@@ -65,8 +65,9 @@ class ScenarioOptions:
     @property
     def second_addresses(self) -> dict[str, str]:
         """The members' addresses on the second network, if there is one."""
-        names = self.members if self.links > 1 else ()
-        return {name: self.network.get_second_address(self.addresses[name]) for name in names}
+        if self.links == 1:
+            return {}
+        return {name: self.network.get_second_address(address) for name, address in self.members.items()}
 
     @property
     def nodes(self) -> tuple[str, ...]:
@@ -89,30 +90,61 @@ def parse_header(header: Mapping[str, Any], scenarios: Iterable[str]) -> Scenari
     dialect = Dialect.parse(str(header.get("dialect") or profile.dialect))
     timezone = _parse_text(header, "timezone", DEFAULT_ZONE)
     cib = Cib.parse(_parse_text(header, "cib", "")) if header.get("cib") else None
-    recorded = _read_recorded_time(cib) if cib is not None and name == "own" else DEFAULT_START
-    start = _parse_start(_parse_text(header, "start", recorded), timezone)
-    nodes = header.get("nodes")
-    reserved = find_addresses(cib) if cib is not None and name == "own" else frozenset()
+    imported = cib if name == "own" else None  # Only this scenario fits its machines to the CIB.
+    default_start = DEFAULT_START if imported is None else _read_recorded_time(imported)
+    start = _parse_start(_parse_text(header, "start", default_start), timezone)
     conf = _read_corosync_conf(header, name, dialect)
-    reserved |= {conf.device.host} if conf is not None and conf.device is not None else set()
-    configured_remotes = list_remote_nodes(cib) if cib is not None and name == "own" else ()
-    remotes = tuple(dict.fromkeys((*_parse_names(header.get("remotes") or (), "remotes"), *configured_remotes)))
-    members = list_members(cib) if nodes is None and cib is not None else nodes
-    names = _validate_names(_parse_names(DEFAULT_NODES if members is None else members, "nodes"), remotes, lang)
-    network = parse_site_network(header, names, profile.interface, reserved)
-    has_second = bool(network.second_interface or network.second_addresses)
-    links = header.get("links", 2 if has_second else 1 if conf is None else conf.links)
-    if links not in (1, 2):
-        raise ValueError(f"links must be 1 or 2, the number of networks between the machines, not {links!r}")
+    remotes = _parse_remotes(header, imported)
+    names = _validate_names(_parse_members(header, cib), remotes, lang)
+    network = parse_site_network(header, names, profile.interface, _list_reserved_addresses(imported, conf))
+    links = _parse_links(header, network, conf)
     configure = _parse_text(header, "configure", "")
     options = ScenarioOptions(name, dialect, start, timezone, network, cib, configure, remotes=remotes, links=links)
     options = replace(options, os=profile, system_vg=_parse_system_vg(header, lang))
-    if cib is None or name != "own":
+    if imported is None:
         return options
     variables = None if header.get("sbd") is None else validate_sbd_variables(header["sbd"])
-    sbd = infer_sbd_setup(cib, variables, None if conf is None else conf.device)
-    options = replace(options, cluster_name=read_cluster_name(cib), sbd=sbd)
-    return replace(options, corosync_conf=_build_corosync_conf(options, cib, conf))
+    sbd = infer_sbd_setup(imported, variables, None if conf is None else conf.device)
+    options = replace(options, cluster_name=read_cluster_name(imported), sbd=sbd)
+    return replace(options, corosync_conf=_build_corosync_conf(options, imported, conf))
+
+
+def _parse_members(header: Mapping[str, Any], cib: Cib | None) -> tuple[str, ...]:
+    """Return the cluster nodes that the header names, or else those of the CIB, or else the default ones."""
+    names = header.get("nodes")
+    if names is None and cib is not None:
+        names = list_members(cib)
+    return DEFAULT_NODES if names is None else _parse_names(names, "nodes")
+
+
+def _parse_remotes(header: Mapping[str, Any], imported: Cib | None) -> tuple[str, ...]:
+    """Return the remote nodes that the header names, followed by those of an imported CIB."""
+    configured = () if imported is None else list_remote_nodes(imported)
+    named = _parse_names(header.get("remotes") or (), "remotes")
+    return tuple(dict.fromkeys((*named, *configured)))
+
+
+def _list_reserved_addresses(imported: Cib | None, conf: CorosyncConf | None) -> set[str]:
+    """Return the addresses that an imported configuration uses, which no machine may get by default."""
+    reserved: set[str] = set()
+    if imported is not None:
+        reserved.update(find_addresses(imported))
+    if conf is not None and conf.device is not None:
+        reserved.add(conf.device.host)
+    return reserved
+
+
+def _parse_links(header: Mapping[str, Any], network: SiteNetwork, conf: CorosyncConf | None) -> int:
+    if network.second_interface or network.second_addresses:
+        default = 2
+    elif conf is not None:
+        default = conf.links
+    else:
+        default = 1
+    links: int = header.get("links", default)
+    if links not in (1, 2):
+        raise ValueError(f"links must be 1 or 2, the number of networks between the machines, not {links!r}")
+    return links
 
 
 def _parse_profile(header: Mapping[str, Any], lang: str) -> OsProfile:
@@ -144,7 +176,8 @@ def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf 
     links = options.members, options.second_addresses
     if conf is None:
         return format_default_conf(options.dialect, links, options.cluster_name, options.sbd, options.network.prefix)
-    sbd, device = options.sbd, None if options.dialect.uses_legacy_daemon_names else conf.device
+    sbd = options.sbd
+    device = None if options.dialect.uses_legacy_daemon_names else conf.device
     if sbd is not None and not sbd.disks and device is not None and device.sync_timeout > 1000 * sbd.timeout:
         raise CibError(
             f"the cluster cannot run: sbd rejects a quorum device whose sync_timeout ({device.sync_timeout} ms) "

@@ -94,10 +94,10 @@ class HostRequirements:
             return all(_parse_virtual_ips(primitive) is not None for primitive in self._select_by_agent(agent))
         if agent == APACHE:
             return all(_is_default_apache(primitive) for primitive in self._select_by_agent(agent))
-        registered_agent = list_agents().get(agent)
-        return agent in SOFTWARE_FENCE_AGENTS | SBD_FENCE_AGENTS or (
-            registered_agent is not None and registered_agent.fits_any_server
-        )
+        if agent in SOFTWARE_FENCE_AGENTS | SBD_FENCE_AGENTS:
+            return True
+        model = list_agents().get(agent)
+        return model is not None and model.fits_any_server
 
     def _select_by_agent(self, *agents: str) -> Iterator[Element]:
         return (primitive for primitive in self.primitives if get_agent_name(primitive) in agents)
@@ -113,9 +113,11 @@ class HostRequirements:
     def virtual_ips(self) -> list[VirtualIp]:
         """The addresses of the IPaddr and IPaddr2 resources."""
         agents = ADDRESS_AGENTS - self.stub_agents
-        return [
-            address for primitive in self._select_by_agent(*agents) for address in _parse_virtual_ips(primitive) or ()
-        ]
+        addresses = []
+        for primitive in self._select_by_agent(*agents):
+            if parsed := _parse_virtual_ips(primitive):
+                addresses += parsed
+        return addresses
 
     @cached_property
     def state_files(self) -> list[str]:
@@ -136,17 +138,16 @@ class HostRequirements:
     @cached_property
     def hosts(self) -> frozenset[str]:
         """The ping targets and the addresses of fence devices."""
-        pinged = (
-            word
-            for primitive in self._select_by_agent(PING)
-            for text in list_parameter_values(primitive, "host_list")
-            for word in text.split()
-        )
-        fences = [primitive for primitive in self.primitives if primitive.get("class") == "stonith"]
-        lists = (text for device in fences for text in list_parameter_values(device, "ping_targets"))
-        heuristics = (word.strip() for text in lists for word in text.split(","))
-        devices = (text for device in fences for text in list_parameter_values(device, "ip", "ipaddr"))
-        return frozenset({*pinged, *heuristics, *devices} - {""})
+        hosts: set[str] = set()
+        for primitive in self._select_by_agent(PING):
+            for text in list_parameter_values(primitive, "host_list"):
+                hosts.update(text.split())
+        fence_devices = [primitive for primitive in self.primitives if primitive.get("class") == "stonith"]
+        for device in fence_devices:
+            for text in list_parameter_values(device, "ping_targets"):
+                hosts.update(word.strip() for word in text.split(","))
+            hosts.update(list_parameter_values(device, "ip", "ipaddr"))
+        return frozenset(hosts - {""})
 
 
 def _iter_bundle_addresses(cib: Cib) -> Iterator[Element]:
@@ -157,7 +158,9 @@ def _iter_bundle_addresses(cib: Cib) -> Iterator[Element]:
 
 def _iter_orphans(status: WorkingSet | None) -> Iterator[Element]:
     """Yield a primitive without parameters for each resource that is active but no longer configured."""
-    for leaf in status.leaves() if status is not None else ():
+    if status is None:
+        return
+    for leaf in status.leaves():
         if leaf.removed and leaf.active_on and leaf.parent is None and not leaf.is_remote_connection:
             agent = {"class": leaf.agent_class, "provider": leaf.provider, "type": leaf.type}
             yield Element("primitive", {"id": leaf.id, **agent})

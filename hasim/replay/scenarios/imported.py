@@ -38,27 +38,25 @@ def build_imported(options: ScenarioOptions) -> World:
     """Run the header's CIB on suitable servers, resuming from its status if it has one."""
     if options.cib is None:
         raise ValueError('the scenario "own" needs a "cib"')
-    requirements, status = HostRequirements(options.cib), unpack_recorded_status(options.cib, options.start)
-    world = start_cluster(options, find_recorded_dc(status) if status is not None else "", options.sbd)
+    requirements = HostRequirements(options.cib)
+    status = unpack_recorded_status(options.cib, options.start)
+    dc = "" if status is None else find_recorded_dc(status)
+    world = start_cluster(options, dc, options.sbd)
     reserved = set(find_addresses(options.cib)) | set(options.addresses.values())
     machines = {
         name: _set_pacemaker_release(_meet_requirements(machine, requirements, reserved, options.start), options.cib)
         for name, machine in world.machines.items()
     }
     machines = _configure_remote_addresses(machines, requirements, options.start)
-    stacks = {
-        name: _set_remote_port(stack, requirements.connections.get(name, ("", ""))[1])
-        for name, stack in world.stacks.items()
-    }
+    ports = {name: port for name, (_, port) in requirements.connections.items()}
+    stacks = {name: _set_remote_port(stack, ports.get(name, "")) for name, stack in world.stacks.items()}
     network = replace(world.network, hosts=world.network.hosts | requirements.hosts, power_switch_login=None)
     provisioned = replace(
         world, machines=machines, stacks=stacks, network=network, stub_agents=requirements.stub_agents
     )
-    return (
-        apply_initial_config(provisioned, options, "")
-        if status is None
-        else restore_status(provisioned, options.cib, status)
-    )
+    if status is None:
+        return apply_initial_config(provisioned, options, "")
+    return restore_status(provisioned, options.cib, status)
 
 
 def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:
@@ -75,6 +73,7 @@ def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:
 
 
 def _meet_requirements(machine: Machine, requirements: HostRequirements, reserved: set[str], now: float) -> Machine:
+    """Add the agents, services, directories, and interfaces that the configuration needs to a machine."""
     machine = _install_agents(machine, requirements, now)
     for agent in sorted(requirements.stub_agents):
         match = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)

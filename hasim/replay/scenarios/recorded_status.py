@@ -14,7 +14,7 @@ from hasim.core.scheduler.history.parameter_changes import merge_operation_param
 from hasim.core.scheduler.history.sorting import PENDING
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
-from hasim.simulator.stack.agents import NOT_RUNNING
+from hasim.simulator.stack.agents.ocf import NOT_RUNNING, OK, PROMOTED
 from hasim.simulator.stack.daemons.daemon_state import OperationRequest
 from hasim.simulator.stack.daemons.executor import MISSING
 
@@ -39,12 +39,12 @@ def _complete(element: Element) -> Element:
         return element
     calls = [int(text) for entry in element.children if (text := entry.get("call-id") or "").isdecimal()]
     success = {"op-status": "0", "rc-code": "0", "call-id": str(max(calls, default=0) + 1)}
-    return element.with_children(
-        entry.with_attributes({**success, "transition-magic": f"0:0;{entry.get('transition-key')}"})
-        if entry.get("op-status") == str(PENDING) and entry.get("operation") in ("start", "promote")
-        else entry
-        for entry in element.children
-    )
+    entries = []
+    for entry in element.children:
+        if entry.get("op-status") == str(PENDING) and entry.get("operation") in ("start", "promote"):
+            entry = entry.with_attributes({**success, "transition-magic": f"0:0;{entry.get('transition-key')}"})
+        entries.append(entry)
+    return element.with_children(entries)
 
 
 def is_shutting_down(cluster: WorkingSet) -> bool:
@@ -76,15 +76,23 @@ def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]
     if not numbered:
         return values
     anonymous = {leaf.configured_id for leaf in cluster.leaves() if not leaf.unique}
-    instances = [instance for instance in list_recorded_instances(cluster) if instance.node is node]
-    recorded = {item.name: item.history.element.id for item in sorted(instances, key=lambda item: item.is_active)}
-    for match in (match for match in numbered if match[1] in anonymous):
-        values.pop(match[0], None)
-        if recorded.get(match[1]) == match[0].removeprefix("master-"):
-            values[f"master-{match[1]}"] = node.attributes[match[0]]
-        elif match[1] not in recorded:
-            values.setdefault(f"master-{match[1]}", node.attributes[match[0]])
+    history_ids = _read_history_ids(cluster, node)
+    for match in numbered:
+        attribute, resource = match.group(0, 1)
+        if resource not in anonymous:
+            continue
+        values.pop(attribute, None)
+        if history_ids.get(resource) == attribute.removeprefix("master-"):
+            values[f"master-{resource}"] = node.attributes[attribute]
+        elif resource not in history_ids:
+            values.setdefault(f"master-{resource}", node.attributes[attribute])
     return values
+
+
+def _read_history_ids(cluster: WorkingSet, node: Node) -> dict[str, str]:
+    """Return the ID under which a node recorded each resource. Of several instances, an active one counts."""
+    instances = [instance for instance in list_recorded_instances(cluster) if instance.node is node]
+    return {item.name: item.history.element.id for item in sorted(instances, key=lambda item: item.is_active)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,12 +138,13 @@ class RecordedInstance:
     @property
     def failures(self) -> list[HistoryEntry]:
         """The failed operations, excluding probes that found the resource active or stopped."""
-        return [
-            operation
-            for operation in self.operations
-            if (operation.status != 0 or operation.rc != max(operation.expected_rc, 0))
-            and not (operation.operation == "monitor" and not operation.interval_ms and operation.rc in (0, 7, 8))
-        ]
+        failures = []
+        for entry in self.operations:
+            has_failed = entry.status != 0 or entry.rc != max(entry.expected_rc, 0)
+            is_probe = entry.operation == "monitor" and not entry.interval_ms
+            if has_failed and not (is_probe and entry.rc in (OK, NOT_RUNNING, PROMOTED)):
+                failures.append(entry)
+        return failures
 
     def build_request(self, operation: str, interval: int = 0, key: str = "", call: int = 0) -> OperationRequest:
         """Build the executor request that the cluster would send for an operation."""
@@ -150,5 +159,5 @@ class RecordedInstance:
         parameters = {name: text for name, text in values.items() if name not in meta}
         names = resource.agent_class, resource.provider, resource.type
         timeout = int(meta.get("CRM_meta_timeout", "0"))
-        target = 8 if self.is_promoted and interval else 0
+        target = PROMOTED if self.is_promoted and interval else OK
         return OperationRequest(self.name, *names, operation, interval, timeout, key, target, parameters, meta, call)

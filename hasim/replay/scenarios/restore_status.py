@@ -6,7 +6,7 @@ histories are then installed atomically, after which the scheduler takes over.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from hasim.core.cib import Cib, Element
@@ -55,36 +55,14 @@ def find_recorded_dc(cluster: WorkingSet) -> str:
 def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     """Return `world` in the state recorded in `cib`. `cluster` is the unpacked form of that CIB."""
     sim = Simulation(world)
-    instances = list_recorded_instances(cluster)
-    agentless = find_agentless_resources(instances)
-    instances = [
-        instance
-        for instance in instances
-        if (instance.node.name in sim.nodes or instance.node.is_guest)
-        and instance.resource.configured_id not in agentless
-    ]
+    instances = _list_restorable_instances(sim, cluster)
     nodes = [node for node in cluster.nodes if node.name in sim.nodes]
     lost = [node.name for node in nodes if _is_lost(cib, node)]
-    for node in nodes:
-        # A remote node is offline whenever its connection is stopped, which says nothing about the machine.
-        if not node.online and not node.is_remote and node.name not in lost:
-            shut_down(sim, node.name, again=False)
-        elif node.pending and not node.running and not node.unclean and not node.is_dc:
-            systemd.stop(sim, node.name, "pacemaker.service")
+    _stop_absent_nodes(sim, nodes, lost)
     settle(sim)
     for instance in instances:
         _restore_ping_losses(sim, instance)
-    _run_operations(
-        sim, "stop", [instance for instance in instances if not instance.is_active]
-    )  # This includes services that started at boot.
-    sim.imported_status = ImportedStatus(is_recorded=True)
-    active = [instance for instance in instances if instance.is_active]
-    _run_operations(sim, "start", [instance for instance in active if not instance.is_connection])
-    _run_operations(
-        sim, "start", [instance for instance in active if instance.is_connection]
-    )  # A guest boots when its launcher starts.
-    _run_operations(sim, "start", [instance for instance in active if instance.node.is_guest])
-    _run_operations(sim, "promote", [instance for instance in instances if instance.is_promoted])
+    _restore_resources(sim, instances)
     settle(sim)
     _restore_lost_nodes(sim, lost)
     sim.run_until(0)
@@ -96,14 +74,50 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
         is_recorded=True,
     )
     _restore_daemon_state(sim, cib, cluster, instances)
+    _resume_shutdowns(sim, cluster, nodes)
+    sim.records.clear()
+    return sim.freeze()
+
+
+def _list_restorable_instances(sim: Simulation, cluster: WorkingSet) -> list[RecordedInstance]:
+    """Return the instances that have an agent, and whose node is a simulated machine or a guest."""
+    recorded = list_recorded_instances(cluster)
+    agentless = find_agentless_resources(recorded)
+    on_known_nodes = (each for each in recorded if each.node.name in sim.nodes or each.node.is_guest)
+    return [each for each in on_known_nodes if each.resource.configured_id not in agentless]
+
+
+def _stop_absent_nodes(sim: Simulation, nodes: list[Node], lost: list[str]) -> None:
+    """Shut down the nodes that left cleanly, and stop Pacemaker on those that have not joined yet."""
+    for node in nodes:
+        # A remote node is offline whenever its connection is stopped, which says nothing about the machine.
+        if not node.online and not node.is_remote and node.name not in lost:
+            shut_down(sim, node.name, again=False)
+        elif node.pending and not node.running and not node.unclean and not node.is_dc:
+            systemd.stop(sim, node.name, "pacemaker.service")
+
+
+def _restore_resources(sim: Simulation, instances: list[RecordedInstance]) -> None:
+    """Stop, start, and promote the resources as recorded."""
+    # This includes services that started at boot.
+    _run_operations(sim, "stop", [instance for instance in instances if not instance.is_active])
+    sim.imported_status = ImportedStatus(is_recorded=True)
+    active = [instance for instance in instances if instance.is_active]
+    # A guest boots when its launcher starts, so its connection and its own resources come later.
+    _run_operations(sim, "start", [instance for instance in active if not instance.is_connection])
+    _run_operations(sim, "start", [instance for instance in active if instance.is_connection])
+    _run_operations(sim, "start", [instance for instance in active if instance.node.is_guest])
+    _run_operations(sim, "promote", [instance for instance in instances if instance.is_promoted])
+
+
+def _resume_shutdowns(sim: Simulation, cluster: WorkingSet, nodes: list[Node]) -> None:
+    """Stop Pacemaker on the online nodes that had asked to shut down."""
     for node in nodes:
         if node.online and read_transient_attributes(cluster, node).get("shutdown", "0") not in ("", "0"):
             if node.is_remote:  # The cluster reconnects immediately, so assume that the daemon restarts.
                 systemd.restart(sim, node.name, "pacemaker_remote.service")
             else:
                 systemd.stop(sim, node.name, "pacemaker.service")
-    sim.records.clear()
-    return sim.freeze()
 
 
 def _is_lost(cib: Cib, node: Node) -> bool:
@@ -111,10 +125,10 @@ def _is_lost(cib: Cib, node: Node) -> bool:
     if not node.unclean:
         return False
     if node.is_remote:
-        host = node.connection.current_node if node.connection is not None else None
-        return (
-            not node.online and node.connection is not None and node.connection.failed and not (host and host.unclean)
-        )
+        if node.online or node.connection is None or not node.connection.failed:
+            return False
+        host = node.connection.current_node
+        return not (host and host.unclean)
     state = status_edits.find_node_state(cib.status, node.id)
     return not node.online or (state is not None and state.get("crmd") in (None, "offline", "0"))
 
@@ -134,11 +148,8 @@ def _restore_ping_losses(sim: Simulation, instance: RecordedInstance) -> None:
 
 def _run_operations(sim: Simulation, operation: str, instances: list[RecordedInstance]) -> None:
     """Run an operation on all instances concurrently, bypassing the cluster."""
-    reachable = [
-        instance
-        for instance in instances
-        if (machine := sim.machines.get(instance.node.name)) is not None and machine.on
-    ]
+    running = {name for name, machine in sim.machines.items() if machine.on}
+    reachable = [instance for instance in instances if instance.node.name in running]
     calls = [AgentCall(sim, item.node.name, item.build_request(operation), started_at=sim.time) for item in reachable]
     while calls and sim.time < START_DEADLINE_MS:
         waiting, pause = [], 0
@@ -157,8 +168,8 @@ def _restore_lost_nodes(sim: Simulation, names: list[str]) -> None:
     """Power nodes off so that their loss is detected just before the session starts."""
     if not names:
         return
-    trial = Simulation(sim.freeze())
-    sim.run_until(-_power_off_and_wait(trial, names) - LOSS_MARGIN_MS)
+    detection_ms = _power_off_and_wait(Simulation(sim.freeze()), names)  # Measure it on a copy.
+    sim.run_until(-detection_ms - LOSS_MARGIN_MS)
     _power_off_and_wait(sim, names)
 
 
@@ -179,11 +190,15 @@ def _is_member(sim: Simulation, name: str) -> bool:
 
 def _restore_quorum(sim: Simulation, cib: Cib) -> None:
     """Force the recorded quorum state, which may have depended on votes that are not simulated."""
-    corosync, recorded = sim.stacks[find_first_online(sim)].corosync, cib.root.get("have-quorum")
-    if corosync is not None and recorded is not None and corosync.quorate != is_true(recorded):
+    corosync = sim.stacks[find_first_online(sim)].corosync
+    recorded = cib.root.get("have-quorum")
+    if corosync is None or recorded is None:
+        return
+    had_quorum = is_true(recorded)
+    if corosync.quorate != had_quorum:
         for name in corosync.members:
-            set_corosync(sim, name, waiting=not is_true(recorded))  # Use wait_for_all to withhold quorum.
-        set_expected_votes(sim, corosync.members, corosync.total if is_true(recorded) else 2 * corosync.total + 1)
+            set_corosync(sim, name, waiting=not had_quorum)  # Use wait_for_all to withhold quorum.
+        set_expected_votes(sim, corosync.members, corosync.total if had_quorum else 2 * corosync.total + 1)
 
 
 def _find_persistent_failures(
@@ -202,21 +217,26 @@ def _find_persistent_failures(
 
 def _read_promotion_scores(cluster: WorkingSet, instances: list[RecordedInstance]) -> dict[str, dict[str, str]]:
     """Return the promotion scores by resource and node, with "" for an active instance that has no score."""
-    promotable = {
-        leaf.id if leaf.unique else leaf.configured_id: leaf.meta.get("container-attribute-target", "").lower()
-        for leaf in cluster.leaves()
-        if leaf.top.promotable or (leaf.parent is not None and leaf.parent.promotable)
-    }
     values = {node: {**node.permanent, **read_transient_attributes(cluster, node)} for node in cluster.nodes}
     active = {(instance.name, instance.node) for instance in instances if instance.is_active}
     scores: dict[str, dict[str, str]] = {}
-    for name, target in promotable.items():
+    for name, target in _read_attribute_targets(cluster).items():
         for node in cluster.nodes:
             host = node.launcher.current_node if target == "host" and node.launcher is not None else None
             score = values[host or node].get(f"master-{name}", "")
             if (name, node) in active or (score and target != "host"):
                 scores.setdefault(name, {})[node.name] = score
     return scores
+
+
+def _read_attribute_targets(cluster: WorkingSet) -> dict[str, str]:
+    """Return the ``container-attribute-target`` of each promotable resource, which says where its scores are kept."""
+    targets = {}
+    for leaf in cluster.leaves():
+        if leaf.top.promotable or (leaf.parent is not None and leaf.parent.promotable):
+            name = leaf.id if leaf.unique else leaf.configured_id
+            targets[name] = leaf.meta.get("container-attribute-target", "").lower()
+    return targets
 
 
 def _restore_daemon_state(sim: Simulation, cib: Cib, cluster: WorkingSet, instances: list[RecordedInstance]) -> None:
@@ -245,17 +265,20 @@ def _restore_daemon_state(sim: Simulation, cib: Cib, cluster: WorkingSet, instan
         if state is not None:
             section = status_edits.put_section(section, state.id, "lrm", status_edits.build_lrm(state.id, histories))
             section = status_edits.put_section(section, state.id, "transient_attributes", None)
-            values = (
-                {key: known.values.get(name) for key, known in attributes.items()} if is_up else recorded.get(name, {})
-            )
+            values: Mapping[str, str | None] = recorded.get(name, {})
+            if is_up:
+                values = {key: known.values.get(name) for key, known in attributes.items()}
             for attribute, value in values.items():
                 section = status_edits.put_attribute(section, state.id, attribute, value)
-    # The order of the node states breaks ties in the scheduler.
-    order = {state.get("uname"): position for position, state in enumerate(cib.status.all("node_state"))}
-    section = section.with_children(sorted(section.children, key=lambda item: order.get(item.get("uname"), len(order))))
     assert dc
-    commit_config(sim, merged.with_section(section))
+    commit_config(sim, merged.with_section(_sort_node_states(section, cib)))
     sim.wake_dormant()
+
+
+def _sort_node_states(section: Element, cib: Cib) -> Element:
+    """Return a status section in the order of the node states in `cib`, which breaks ties in the scheduler."""
+    order = {state.get("uname"): position for position, state in enumerate(cib.status.all("node_state"))}
+    return section.with_children(sorted(section.children, key=lambda item: order.get(item.get("uname"), len(order))))
 
 
 def has_controller(sim: Simulation, node: str) -> bool:
@@ -270,7 +293,9 @@ def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, El
     if current:
         return section, current[0]
     recorded = [state for state in cib.status.all("node_state") if state.get("uname") == name and is_remote(state)]
-    return (section.with_child(recorded[0].with_children(())), recorded[0]) if recorded else (section, None)
+    if not recorded:
+        return section, None
+    return section.with_child(recorded[0].with_children(())), recorded[0]
 
 
 def _resume_operations(sim: Simulation, node: str, instances: list[RecordedInstance]) -> None:
@@ -317,6 +342,7 @@ def _merge_attributes(sim: Simulation, recorded: dict[str, dict[str, str]]) -> d
     merged = {name: current[name] for name in current if name in DAEMON_ATTRIBUTES}
     for node in (name for name in sim.machines if has_controller(sim, name)):
         for name, value in recorded.get(node, {}).items():
-            attribute = merged.get(name, TransientAttribute(current.get(name, TransientAttribute()).delay))
+            delay = current.get(name, TransientAttribute()).delay
+            attribute = merged.get(name, TransientAttribute(delay))
             merged[name] = replace(attribute, values={**attribute.values, node: value})
     return merged

@@ -152,9 +152,10 @@ def apply_initial_config(world: World, options: ScenarioOptions, default: str) -
     sim = Simulation(world)
     if options.cib is not None:
         commit_config(sim, adopt_config(sim, options.cib))
-    text = options.configure or ("" if options.cib is not None else default)
-    if text:
-        commit_config(sim, _load_crm_text(sim, text))
+    if options.configure:
+        commit_config(sim, _load_crm_text(sim, options.configure))
+    elif default and options.cib is None:
+        commit_config(sim, _load_crm_text(sim, default))
     settle(sim)
     sim.run_until(0)
     transitions = tuple(

@@ -63,24 +63,35 @@ def infer_sbd_setup(
     `variables` holds the contents of /etc/sysconfig/sbd. If they are unknown, they are inferred from the
     configuration and the quorum `device`.
     """
-    fence_devices = [primitive for primitive in list_primitives(cib) if primitive.get("class") == "stonith"]
-    devices = [primitive for primitive in fence_devices if primitive.get("type") in SBD_AGENTS]
     if variables is not None:
-        others = dict(variables)
-        disks = tuple(path for path in parse_devices(others.pop("SBD_DEVICE", "")) if path.startswith("/"))
-        seconds = parse_duration(others.pop("SBD_WATCHDOG_TIMEOUT", "")) // 1000
-        return SbdSetup(disks[: len(STORAGE_HOSTS)], seconds or DEFAULT_WATCHDOG_SECONDS, tuple(others.items()))
-    paths = dict.fromkeys(path for item in devices for path in _list_disk_paths(item) if path.startswith("/"))
-    if devices:
-        return SbdSetup(tuple(paths)[: len(STORAGE_HOSTS)] or (DEFAULT_DISK,))
+        return _read_sbd_setup(variables)
+    fence_devices = [primitive for primitive in list_primitives(cib) if primitive.get("class") == "stonith"]
+    sbd_devices = [primitive for primitive in fence_devices if primitive.get("type") in SBD_AGENTS]
+    if not sbd_devices:
+        return _infer_diskless_setup(cib, fence_devices, device)
+    paths = dict.fromkeys(path for item in sbd_devices for path in _list_disk_paths(item) if path.startswith("/"))
+    return SbdSetup(tuple(paths)[: len(STORAGE_HOSTS)] or (DEFAULT_DISK,))
+
+
+def _read_sbd_setup(variables: Mapping[str, str]) -> SbdSetup:
+    others = dict(variables)
+    disks = tuple(path for path in parse_devices(others.pop("SBD_DEVICE", "")) if path.startswith("/"))
+    seconds = parse_duration(others.pop("SBD_WATCHDOG_TIMEOUT", "")) // 1000
+    return SbdSetup(disks[: len(STORAGE_HOSTS)], seconds or DEFAULT_WATCHDOG_SECONDS, tuple(others.items()))
+
+
+def _infer_diskless_setup(cib: Cib, fence_devices: list[Element], device: DeviceConf | None) -> SbdSetup | None:
+    """Return a setup without disks if the cluster properties rely on a watchdog."""
     timeout = read_configured_timeout(cib)
     # sbd ignores a quorum device that is slower than the watchdog.
-    least = 0 if device is None else -(-device.sync_timeout // 1000)
-    default = SbdSetup(timeout=max(DEFAULT_WATCHDOG_SECONDS, least))
+    device_seconds = 0 if device is None else (device.sync_timeout + 999) // 1000
+    default = SbdSetup(timeout=max(DEFAULT_WATCHDOG_SECONDS, device_seconds))
     if timeout.startswith("-"):
         return default
     if seconds := parse_duration(timeout) // 1000:
-        return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG_SECONDS, seconds // 2), min(least, seconds)))
+        preferred = min(DEFAULT_WATCHDOG_SECONDS, seconds // 2)
+        required = min(device_seconds, seconds)
+        return SbdSetup(timeout=max(1, preferred, required))
     options = {pair.get("name"): pair.get("value") for block in cib.crm_config.children for pair in block.all("nvpair")}
     needs_watchdog = not fence_devices and is_true(options.get("stonith-enabled", "true"))
     return default if needs_watchdog and is_true(options.get("have-watchdog")) else None
@@ -103,9 +114,12 @@ def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
     machine = machine.with_file(PATH, machine.files.read(PATH) + settings, now=now)
     files = machine.files
     unit = read_unit(files, "sbd.service")
-    for link in list_enablement_links(unit) if unit is not None else ():
+    if unit is None:
+        return machine
+    for link in list_enablement_links(unit):
         folder = link.rpartition("/")[0]
-        files = files if files.is_dir(folder) else files.mkdir(folder, parents=True)
+        if not files.is_dir(folder):
+            files = files.mkdir(folder, parents=True)
         files = files.link(link, "/usr/lib/systemd/system/sbd.service", now=now)
     return replace(machine, files=files)
 

@@ -52,13 +52,16 @@ class SiteNetwork:
     @property
     def subnet(self) -> IPv4Network:
         """The subnet of the machines."""
-        return IPv4Interface(f"{self.addresses[0][1]}/{self.prefix}").network
+        _, address = self.addresses[0]
+        return IPv4Interface(f"{address}/{self.prefix}").network
 
     def get_second_address(self, address: str) -> str:
         """Return a machine's address on the second network, which defaults to the next subnet."""
         if self.second_addresses:
-            return str(self.second_addresses[[own for _, own in self.addresses].index(address)].ip)
-        return str(IPv4Address((int(IPv4Address(address)) + self.subnet.num_addresses) % 2**32))
+            position = [own for _, own in self.addresses].index(address)
+            return str(self.second_addresses[position].ip)
+        in_next_subnet = int(IPv4Address(address)) + self.subnet.num_addresses
+        return str(IPv4Address(in_next_subnet % 2**32))
 
     def find_virtual_address(self) -> str:
         """Return the lessons' virtual IP address if it is free, or else the highest free address in the subnet."""
@@ -132,18 +135,8 @@ def parse_site_network(
     interface, second_interface = _parse_interfaces(header.get("interface"), interface, lang)
     defaults = _list_default_addresses(len(names), reserved)
     given = defaults if header.get("addresses") is None else header["addresses"]
-    second: list[IPv4Interface] = []
-    if isinstance(given, list | tuple) and len(given) == 2 * len(names):
-        given, second = given[: len(names)], _parse_addresses(given[len(names) :], names, lang)
-    machines = _parse_addresses(given, names, lang)
-    if second and second[0].network.overlaps(machines[0].network):
-        raise ValueError(translate("environment.second_subnet", lang))
-    if (second or second_interface) and header.get("links") == 1:
-        raise ValueError(translate("environment.one_link", lang))
-    if (second or header.get("links", 1) != 1 or second_interface) and interface == (
-        second_interface or SECOND_INTERFACE
-    ):
-        raise ValueError(translate("environment.second_interface", lang, value=interface))
+    machines, second = _parse_link_addresses(given, names, lang)
+    _check_second_link(header, (interface, second_interface), has_addresses=bool(second), lang=lang)
     addresses = [str(machine.ip) for machine in machines]
     devices = _parse_power_switch(header.get("power_switch"), len(names), lang)
     taken = {*addresses, *STORAGE_HOSTS.values()}
@@ -152,13 +145,12 @@ def parse_site_network(
             raise ValueError(translate("environment.power_switch_taken", lang, value=device))
         taken.add(device)
     subnet = machines[0].network
-    gateway = next((str(host) for host in subnet.hosts() if str(host) not in taken), None)
-    if gateway is None:
-        raise ValueError(translate("environment.gateway", lang, value=subnet))
+    gateway = _choose_gateway(subnet, taken, lang)
     taken.add(gateway)
     hardware_names = []
 
     def assign(device: str, default: str) -> str:
+        """Return the address of a fence device. One that has only a name, or not even that, gets a free one."""
         if is_address(device):
             return device
         spare = (f"192.168.0.{number}" for number in range(150, 200))
@@ -187,6 +179,39 @@ def parse_site_network(
     )
 
 
+def _parse_link_addresses(
+    given: object, names: Sequence[str], lang: str
+) -> tuple[list[IPv4Interface], list[IPv4Interface]]:
+    """Return the machines' addresses on both links. The second list is empty unless two per machine are given."""
+    count = len(names)
+    if not isinstance(given, list | tuple) or len(given) != 2 * count:
+        return _parse_addresses(given, names, lang), []
+    second = _parse_addresses(given[count:], names, lang)
+    first = _parse_addresses(given[:count], names, lang)
+    if second[0].network.overlaps(first[0].network):
+        raise ValueError(translate("environment.second_subnet", lang))
+    return first, second
+
+
+def _check_second_link(header: Mapping[str, Any], interfaces: tuple[str, str], has_addresses: bool, lang: str) -> None:
+    """Raise ValueError if a second link conflicts with ``links``, or would use the interface of the first."""
+    first, second = interfaces
+    is_implied = has_addresses or bool(second)
+    if is_implied and header.get("links") == 1:
+        raise ValueError(translate("environment.one_link", lang))
+    exists = is_implied or header.get("links", 1) != 1
+    if exists and first == (second or SECOND_INTERFACE):
+        raise ValueError(translate("environment.second_interface", lang, value=first))
+
+
+def _choose_gateway(subnet: IPv4Network, taken: set[str], lang: str) -> str:
+    """Return the first free address of a subnet. Raises ValueError if there is none."""
+    for host in subnet.hosts():
+        if str(host) not in taken:
+            return str(host)
+    raise ValueError(translate("environment.gateway", lang, value=subnet))
+
+
 def _parse_domains(given: object, count: int) -> tuple[str, ...]:
     if given is None:
         return ()
@@ -198,7 +223,11 @@ def _parse_domains(given: object, count: int) -> tuple[str, ...]:
 
 def _parse_interfaces(given: object, default: str, lang: str) -> tuple[str, str]:
     """Return the interface names of both links; the second is empty unless it is given."""
-    names = [default] if given is None else re.split(r",\s*", given) if isinstance(given, str) else given
+    names = given
+    if given is None:
+        names = [default]
+    elif isinstance(given, str):
+        names = re.split(r",\s*", given)
     if not isinstance(names, list | tuple) or len(names) not in (1, 2):
         raise ValueError(translate("environment.interface", lang, value=given))
     for name in names:

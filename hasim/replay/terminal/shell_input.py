@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import dataclass
-from itertools import takewhile
 
 from hasim.simulator.linux.shell.parser import parse
 from hasim.simulator.linux.shell.tty import ReplCheckpoint
@@ -18,7 +17,11 @@ INCOMPLETE_ERRORS = ("unexpected EOF while looking for", "syntax error: unexpect
 def format_prompt(world: World, node: str) -> str:
     """Return the prompt of a node's login shell."""
     cwd = world.machines[node].shell.cwd
-    return f"[root@{node} {'~' if cwd == '/root' else cwd.rsplit('/', 1)[-1] or '/'}]# "
+    if cwd == "/root":
+        folder = "~"
+    else:
+        folder = cwd.rsplit("/", 1)[-1] or "/"
+    return f"[root@{node} {folder}]# "
 
 
 def is_blank_or_comment(line: str) -> bool:
@@ -79,8 +82,13 @@ def complete_line(
     texts = [candidate.text for candidate in offered]
     if not texts:
         return LineCompletion(line, cursor)
-    same = takewhile(lambda pair: pair[0] == pair[1], zip(texts[0], texts[-1], strict=False))
-    prefix = "".join(first for first, _ in same)
-    end = "" if len(texts) > 1 or prefix.endswith(("/", "=")) else " "
-    whole = before[:start] + prefix + end
-    return LineCompletion(whole + after.removeprefix(end), len(whole), tuple(texts) if len(texts) > 1 else ())
+    prefix = ""
+    for first, last in zip(texts[0], texts[-1], strict=False):
+        if first != last:
+            break
+        prefix += first
+    is_ambiguous = len(texts) > 1
+    end = "" if is_ambiguous or prefix.endswith(("/", "=")) else " "
+    completed = before[:start] + prefix + end
+    candidates = tuple(texts) if is_ambiguous else ()
+    return LineCompletion(completed + after.removeprefix(end), len(completed), candidates)

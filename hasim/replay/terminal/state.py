@@ -65,7 +65,9 @@ class TerminalState:
     @property
     def is_in_dialog(self) -> bool:
         """Whether a command is in progress and not yet recorded."""
-        return bool(self.unfinished) or not (self.job is None or self.job.checkpoint or self.job.is_following)
+        if self.unfinished:
+            return True
+        return self.job is not None and not self.job.checkpoint and not self.job.is_following
 
     def with_output(self, text: str) -> TerminalState:
         """Return a copy with text appended to the scrollback."""
@@ -73,7 +75,9 @@ class TerminalState:
             return self
         chunks = (*self.scrollback, to_plain_text(text))
         if sum(map(len, chunks)) > SCROLLBACK_LENGTH:
-            chunks = ("".join(chunks)[-SCROLLBACK_LENGTH // 2 :].partition("\n")[2],)
+            newer_half = "".join(chunks)[-SCROLLBACK_LENGTH // 2 :]
+            _, _, whole_lines = newer_half.partition("\n")
+            chunks = (whole_lines,)
         return replace(self, scrollback=chunks)
 
     def count_connected(self, world: World) -> int:

@@ -10,7 +10,7 @@ import re
 from collections import deque
 from dataclasses import replace
 from itertools import takewhile
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
@@ -57,6 +57,14 @@ MAX_OUTPUT_LENGTH = 20_000
 _PLAIN_EDIT = re.compile(r"\s*(sudo\s+)?(vim?|nano)(\s+[\w./~@:+-]+)?\s*")
 
 
+class _LiveOutput(NamedTuple):
+    """The output of a program that runs until it is interrupted, and the world in which it was rendered."""
+
+    wait: TerminalWait
+    world: World
+    text: str
+
+
 class Terminal:
     r"""An interactive terminal that is logged in to a simulated node.
 
@@ -90,7 +98,7 @@ class Terminal:
         self.session = session
         self._typeahead: deque[str] = deque()
         self._recall: dict[str, list[str]] = {"": []}
-        self._live: tuple[TerminalWait, World, str] | None = None
+        self._live: _LiveOutput | None = None
         world = session.replay.initial_world
         self._state = TerminalState(self._log_in(world))
         # Map each step that this terminal added to the state to restore. Storing the step prevents reuse of its id().
@@ -122,7 +130,7 @@ class Terminal:
     @property
     def live_output(self) -> str:
         """The current output of a program that runs until it is interrupted, if there is one."""
-        return self._live[2] if self._live else ""
+        return self._live.text if self._live else ""
 
     @property
     def host(self) -> str:
@@ -143,7 +151,7 @@ class Terminal:
                     return EditorMode(title, text, error, is_modal, state.job.deferred_text, is_deferred=True)
                 return EditorMode(title, text, error, is_modal, original)
             case FollowRequest(_, full_screen):
-                return RunningMode(self._live[2] if full_screen and self._live else None)
+                return RunningMode(self._live.text if full_screen and self._live else None)
         prompt = "> " if state.unfinished else format_prompt(self.session.world, self.host)
         return PromptMode(to_plain_text(prompt).replace("\n", ""))
 
@@ -178,9 +186,13 @@ class Terminal:
         state, mode = self._state, self.mode
         self._typeahead.clear()
         if isinstance(mode, RunningMode):
-            self._update(replace(state.with_output(self._get_stream() + "^C" * (mode.screen is None)), job=None))
+            output = self._get_stream()
+            if mode.screen is None:
+                output += "^C"
+            self._update(replace(state.with_output(output), job=None))
         elif isinstance(mode, PromptMode):
-            self._update(replace(state.with_output(f"{mode.prompt}{line * mode.echo}^C"), unfinished=()))
+            shown = line if mode.echo else ""
+            self._update(replace(state.with_output(f"{mode.prompt}{shown}^C"), unfinished=()))
             self._reply(CTRL_C)
 
     def send_eof(self) -> None:
@@ -288,21 +300,27 @@ class Terminal:
             return
         self.session = session or self.session
         history = self.session.history
-        last = next((step for step in reversed(history) if id(step) in self._saved), None)
+        unseen = list(takewhile(lambda step: id(step) not in self._saved, reversed(history)))
+        seen_count = len(history) - len(unseen)
+        last = history[seen_count - 1] if seen_count else None
         if last is not self._last_step:
-            restored = self._saved[id(last)][1]
+            _, restored = self._saved[id(last)]
             if isinstance(self.mode, EditorMode):  # Closing the editor would lose the unsaved text.
                 restored = replace(restored, logins=self._state.logins, job=self._state.job)
             self._last_step, self._state = last, restored
             self._typeahead.clear()
         state = self._state
-        while state.before_drop and len(history) < state.before_drop[0]:
-            state = state.before_drop[1]
-        for step in reversed([*takewhile(lambda step: step is not last, reversed(history))]):
+        while state.before_drop:
+            dropped_at, connected = state.before_drop
+            if len(history) >= dropped_at:
+                break
+            state = connected  # The input that cut the connection has been undone.
+        for step in reversed(unseen):
             action = step.input.action
             if ECHO_KEY in step.input.metadata and isinstance(action, RunAction) and action.node == self.node:
                 state = self._echo(state, step.world, action.line, step)
-                self._last_step, self._saved[id(step)] = step, (step, replace(state, job=None))
+                self._last_step = step
+                self._saved[id(step)] = step, replace(state, job=None)
         self._update(self._check_connections(state))
 
     def _update(self, state: TerminalState) -> None:
@@ -312,16 +330,19 @@ class Terminal:
             self._saved[id(self._last_step)] = self._last_step, state
         if not (state.job and state.job.wait and state.job.is_following):
             self._live = None
-        elif not (self._live and self._live[0] is state.job.wait and self._live[1] is world):
+        elif not (self._live and self._live.wait is state.job.wait and self._live.world is world):
             output = translate_notices(render_live_output(world, state.job.wait), self.lang)
-            self._live = state.job.wait, world, to_plain_text(output)
+            self._live = _LiveOutput(state.job.wait, world, to_plain_text(output))
 
     def _get_stream(self) -> str:
         """Return the output of a live program that appends to the scrollback."""
         if not self._live or self.mode != RunningMode():
             return ""
-        text = self._live[2]
-        return text[-SCROLLBACK_LENGTH:].partition("\n")[2] if len(text) > SCROLLBACK_LENGTH else text
+        text = self._live.text
+        if len(text) <= SCROLLBACK_LENGTH:
+            return text
+        _, _, whole_lines = text[-SCROLLBACK_LENGTH:].partition("\n")
+        return whole_lines
 
     def _get_recall(self) -> list[str]:
         """Return the input history for the current prompt. Answers to questions have no history."""
@@ -331,12 +352,14 @@ class Terminal:
         return self._recall.setdefault(job.line.split()[0], []) if job.checkpoint else []
 
     def _read_typeahead(self) -> None:
+        """Enter the waiting lines one by one, for as long as the terminal shows a prompt."""
         while self._typeahead and isinstance(mode := self.mode, PromptMode):
             line, state = self._typeahead.popleft(), self._state
             self._state = state.with_output(format_echo(mode.prompt, line, echo=mode.echo))
             command = "\n".join([*state.unfinished, line])
             if state.job:
-                self._get_recall().extend(filter(str.strip, [line]))
+                if line.strip():
+                    self._get_recall().append(line)
                 self._reply(line if mode.echo else self._mask(state.job, line))
             elif not command.strip() or (not state.unfinished and is_blank_or_comment(command)):
                 self._update(self._state)
@@ -358,16 +381,12 @@ class Terminal:
 
     def _run(self, job: ForegroundJob) -> None:
         """Run a job on a copy of the world, and record it unless it waits for more replies."""
-        pasted = list(self._typeahead) if job.is_resumed else []
-        tty = Tty(job.replies, deque(pasted))
-        run_line(Simulation(self.session.world), job.login.node, job.line, tty)
-        if tty.checkpoint:
-            job = replace(job, line=tty.checkpoint.line, replies=tuple(tty.replies))
-            lines = [self._typeahead.popleft() for _ in pasted[len(tty.typeahead) :]]
-            self._recall.setdefault(job.line.split()[0], []).extend(filter(str.strip, lines))
-        state = replace(self._state, unfinished=(), job=None, scrollback=self._state.scrollback * (not tty.is_cleared))
+        job, tty = self._try_job(job)
         waiting = replace(job, wait=tty.wait)
         request = tty.wait and tty.wait.request
+        state = replace(self._state, unfinished=(), job=None)
+        if tty.is_cleared:
+            state = replace(state, scrollback=())
         if not (isinstance(request, EditRequest) and request.error):  # The editor shows the error.
             state = state.with_output(self._format_output("".join([*tty.notices, *tty.screen])))
         if isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint:
@@ -377,25 +396,46 @@ class Terminal:
             state = state.with_output(translate("panel.terminal.over_budget", self.lang))
         elif tty.wait and tty.wait.has_later_commands:
             state = state.with_output(translate("panel.terminal.later_commands", self.lang))
-        if not (job.is_resumed and waiting.checkpoint) or tty.has_side_effects:
+        stays_at_prompt = job.is_resumed and waiting.checkpoint
+        if tty.has_side_effects or not stays_at_prompt:
             self._last_step = self.session.apply(_to_action(job, tty))
-        world = self.session.world
+        self._update(self._check_connections(self._finish_job(state, waiting, tty)))
+
+    def _try_job(self, job: ForegroundJob) -> tuple[ForegroundJob, Tty]:
+        """Run a job on a copy of the world. Return it with any pasted lines that it has read, and its terminal."""
+        pasted = list(self._typeahead) if job.is_resumed else []
+        tty = Tty(job.replies, deque(pasted))
+        run_line(Simulation(self.session.world), job.login.node, job.line, tty)
+        if tty.checkpoint:
+            job = replace(job, line=tty.checkpoint.line, replies=tuple(tty.replies))
+            read_count = len(pasted) - len(tty.typeahead)
+            lines = [self._typeahead.popleft() for _ in range(read_count)]
+            program = job.line.split()[0]
+            self._recall.setdefault(program, []).extend(line for line in lines if line.strip())
+        return job, tty
+
+    def _finish_job(self, state: TerminalState, job: ForegroundJob, tty: Tty) -> TerminalState:
+        """Return the state after a job that has logged in, left a program in the foreground, or logged out."""
+        machines = self.session.world.machines
+        request = tty.wait and tty.wait.request
         if isinstance(request, LoginRequest):
-            login = NodeLogin(request.node, world.machines[request.node].booted, request.host, request.address)
-            state = replace(state, logins=(*state.logins, login))
-        elif tty.wait and tty.wait.process:
+            login = NodeLogin(request.node, machines[request.node].booted, request.host, request.address)
+            return replace(state, logins=(*state.logins, login))
+        if tty.wait and tty.wait.process:
             node = tty.wait.process.node  # After "ssh NODE COMMAND", this differs from the login node.
-            waiting = replace(waiting, login=NodeLogin(node, world.machines[node].booted, node))
-            if checkpoint := waiting.checkpoint:
-                waiting = replace(waiting, line=checkpoint.line, replies=checkpoint.replies, is_resumed=True)
-            state = replace(state, job=waiting)
-        elif tty.has_exited:
-            state = self._log_out(state)
-        self._update(self._check_connections(state))
+            job = replace(job, login=NodeLogin(node, machines[node].booted, node))
+            if checkpoint := job.checkpoint:
+                job = replace(job, line=checkpoint.line, replies=checkpoint.replies, is_resumed=True)
+            return replace(state, job=job)
+        if tty.has_exited:
+            return self._log_out(state)
+        return state
 
     def _log_in(self, world: World) -> tuple[NodeLogin, ...]:
         machine = world.machines.get(self.node)
-        return (NodeLogin(self.node, machine.booted, self.node),) if machine is not None and machine.on else ()
+        if machine is None or not machine.on:
+            return ()
+        return (NodeLogin(self.node, machine.booted, self.node),)
 
     def _log_out(self, state: TerminalState) -> TerminalState:
         """End the innermost login. The outermost login is reopened immediately."""
@@ -412,7 +452,10 @@ class Terminal:
             lost = state.job.login
         if lost is not None:
             self._typeahead.clear()
-            before = len(self.session.history), self._saved[id(self._last_step)][1] if state.is_in_dialog else state
+            restorable = state
+            if state.is_in_dialog:
+                _, restorable = self._saved[id(self._last_step)]
+            before = len(self.session.history), restorable
             state = state.with_output(self._get_stream())
             if not "".join(state.scrollback[-1:]).endswith(format_connection_lost(lost.node)):
                 state = state.with_output(format_connection_lost(lost.host))
@@ -431,7 +474,8 @@ class Terminal:
 
 def _to_reply(request: EditRequest, text: str) -> Reply:
     """Convert an editor's text to a reply, ending its last line as vi and nano do."""
-    text += "\n" if text and not text.endswith("\n") else ""
+    if text and not text.endswith("\n"):
+        text += "\n"
     return {"original": request.original, "text": text}
 
 
@@ -442,4 +486,5 @@ def _to_action(job: ForegroundJob, tty: Tty) -> InputAction:
         reply = job.replies[-1]
         if request.path and not isinstance(reply, str):
             return WriteAction(job.login.node, request.path, reply["text"])
-    return RunAction(job.login.node, job.line, job.replies if tty.position or tty.wait else None)
+    has_used_terminal = tty.position or tty.wait
+    return RunAction(job.login.node, job.line, job.replies if has_used_terminal else None)
