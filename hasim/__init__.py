@@ -4,13 +4,11 @@ Build your own `Cluster`, or start a `Session` from a prepared scenario. Both ha
 needs matplotlib, pandas or ipywidgets lives in ``hasim.plotting`` and ``hasim.lab`` and is imported on first use.
 """
 
-from __future__ import annotations
-
 import logging
-from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from hasim._version import __version__
+from hasim.util.lazy_imports import defer_imports
 
 if TYPE_CHECKING:
     from hasim.cluster import Cluster
@@ -19,18 +17,14 @@ if TYPE_CHECKING:
     from hasim.session import Session
 
 __all__ = ["INFINITY", "Cluster", "Session", "__version__", "plot_placement"]
-_MODULES = {"INFINITY": "core.cib", "Cluster": "cluster", "Session": "session", "plot_placement": "plotting.placement"}
+
+_MODULES = {
+    "Cluster": "hasim.cluster",
+    "INFINITY": "hasim.core.cib",
+    "plot_placement": "hasim.plotting.placement",
+    "Session": "hasim.session",
+}
+# Load each name on first use, so that ``import hasim`` stays cheap.
+__getattr__, __dir__ = defer_imports(__name__, _MODULES)
 
 logging.getLogger(__name__).addHandler(logging.NullHandler())
-
-
-def __dir__() -> list[str]:
-    """Return the module's names, including the lazily imported ones, for tab completion."""
-    return sorted({*globals(), *__all__})
-
-
-def __getattr__(name: str) -> Any:
-    """Load a public name on first use, so that ``import hasim`` stays cheap."""
-    if name in _MODULES:
-        return getattr(import_module(f"hasim.{_MODULES[name]}"), name)
-    raise AttributeError(f"module 'hasim' has no attribute {name!r}")

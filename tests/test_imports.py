@@ -21,6 +21,10 @@ def test_core_imports_no_heavy_libraries(statement: str) -> None:
     assert list_imported_modules(statement) & set(HEAVY) == set()
 
 
+def test_command_line_starts_without_scheduler() -> None:
+    assert "hasim.core.scheduler" not in list_imported_modules("import hasim.cli")
+
+
 def test_autosave_does_not_import_simulator() -> None:
     assert not [
         name

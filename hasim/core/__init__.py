@@ -31,11 +31,16 @@ A web server with a migration threshold of 3 restarts in place twice, and its th
 3 {'web': ['node2']}
 """
 
-from hasim.core.cib import INFINITY
-from hasim.core.cluster import ClusterModel
-from hasim.core.constraints import Colocation, Location, OrderingConstraint
-from hasim.core.node import Node
-from hasim.core.resource import Group, Primitive, Resource
+from typing import TYPE_CHECKING
+
+from hasim.util.lazy_imports import defer_imports
+
+if TYPE_CHECKING:
+    from hasim.core.cib import INFINITY
+    from hasim.core.cluster import ClusterModel
+    from hasim.core.constraints import Colocation, Location, OrderingConstraint
+    from hasim.core.node import Node
+    from hasim.core.resource import Group, Primitive, Resource
 
 __all__ = [
     "INFINITY",
@@ -48,3 +53,17 @@ __all__ = [
     "Primitive",
     "Resource",
 ]
+
+_MODULES = {
+    "INFINITY": "hasim.core.cib",
+    "ClusterModel": "hasim.core.cluster",
+    "Colocation": "hasim.core.constraints",
+    "Location": "hasim.core.constraints",
+    "OrderingConstraint": "hasim.core.constraints",
+    "Node": "hasim.core.node",
+    "Group": "hasim.core.resource",
+    "Primitive": "hasim.core.resource",
+    "Resource": "hasim.core.resource",
+}
+# The command line imports `hasim.core.cib`, and starts without the scheduler.
+__getattr__, __dir__ = defer_imports(__name__, _MODULES)

@@ -8,12 +8,12 @@ grades a class.
 This package has no widgets; see `hasim.lab.exercise`.
 """
 
-from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult, ExerciseSetup
 from hasim.course.questions.question import ClusterQuestion
+from hasim.util.lazy_imports import defer_imports
 
 if TYPE_CHECKING:
     from hasim.course.activities.task import Task
@@ -42,25 +42,20 @@ __all__ = [
     "load_incident",
     "load_task",
 ]
-_LAZY_NAMES = {
-    "lessons.attempt": ("TaskAttempt", "load_incident", "load_task"),
-    "grading.autograde": ("SessionGrade", "grade_session"),
-    "grading.report": ("ClassReport", "grade_submissions"),
-    "questions.quiz": ("Question",),
-    "lessons.registry": ("get_exercise", "load_exercises"),
-    "lessons.selections": ("list_incidents",),
-    "activities.task": ("Task",),
+
+_MODULES = {
+    "Task": "hasim.course.activities.task",
+    "SessionGrade": "hasim.course.grading.autograde",
+    "grade_session": "hasim.course.grading.autograde",
+    "ClassReport": "hasim.course.grading.report",
+    "grade_submissions": "hasim.course.grading.report",
+    "TaskAttempt": "hasim.course.lessons.attempt",
+    "load_incident": "hasim.course.lessons.attempt",
+    "load_task": "hasim.course.lessons.attempt",
+    "get_exercise": "hasim.course.lessons.registry",
+    "load_exercises": "hasim.course.lessons.registry",
+    "list_incidents": "hasim.course.lessons.selections",
+    "Question": "hasim.course.questions.quiz",
 }
-
-
-def __dir__() -> list[str]:
-    """Return the module's names, including the lazily imported ones, for tab completion and the API reference."""
-    return sorted({*globals(), *__all__})
-
-
-def __getattr__(name: str) -> Any:
-    """Import the registry and the grader on first use, because a Board starts without them."""
-    for module, names in _LAZY_NAMES.items():
-        if name in names:
-            return getattr(import_module(f"{__name__}.{module}"), name)
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+# A Board starts without the registry and the grader.
+__getattr__, __dir__ = defer_imports(__name__, _MODULES)

@@ -1,7 +1,8 @@
 """The notebook interface: the Board, the cell magics, and the building blocks of lessons."""
 
-from importlib import import_module
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
+
+from hasim.util.lazy_imports import defer_imports
 
 if TYPE_CHECKING:
     from hasim.course.lessons.notebooks import language
@@ -41,36 +42,26 @@ __all__ = [
 ]
 
 _MODULES = {
-    "Board": "hasim.lab.board",
-    "import_cluster": "hasim.lab.lesson.import_cluster",
-    "demo": "hasim.lab.lesson.demo",
-    "demo_notes": "hasim.lab.lesson.demo",
-    "exercise": "hasim.lab.lesson.exercise",
-    "export_project": "hasim.lab.lesson.project",
-    "incident": "hasim.lab.lesson.incident",
-    "on_call": "hasim.lab.lesson.on_call",
     "language": "hasim.course.lessons.notebooks",
-    "open_playground": "hasim.lab.lesson.playground",
-    "practice": "hasim.lab.lesson.practice",
-    "short_test": "hasim.lab.lesson.pre_post_test",
+    "Board": "hasim.lab.board",
     "show_progress": "hasim.lab.lesson.course",
     "start_lesson": "hasim.lab.lesson.course",
     "switch_cluster": "hasim.lab.lesson.course",
-    "use": "hasim.lab.magics.shell",
+    "demo": "hasim.lab.lesson.demo",
+    "demo_notes": "hasim.lab.lesson.demo",
+    "exercise": "hasim.lab.lesson.exercise",
+    "import_cluster": "hasim.lab.lesson.import_cluster",
+    "incident": "hasim.lab.lesson.incident",
+    "on_call": "hasim.lab.lesson.on_call",
+    "open_playground": "hasim.lab.lesson.playground",
+    "practice": "hasim.lab.lesson.practice",
+    "short_test": "hasim.lab.lesson.pre_post_test",
+    "export_project": "hasim.lab.lesson.project",
     "your_turn": "hasim.lab.lesson.step",
+    "use": "hasim.lab.magics.shell",
 }
-
-
-def __dir__() -> list[str]:
-    """Return the module's names, including the lazily imported ones, for tab completion."""
-    return sorted({*globals(), *__all__})
-
-
-def __getattr__(name: str) -> Any:
-    """Import a public name on first use, so that `hasim lab` starts without loading widgets or figures."""
-    if name in _MODULES:
-        return getattr(import_module(_MODULES[name]), name)
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+# `hasim lab` starts without loading widgets or figures.
+__getattr__, __dir__ = defer_imports(__name__, _MODULES)
 
 
 def load_ipython_extension(ipython: object) -> None:

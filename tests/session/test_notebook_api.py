@@ -66,10 +66,11 @@ def test_reprs_are_short_and_cells_display_full_text() -> None:
     assert "httpd: node1" in display(session)
 
 
-@pytest.mark.parametrize("name", ["hasim", "hasim.session", "hasim.lab"])
+@pytest.mark.parametrize("name", ["hasim", "hasim.session", "hasim.lab", "hasim.course", "hasim.core"])
 def test_dir_lists_lazily_imported_names(name: str) -> None:
     module = import_module(name)
     assert set(module.__all__) <= set(dir(module))
+    assert all(hasattr(module, each) for each in module.__all__)
 
 
 @pytest.mark.parametrize("clone", [copy.copy, copy.deepcopy, lambda session: pickle.loads(pickle.dumps(session))])

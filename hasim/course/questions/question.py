@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import combinations
 from typing import Final
@@ -182,14 +182,14 @@ def _get_fields(question: ClusterQuestion, lang: str) -> dict[str, str]:
     return {"resource": question.resource, "node": question.node, "subject": subject}
 
 
-def list_subset_answers(names: Sequence[str]) -> list[str]:
+def list_subset_answers(names: Collection[str]) -> list[str]:
     """List every subset of `names` or, if there are more than `MAX_SUBSET_SIZE` names, the possible subset sizes."""
     if len(names) > MAX_SUBSET_SIZE:
         return [NOWHERE, *(f"#{size}" for size in range(1, len(names) + 1))]
     return [_join(subset) for size in range(len(names) + 1) for subset in combinations(sorted(names), size)]
 
 
-def _list_single_answers(nodes: Sequence[str]) -> list[str]:
+def _list_single_answers(nodes: Collection[str]) -> list[str]:
     """List the choices for a question whose answer is usually a single node."""
     return list_subset_answers(nodes) if len(nodes) <= 2 else [NOWHERE, *sorted(nodes), SEVERAL]
 
