@@ -236,3 +236,13 @@ def test_kill_costs_half_of_monitor_interval(names: list[str], interval: int) ->
         cluster.kill("web")
     assert cluster.downtime("web")["seconds"].tolist() == pytest.approx([interval / 2] * 3, abs=0.3)
     assert "web" in Session.from_config(cluster).plot.failcounts().get_title()
+
+
+@pytest.mark.parametrize("create", [lambda: Cluster(["a"]), lambda: Session("bare")], ids=["Cluster", "Session"])
+def test_tab_completion_shows_only_user_api(create: Callable[[], Session]) -> None:
+    session = create()
+    names = {name for name in dir(session) if not name.startswith("_")}
+    machinery = {name for name in dir(session.replay) if not name.startswith("_")}
+    assert len(names) <= 70
+    assert names.isdisjoint(machinery)
+    assert {"tick", "seek", "adopt", "redo_stack"} <= machinery
