@@ -14,6 +14,8 @@ from hasim.replay.log.inputs import CLUSTER_KEY
 from hasim.session import Session
 from hasim.simulator.stack.status import cluster_status
 
+__all__ = ["Cluster"]
+
 
 class Cluster(Session):
     """Your own cluster: build it, break it, plot it, and show it on a Board.

@@ -33,6 +33,7 @@ DOCS = ROOT / "docs"
 MAX_PAGES = 40
 PUBLIC_MODULES = (
     "session",
+    "cluster",
     "lab",
     "course",
     "importers",
@@ -40,7 +41,7 @@ PUBLIC_MODULES = (
     "explain",
     "explain.remedies",
     "views.animation",
-    "cluster.agents",
+    "simulator.stack.agents",
     "core.scheduler",
 )
 
