@@ -592,7 +592,12 @@ class ConditionChecker:
         faults = [record for record in records if isinstance(record, FaultRecord)]
         records += [replace(record, fault="power-off") for record in faults if record.fault in ("crash", "broken")]
         met = any(all(getattr(record, name) == value for name, value in details.items()) for record in records)
-        yield Finding(True) if met else self._report(False, "no_event")
+        if met:
+            yield Finding(True)
+        elif details.get("node"):
+            yield self._report(False, "no_event_on", node=details["node"])
+        else:
+            yield self._report(False, "no_event")
 
     def check_fenced(self, on: Nodes, /) -> Iterator[Finding]:
         """Check that the cluster has fenced nodes."""

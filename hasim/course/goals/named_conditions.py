@@ -13,13 +13,13 @@ from hasim.core.cib import Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
 from hasim.course.goals.queries import find_element, get_cib, get_serving_node, get_site_node, has_event
-from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
+from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence_delays
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 from hasim.simulator.stack.fencing.devices import read_devices
 from hasim.simulator.stack.primitive_lookup import list_primitives
-from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.http_client import OK
 from hasim.simulator.stack.status.records import (
     BanRecord,
@@ -226,6 +226,14 @@ def has_fencing_delay(session: Session, delay: str) -> bool:
     return delays == {parse_duration(delay)}
 
 
+def has_unequal_fencing_delays(session: Session) -> bool:
+    """Return whether the devices' delays are random or differ between the nodes, so that they can decide a race."""
+    world = session.world
+    ranges = read_fence_delays(unpack_cached(get_cib(session), int(world.now), world.timezone))
+    limits_ms = {limit for shortest_and_longest in ranges.values() for limit in shortest_and_longest}
+    return len(limits_ms) > 1
+
+
 def recovers_in_order(session: Session, first: str, then: str) -> bool:
     """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
     # An optional order also applies when both resources move, so `first` must recover in place.
@@ -291,6 +299,7 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "agent-misses-crash": lambda session: any(run_after_crash(session, node, "monitor") == 0 for node in session.nodes),
     "agent-fails-to-stop": lambda session: any(run_after_crash(session, node, "stop") for node in session.nodes),
     "fencing-delay": has_fencing_delay,
+    "unequal-fencing-delays": has_unequal_fencing_delays,
     "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
     "recovers-in-order": recovers_in_order,
     "same-resources": has_same_resources,

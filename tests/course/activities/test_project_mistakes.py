@@ -65,6 +65,28 @@ MISTAKES = {
         "wait_for_all",
         (f"@all sed -i /wait_for_all/d {CONF}", RESTART),
     ),
+    "the same delay for both nodes": Mistake(
+        "crm",
+        "fencing",
+        ("node1:10s;node2:0s", "10s"),
+        (),
+        "fencing",
+        "The same fixed delay",
+        ("crm resource param switch set pcmk_delay_base 'node1:10s;node2:0s'",),
+    ),
+    "no cleanup after a repair": Mistake(
+        "crm",
+        "website",
+        extra=(
+            "sed -i '1i Broken' /etc/apache2/apache2.conf",
+            "crm node standby node2",
+            "crm node online node2",
+            "sed -i 1d /etc/apache2/apache2.conf",
+        ),
+        noticed_in="website",
+        said="clean up",
+        cure=(CLEAN_UP,),
+    ),
     "no crmsh": Mistake(
         "crm", "cluster", (" crmsh", ""), (), "cluster", "Install crmsh", ("@all apt-get install -y crmsh",)
     ),
