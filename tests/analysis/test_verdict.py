@@ -265,7 +265,7 @@ def test_slow_ping_monitor_does_not_hide_an_outage() -> None:
 
 
 def diagnose(text: str, event: Disturbance) -> Diagnosis:
-    space = StateSpace(OutageSearch(Session._from_header(parse_config(text).build_header())).replay.initial_world)
+    space = StateSpace(OutageSearch(Session._from_header(parse_config(text).build_header())).initial_world)
     summary = space.inject((), event)
     assert summary is not None
     assert summary.outages

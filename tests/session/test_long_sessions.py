@@ -56,7 +56,7 @@ def test_cost_of_a_failure_is_independent_of_the_history() -> None:
 
     calls = [count_calls(fail_and_recover) for _ in range(20)]
     assert calls[-1] < 1.04 * calls[2]
-    assert count_calls(cluster.timeline) < 1.5 * sum(calls)
+    assert count_calls(cluster.replay.timeline) < 1.5 * sum(calls)
 
 
 def test_actions_of_a_sampling_session_are_not_replayed() -> None:
@@ -64,7 +64,7 @@ def test_actions_of_a_sampling_session_are_not_replayed() -> None:
     cluster._sampler = StateSampler(logs=False)
     cluster.replay.timeline()
     action_calls = count_calls(lambda: cluster.power("node1", on=False))
-    assert count_calls(cluster.timeline) < action_calls / 3
+    assert count_calls(cluster.replay.timeline) < action_calls / 3
 
 
 def test_short_wait_logs_every_recheck() -> None:

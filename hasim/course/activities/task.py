@@ -307,7 +307,7 @@ class Task:
 
         if not self._meets_goals(attempt):
             return []
-        tools = attempt.replay.tools if attempt.replay.tools in TOOLS else self.text.replay.tools
+        tools = attempt.replay.tools if attempt.replay.tools in TOOLS else self.text.tools
         review = StepReview(attempt, tuple(self.list_inputs(attempt, tools)), self._meets_goals, None)
         return review.list_remaining_warnings(later, lang, tools)
 
