@@ -652,7 +652,7 @@ class ReplayAccessor:
 
     Examples
     --------
-    >>> Session("bare").replay.replay.header["scenario"]
+    >>> Session("bare").replay.header["scenario"]
     'bare'
     """
 

@@ -153,7 +153,7 @@ def test_error_stops_clock(board: Board, monkeypatch: pytest.MonkeyPatch) -> Non
         board.controller.toggle_clock()
         await asyncio.wait(asyncio.all_tasks() - {asyncio.current_task()})
 
-    monkeypatch.setattr(type(board.session.replay), "tick", fail)
+    monkeypatch.setattr(type(board.session.replay), "tick", staticmethod(fail))
     asyncio.run(run())
     assert not board.controller.clock_running
     assert "broken model" in board.controller.outcome.error
