@@ -85,16 +85,21 @@ class Cause:
 
     def with_link(self, link: ResourceDependency) -> Cause:
         """Return a copy with `link` prepended to the dependency chain. Consecutive links within a group are merged."""
-        if self.links and link.id.startswith("#") and (link.key, link.id) == (self.links[0].key, self.links[0].id):
-            return replace(self, links=(replace(link, other=self.links[0].other), *self.links[1:]))
+        is_within_group = link.id.startswith("#")
+        if self.links and is_within_group:
+            first, *rest = self.links
+            if (link.key, link.id) == (first.key, first.id):
+                return replace(self, links=(replace(link, other=first.other), *rest))
         return replace(self, links=(link, *self.links))
 
 
 def format_names(names: Sequence[str], lang: str) -> str:
     """Join names, abbreviating lists that are longer than `MAX_NAMES`."""
-    shown = list(names) if len(names) <= MAX_NAMES else list(names[: MAX_NAMES - 1])
-    more = [translate("explanation.more", lang, count=len(names) - len(shown))] if len(names) > len(shown) else []
-    return format_list([*shown, *more], lang)
+    if len(names) <= MAX_NAMES:
+        return format_list(list(names), lang)
+    shown = names[: MAX_NAMES - 1]
+    more = translate("explanation.more", lang, count=len(names) - len(shown))
+    return format_list([*shown, more], lang)
 
 
 MAX_NAMES = 4
@@ -108,11 +113,15 @@ def merge_causes(causes: Iterable[Cause]) -> list[Cause]:
         if known is None:
             merged[cause.identity] = cause
             continue
-        links = min(known.links, cause.links, key=len)
-        merged[cause.identity] = known = replace(known, links=links)
-        if known.nodes and not set(cause.nodes) <= set(known.nodes):
+        shortest_links = min(known.links, cause.links, key=len)
+        # A cause without nodes already applies to all of them.
+        adds_nodes = bool(known.nodes) and not set(cause.nodes) <= set(known.nodes)
+        if not adds_nodes:
+            merged[cause.identity] = replace(known, links=shortest_links)
+        else:
             merged[cause.identity] = replace(
                 known,
+                links=shortest_links,
                 nodes=(*known.nodes, *cause.nodes),
                 edit=compose_edits(known.edit, cause.edit),
                 remedies=tuple(dict.fromkeys((*known.remedies, *cause.remedies))),

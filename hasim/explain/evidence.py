@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Final
 
 from hasim.core.cib import Cib, Element
-from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
@@ -60,9 +60,10 @@ class StatementIndex:
 
     def find_by_option(self, name: str, subject: str = "") -> str:
         """Return the statement that sets an option for a resource or node."""
-        return next(
-            (self._format(item) for item in self._iter_option_holders(subject) if _has_option(item.element, name)), ""
-        )
+        for item in self._iter_option_holders(subject):
+            if _has_option(item.element, name):
+                return self._format(item)
+        return ""
 
     def get_keyword(self, cause: ScoreCause) -> str:
         """Return the option name or constraint id to highlight for a cause."""
@@ -79,10 +80,8 @@ class StatementIndex:
             return [(statement, True)]
         position = self.statements.index(statement)
         first = max(0, position - CONTEXT_STATEMENTS)
-        return [
-            (line, first + index == position)
-            for index, line in enumerate(self.statements[first : position + CONTEXT_STATEMENTS + 1])
-        ]
+        shown = self.statements[first : position + CONTEXT_STATEMENTS + 1]
+        return [(line, index == position) for index, line in enumerate(shown, start=first)]
 
     def _iter_option_holders(self, subject: str) -> Iterator[CibObject]:
         """Yield the resource or node, its ancestors, the resource defaults and the cluster properties."""
@@ -104,9 +103,10 @@ class StatementIndex:
     def _find_container(self, id_: str) -> CibObject | None:
         """Return the object with this id, or the innermost object that contains it."""
         inventory = self._presenter.inventory
-        resource = inventory.find_resource(id_)
+        if resource := inventory.find_resource(id_):
+            return resource
         holders = [item for item in inventory.items if any(element.id == id_ for element in item.element.walk())]
-        return resource or (holders[-1] if holders else None)
+        return holders[-1] if holders else None
 
     def _format(self, item: CibObject) -> str:
         return self._presenter.format_object(item, broken=False)
@@ -121,8 +121,12 @@ def _has_option(element: Element, name: str) -> bool:
 def find_agent_error(journal: str, resource: str, exit_reason: str) -> list[str]:
     """Return the error that an agent logged just before its exit reason, which is often too vague by itself."""
     prefix = rf"\({re.escape(resource)}\)(?:\[\d+\])?: ERROR: "
-    matches = re.findall(rf"^(?:(.*{prefix}.*)\n)?.*{prefix}{re.escape(exit_reason)}$", journal, re.MULTILINE)
-    return [line for line in matches[-1:] if line and not line.endswith(exit_reason)]
+    # Match each line with the exit reason, and capture the line before it if that is an error of the same agent.
+    preceding = re.findall(rf"^(?:(.*{prefix}.*)\n)?.*{prefix}{re.escape(exit_reason)}$", journal, re.MULTILINE)
+    line = preceding[-1] if preceding else ""
+    if not line or line.endswith(exit_reason):
+        return []
+    return [line]
 
 
 class EvidenceFinder:
@@ -144,29 +148,36 @@ class EvidenceFinder:
         return tuple(lines)
 
     def _find_by_id(self, id_: str, resource: str, nodes: Sequence[str], lang: str) -> Iterator[str]:
+        """Yield the evidence for the id of a failed operation or of an element, or for the name of an option."""
         if not id_:
             return
-        # An operation has the same id on every node.
-        for failure in sorted(self._cluster.failures, key=lambda failure: failure.node.name not in nodes):
-            if failure.operation.id == id_:
-                operation = failure.operation
-                timestamp = datetime.fromtimestamp(max(operation.last_rc_change, 0), self._zone)
-                yield translate(
-                    "evidence.operation",
-                    lang,
-                    resource=failure.resource.name,
-                    operation=operation.operation,
-                    node=failure.node.name,
-                    result=describe_result(operation.rc, operation.status, operation.exit_reason),
-                    when=f"{timestamp:%Y-%m-%d %H:%M:%S %Z}",
-                )
-                name, journal = failure.resource.configured_id, self._facts.journals.get(failure.node.name, "")
-                yield from find_agent_error(str(journal), name, operation.exit_reason)
-                if failure.resource.is_fence_device and (seen := self._facts.find_observation(failure)):
-                    yield translate("evidence.fence-device", lang, resource=name, error=seen.text)
-                return
+        failures = [failure for failure in self._cluster.failures if failure.operation.id == id_]
+        if failures:
+            # An operation has the same id on every node.
+            local = next((failure for failure in failures if failure.node.name in nodes), failures[0])
+            yield from self._describe_failure(local, lang)
+            return
         if self._statements is None:
             self._statements = StatementIndex(self._cluster.cib)
         line = self._statements.find_by_id(id_) or self._statements.find_by_option(id_, resource)
         if line:
             yield line
+
+    def _describe_failure(self, failure: FailedOperation, lang: str) -> Iterator[str]:
+        """Yield the result of a failed operation, then what its agent logged or observed."""
+        operation = failure.operation
+        timestamp = datetime.fromtimestamp(max(operation.last_rc_change, 0), self._zone)
+        yield translate(
+            "evidence.operation",
+            lang,
+            resource=failure.resource.name,
+            operation=operation.operation,
+            node=failure.node.name,
+            result=describe_result(operation.rc, operation.status, operation.exit_reason),
+            when=f"{timestamp:%Y-%m-%d %H:%M:%S %Z}",
+        )
+        name = failure.resource.configured_id
+        journal = self._facts.journals.get(failure.node.name, "")
+        yield from find_agent_error(str(journal), name, operation.exit_reason)
+        if failure.resource.is_fence_device and (seen := self._facts.find_observation(failure)):
+            yield translate("evidence.fence-device", lang, resource=name, error=seen.text)

@@ -215,22 +215,25 @@ class Explanation:
     @property
     def is_requested(self) -> bool:
         """Whether this only describes a state that a command or a power switch has asked for."""
-        is_plain = not select_statements(self, MISTAKE, HIDDEN_CAUSE, AGENT_ERROR, ACTUAL_STATE)
-        is_plain &= self.situation != "unmanaged.down"
-        return is_plain and bool(self.causes) and self.cause_keys <= categories.REQUESTED
+        has_fault = bool(select_statements(self, MISTAKE, HIDDEN_CAUSE, AGENT_ERROR, ACTUAL_STATE))
+        if has_fault or self.situation == "unmanaged.down":
+            return False
+        return bool(self.causes) and self.cause_keys <= categories.REQUESTED
 
     @property
     def headline(self) -> list[Statement]:
         """The statements of the first line."""
         statements = select_statements(self, SYMPTOM, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
         reaction = self.reaction or Reaction("")
-        # The situation of a resource that is down already names the obstacle.
         is_placed = self.situation == "running"
-        sentences = [reaction.event, reaction.decider] if is_placed or not self.primitive else [reaction.event]
+        sentences = [reaction.event]
+        if is_placed or not self.primitive:  # The situation of a resource that is down already names the obstacle.
+            sentences.append(reaction.decider)
         statements += [Statement(SITUATION, "reaction.text", {"text": text}) for text in sentences if text]
         # In these situations, the mistake is all that there is to say.
         is_mistake = self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")
-        if not (is_mistake or (is_placed and reaction.decider)):
+        is_told_by_reaction = is_placed and reaction.decider
+        if not is_mistake and not is_told_by_reaction:
             statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
         if self.situation.startswith("running") and not self.mistake:
             statements += select_statements(self, WARNING)[:1]
@@ -253,12 +256,14 @@ class Explanation:
         return [item.describe(self.lang) for item in statements if item not in headline]
 
     def _state_situation(self) -> Statement:
+        """Return the sentence for the situation, with as many of its causes as fit."""
         lang = self.lang
         parts = _describe_leading(self.causes, lang)
         more = len(self.causes) - len(parts)
         if sum(map(len, parts)) < MAX_HEADLINE_LENGTH:
             parts += describe_links(self.causes[: len(parts)], lang)
-        parts += [translate("explanation.more-causes", lang, count=more)] if more else []
+        if more:
+            parts.append(translate("explanation.more-causes", lang, count=more))
         causes = translate("why.separator", lang).join(parts)
         key = _OUTDATED_MESSAGES.get(self.situation, self.situation) if self.is_outdated else self.situation
         return Statement(SITUATION, f"situation.{key}", {"subject": self.subject, "causes": causes, **self.fields})
@@ -271,14 +276,13 @@ class Explanation:
         list of str
             The lines of ``str()``.
         """
-        lang, lines = self.lang, [self.cause, *self.details]
-        lines += [] if self.is_proven else [translate("explanation.unproven", lang)]
+        lang = self.lang
+        lines = [self.cause, *self.details]
+        if not self.is_proven:
+            lines.append(translate("explanation.unproven", lang))
         if self.evidence:
-            lines += [
-                "",
-                translate("explanation.evidence", lang),
-                *(f"  {_abbreviate(line)}" for line in self.evidence),
-            ]
+            lines += ["", translate("explanation.evidence", lang)]
+            lines += [f"  {_abbreviate(line)}" for line in self.evidence]
         if self.remedies:
             lines += ["", translate("explanation.remedies", lang)]
             lines += [f"  {line}" for remedy in self.remedies for line in remedy.format_lines(lang)]
@@ -313,7 +317,8 @@ def note_omitted(explanation: Explanation, causes: Iterable[Cause]) -> list[Stat
     if "reason" in explanation.fields:
         told += explanation.cited
     elif "{causes}" in get_template(f"situation.{explanation.situation}", "en"):
-        told += explanation.causes[: len(_describe_leading(explanation.causes, explanation.lang))]
+        leading = _describe_leading(explanation.causes, explanation.lang)
+        told += explanation.causes[: len(leading)]
     known = {(cause.identity, cause.nodes) for cause in told}
     omitted = (cause for cause in causes if (cause.identity, cause.nodes) not in known)
     return [Statement(NOTE, "explanation.also", {"cause": cause}) for cause in omitted]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -15,6 +15,7 @@ from hasim.simulator.stack.agents.node_attributes import find_external_attribute
 from hasim.simulator.stack.corosync.conf import is_loopback
 from hasim.simulator.stack.corosync.totem import can_communicate, find_mismatch, is_listed
 from hasim.simulator.stack.corosync.votequorum import has_tie_breaker
+from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.fencing.agents import is_fence_agent_missing
 from hasim.simulator.stack.fencing.devices import (
     FenceDevice,
@@ -101,46 +102,51 @@ def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[E
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         return RuntimeFacts()
     node, cib = viewpoint.node, viewpoint.cib
-    status = read_cib_status(cib, int(world.now), world.timezone)
-    unclean = [name for name, state in status.nodes.items() if state == "unclean"]
     sim = Simulation(world)
-    fencing = {name: _diagnose_fencing(sim, node, name) for name in unclean}
-    problems = {name: problem for name, problem in fencing.items() if problem is not None}
+    status = read_cib_status(cib, int(world.now), world.timezone)
+    fencing = {}
+    for name, state in status.nodes.items():
+        if state == "unclean" and (problem := _diagnose_fencing(sim, node, name)):
+            fencing[name] = problem
+    observations = {}
+    for record in (*world.setup_transitions, *records):
+        if isinstance(record, OperationResultRecord) and record.failed:
+            resource, _, _ = record.resource.partition(":")
+            observations[record.node, resource, record.operation, record.interval] = record.observation
     has_stubs = list_resource_stubs(world.stub_agents)
-    unknown = find_external_attributes(cib) if has_stubs else frozenset()
-    notices = find_agent_notices(sim, node, cib)
     missing = dict(_diagnose_missing_nodes(world, node))
-    journals = {name: machine.journal for name, machine in world.machines.items()}
-    seen = {
-        (record.node, record.resource.partition(":")[0], record.operation, record.interval): record.observation
-        for record in (*world.setup_transitions, *records)
-        if isinstance(record, OperationResultRecord) and record.failed
-    }
-    votes = _count_votes(world, node)
+    cut_off = [name for name, reason in missing.items() if reason == "network"]
     return RuntimeFacts(
-        votes,
-        problems,
-        missing,
-        find_running(world),
-        unknown,
-        notices=notices,
-        journals=journals,
-        observations=seen,
+        votes=_count_votes(world, node),
+        fencing=fencing,
+        missing_nodes=missing,
+        running=find_running(world),
+        unknown_attributes=find_external_attributes(cib) if has_stubs else frozenset(),
+        notices=find_agent_notices(sim, node, cib),
+        journals={name: machine.journal for name, machine in world.machines.items()},
+        observations=observations,
         can_reach=partial(_can_reach, sim),
-        ignored_nodes=frozenset(
-            name for name in missing if missing[name] == "network" and _is_ignored(sim, node, name)
-        ),
+        ignored_nodes=frozenset(name for name in cut_off if _is_ignored(sim, node, name)),
     )
 
 
 def _is_ignored(sim: Simulation, node: str, peer: str) -> bool:
+    """Return whether Corosync's own state or settings separate two nodes that the network connects."""
     own, other = sim.stacks[node].corosync, sim.stacks[peer].corosync
     if own is None or other is None or not sim.network.is_connected(node, peer):
         return False
     is_frozen = any("corosync" in sim.stacks[name].frozen for name in (node, peer))
-    is_known = is_listed(sim, node, peer) and is_listed(sim, peer, node)
+    return is_frozen or has_conflicting_settings(sim, node, peer)
+
+
+def has_conflicting_settings(sim: Simulation, node: str, peer: str) -> bool:
+    """Return whether two nodes run Corosync with settings that keep them from forming one cluster."""
+    own, other = sim.stacks[node].corosync, sim.stacks[peer].corosync
+    if own is None or other is None:
+        return False
+    know_each_other = is_listed(sim, node, peer) and is_listed(sim, peer, node)
     is_local = is_loopback(own.bind_address) or is_loopback(other.bind_address)
-    return is_frozen or is_local or not is_known or bool(find_mismatch(own, other))
+    return is_local or not know_each_other or bool(find_mismatch(own, other))
 
 
 def _can_reach(sim: Simulation, node: str, host: str) -> bool:
@@ -150,22 +156,32 @@ def _can_reach(sim: Simulation, node: str, host: str) -> bool:
 
 def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]]:
     """Yield each node that is not a cluster member, with the reason."""
+    down = {}
+    for name, machine in world.machines.items():
+        if not machine.on:
+            down[name] = "power" if machine.power == "off" else "booting"
+    for name, reason in down.items():
+        if name not in world.nodes:
+            yield name, reason
     corosync = world.stacks[node].corosync
-    down = {name: "power" if item.power == "off" else "booting" for name, item in world.machines.items() if not item.on}
-    yield from ((name, reason) for name, reason in down.items() if name not in world.nodes)
+    if corosync is None:
+        return
     for name in world.nodes:
-        if corosync is None or name in corosync.members:
-            continue
-        stack = world.stacks[name]
-        if name in down:
-            yield name, down[name]
-        elif stack.corosync is None or stack.launcher is None:
-            yield name, "software"
-        else:
-            is_new = corosync is not None and not (corosync.ring[1] and stack.corosync.ring[1])
-            # One member that cannot reach the node is enough to keep it out.
-            is_reachable = all(can_communicate(Simulation(world), member, name) for member in corosync.members)
-            yield name, "joining" if is_new or is_reachable else "network"
+        if name not in corosync.members:
+            yield name, down.get(name) or _diagnose_running_machine(world, corosync, name)
+
+
+def _diagnose_running_machine(world: World, corosync: CorosyncState, name: str) -> str:
+    """Return why a machine that is on is missing from the partition of `corosync`."""
+    stack = world.stacks[name]
+    if stack.corosync is None or stack.launcher is None:
+        return "software"
+    _, own_ring_number = corosync.ring
+    _, other_ring_number = stack.corosync.ring
+    is_new = not own_ring_number or not other_ring_number
+    # One member that cannot reach the node is enough to keep it out.
+    is_reachable = all(can_communicate(Simulation(world), member, name) for member in corosync.members)
+    return "joining" if is_new or is_reachable else "network"
 
 
 def _count_votes(world: World, node: str) -> QuorumVotes | None:
@@ -179,36 +195,61 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
 
 def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingProblem | None:
     """Return why the partition of `node` has no device with which it could even try to fence a target, if so."""
-    devices, levels = list_configured_devices(sim, node), read_topology(sim, node, target)
+    devices = list_configured_devices(sim, node)
+    levels = read_topology(sim, node, target)
     sbd = sim.stacks[node].sbd
     has_watchdog = sbd is not None and bool(get_watchdog_timeout(sim, node))
     if has_watchdog and not levels:  # The fencer falls back on waiting for the watchdog.
         return None
     if not devices and not has_watchdog:
-        return FencingProblem("no-watchdog-timeout" if sbd and not sbd.settings.devices else "disabled")
+        is_diskless = sbd is not None and not sbd.settings.devices
+        return FencingProblem("no-watchdog-timeout" if is_diskless else "disabled")
     peers = [name for name in list_fencers(sim, node) if name != target] or [node]
-    matching = [device for device in devices if any(can_fence(sim, peer, device, target) for peer in peers)]
-    if not matching and not has_watchdog:
+    matching = _select_matching_devices(sim, devices, peers, target)
+    if has_watchdog:
+        return _diagnose_levels(levels.values(), matching)
+    if not matching:
         return _diagnose_unmatched(sim, peers[0], devices)
-    names = tuple(device.id for device in matching)
-    # The fencer provides the watchdog device itself.
-    unusable = [[name for name in level if name not in (*names, "watchdog")] for level in levels.values()]
-    if unusable and all(unusable):
-        return FencingProblem("level", tuple(dict.fromkeys(name for level in unusable for name in level)))
-    allowed = [(peer, device) for device in matching for peer in peers if peer not in device.banned]
-    if has_watchdog or not all(is_fence_agent_missing(sim, peer, device.type) for peer, device in allowed):
-        return None
+    return _diagnose_levels(levels.values(), matching) or _diagnose_executors(sim, peers, matching)
+
+
+def _select_matching_devices(
+    sim: Simulation, devices: Iterable[FenceDevice], peers: Sequence[str], target: str
+) -> list[FenceDevice]:
+    """Return the devices that claim a target when at least one of the peers asks them."""
+    return [device for device in devices if any(can_fence(sim, peer, device, target) for peer in peers)]
+
+
+def _diagnose_levels(levels: Iterable[Sequence[str]], matching: Sequence[FenceDevice]) -> FencingProblem | None:
+    """Return a problem if there are fencing levels, and each needs a device that cannot fence the target."""
+    usable = {device.id for device in matching} | {"watchdog"}  # The fencer provides the watchdog device itself.
+    unusable = []
+    for level in levels:
+        missing = [name for name in level if name not in usable]
+        if not missing:
+            return None
+        unusable += missing
+    return FencingProblem("level", tuple(dict.fromkeys(unusable))) if unusable else None
+
+
+def _diagnose_executors(sim: Simulation, peers: Sequence[str], devices: Sequence[FenceDevice]) -> FencingProblem | None:
+    """Return a problem if each of the devices is banned from each peer or lacks its agent there."""
+    allowed = [(peer, device) for device in devices for peer in peers if peer not in device.banned]
     if not allowed:
-        return FencingProblem("banned", names)
-    return FencingProblem("no-agent", tuple(dict.fromkeys(device.id for _, device in allowed)))
+        return FencingProblem("banned", tuple(device.id for device in devices))
+    if all(is_fence_agent_missing(sim, peer, device.type) for peer, device in allowed):
+        return FencingProblem("no-agent", tuple(dict.fromkeys(device.id for _, device in allowed)))
+    return None
 
 
 def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevice]) -> FencingProblem:
     """Return why no device claims a target. One that has no fixed list must be able to answer first."""
     if missing := tuple(device.id for device in devices if device.agent is None):
         return FencingProblem("no-agent", missing)
-    for device in (device for device in devices if device.check != "static-list"):
-        if device.agent and (reason := device.agent.find_problem(build_call(sim, node, device))):
+    for device in devices:
+        if device.check == "static-list" or device.agent is None:
+            continue
+        if reason := device.agent.find_problem(build_call(sim, node, device)):
             return FencingProblem("unanswered", (device.id,), reason)
     return FencingProblem("unknown", tuple(device.id for device in devices))
 
@@ -220,42 +261,60 @@ def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem
             usable = (device for device in list_disabled_devices(sim, node) if can_fence(sim, node, device, target))
             return FencingProblem("disabled", tuple(device.id for device in usable))
         return problem
-    fencer = sim.stacks[node].fencer
-    last = next((operation for operation in fencer.history(target) if operation.ended), None) if fencer else None
+    stack = sim.stacks[node]
+    if stack.fencer is None:
+        return None
+    attempts = list(stack.fencer.history(target))
+    last = next((attempt for attempt in attempts if attempt.ended), None)
+    if last is not None and last.reason:
+        return _diagnose_failed_attempt(sim, node, target, last.reason)
     # After a cleanup of the history, only the devices themselves can tell why nothing happens.
-    corosync = sim.stacks[node].corosync
-    is_untried = fencer is not None and not any(fencer.history(target)) and corosync is not None and corosync.quorate
-    if not is_untried and (last is None or not last.reason):
+    is_quorate = stack.corosync is not None and stack.corosync.quorate
+    if not attempts and is_quorate and stack.sbd is None:
+        return _diagnose_untried_devices(sim, node, target)
+    return None
+
+
+def _diagnose_failed_attempt(sim: Simulation, node: str, target: str, reason: str) -> FencingProblem | None:
+    """Return a failed fencing as a problem, with whether another attempt may work. Return None without a device."""
+    options = _list_fencing_options(sim, node, target)
+    if not options:
         return None
+    may_work = any(peer != target and not find_device_problem(sim, peer, device) for peer, device in options)
+    names = tuple(dict.fromkeys(device.id for _, device in options))
+    return FencingProblem("failed", names, reason, may_work)
+
+
+def _diagnose_untried_devices(sim: Simulation, node: str, target: str) -> FencingProblem | None:
+    """Return a problem if there are devices for a target, but none of them works from any node."""
+    options = _list_fencing_options(sim, node, target)
+    reasons = [find_device_problem(sim, peer, device) for peer, device in options]
+    if not options or not all(reasons):
+        return None
+    names = tuple(dict.fromkeys(device.id for _, device in options))
+    return FencingProblem("unusable", names, reasons[0])
+
+
+def _list_fencing_options(sim: Simulation, node: str, target: str) -> list[tuple[str, FenceDevice]]:
+    """Return each (peer, device) with which the partition of `node` may try to fence a target."""
     levels = read_topology(sim, node, target).values()
-    devices = [
-        (peer, device)
-        for peer in list_fencers(sim, node)
-        for device in list_capable_devices(sim, peer, target)
-        if not levels or any(device.id in level for level in levels)
-    ]
-    if not devices:
-        return None
-    may_work = any(peer != target and not find_device_problem(sim, peer, device) for peer, device in devices)
-    names = tuple(dict.fromkeys(device.id for _, device in devices))
-    if last is not None:
-        return FencingProblem("failed", names, last.reason, may_work)
-    reasons = [find_device_problem(sim, peer, device) for peer, device in devices]
-    return FencingProblem("unusable", names, reasons[0]) if all(reasons) and sim.stacks[node].sbd is None else None
+    options = []
+    for peer in list_fencers(sim, node):
+        for device in list_capable_devices(sim, peer, target):
+            if not levels or any(device.id in level for level in levels):
+                options.append((peer, device))
+    return options
 
 
 def infer_runtime_facts(cib: Cib, now: int) -> RuntimeFacts:
     """Infer runtime facts from a CIB alone, namely the nodes that no fence device covers."""
     devices = read_devices(cib, now)
+    if not devices:
+        return RuntimeFacts()
     names = [node.get("uname") or node.id for node in cib.nodes.all("node")]
-    device_ids = tuple(device.id for device in devices)
-    return RuntimeFacts(
-        fencing={
-            name: FencingProblem("unknown", device_ids)
-            for name in names
-            if devices and not any(_may_fence(device, name) for device in devices)
-        }
-    )
+    uncovered = [name for name in names if not any(_may_fence(device, name) for device in devices)]
+    problem = FencingProblem("unknown", tuple(device.id for device in devices))
+    return RuntimeFacts(fencing=dict.fromkeys(uncovered, problem))
 
 
 def _may_fence(device: FenceDevice, target: str) -> bool:

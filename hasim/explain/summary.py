@@ -26,9 +26,12 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
     ('One. Two.', 'Three.')
     """
     sentences = split_sentences(text)
-    count = 2 if sum(map(measure_width, sentences[:2])) <= MAX_LEAD_WIDTH else 1
-    if translate("summary.announcement", lang) in "".join(sentences[count - 1 : count]):
-        count = 3 - count
+    first, second, *_ = [*sentences, "", ""]
+    announcement = translate("summary.announcement", lang)
+    if measure_width(first) + measure_width(second) <= MAX_LEAD_WIDTH:
+        count = 1 if announcement in second else 2
+    else:
+        count = 2 if announcement in first else 1
     return join_sentences(sentences[:count], lang), join_sentences(sentences[count:], lang)
 
 
@@ -49,11 +52,13 @@ def summarize_explanation(explanation: Explanation) -> str:
         present = replace(explanation, reaction=None).cause.removeprefix(explanation.symptom).strip()
         if reaction:
             return join_sentences([reaction.event, split_sentences(present)[0]], lang)
-        return split_lead(present, lang)[0]
+        lead, _ = split_lead(present, lang)
+        return lead
     state = reaction.event if reaction else translate(key, lang, subject=explanation.subject, **explanation.fields)
     # What the cluster cannot see, or was told by mistake, matters more than the scheduler's reason.
     decisive = explanation.hidden_cause or explanation.agent_error or explanation.mistake
-    decisive = decisive or ("" if explanation.lasting_cause else explanation.actual_state)
+    if not decisive and not explanation.lasting_cause:
+        decisive = explanation.actual_state
     reason = split_sentences(decisive)[0] if decisive else _summarize_cause(explanation)
     return join_sentences([state, reason], lang)
 
@@ -62,18 +67,29 @@ def _summarize_cause(explanation: Explanation) -> str:
     """Return the main cause as one sentence, with the dependency through which it applies, or ""."""
     if not explanation.causes:
         return ""
-    lang, cause = explanation.lang, explanation.lasting_cause or explanation.causes[0]
+    lang = explanation.lang
+    cause = explanation.lasting_cause or explanation.causes[0]
     key = f"summary.cause.{cause.key}"
-    clause = translate(key, lang, **cause.fields) if has_message(key) else cause.describe(lang)
-    remark = "".join(describe_links([cause], lang)[:1])
-    if explanation.is_problem and (more := len(explanation.causes) - 1):
-        remark = translate("explanation.more-causes", lang, count=more)
+    if has_message(key):
+        clause = translate(key, lang, **cause.fields)
+    else:
+        key = f"explain.{cause.key}"
+        clause = cause.describe(lang)
+
+    other_count = len(explanation.causes) - 1
+    if explanation.is_problem and other_count:
+        remark = translate("explanation.more-causes", lang, count=other_count)
+    else:
+        remark = next(iter(describe_links([cause], lang)), "")
+
     if remark or measure_width(clause) > MAX_CAUSE_WIDTH:
         clause = PARENTHESES.sub("", clause)
     clause = split_sentences(clause)[0].removesuffix(translate("sentence.end", lang))
-    # Names keep their case. A term is a phrase, such as "the constraint ...". Japanese has no sentence case.
-    if lang != "ja" and not re.match(
-        r"\{(?!term\})", get_template(key if has_message(key) else f"explain.{cause.key}", lang)
-    ):
+    if lang != "ja" and not _starts_with_name(get_template(key, lang)):  # Japanese has no sentence case.
         clause = clause[:1].upper() + clause[1:]
     return translate("summary.reason.with_remark" if remark else "summary.reason", lang, clause=clause, remark=remark)
+
+
+def _starts_with_name(template: str) -> bool:
+    """Return whether a message starts with a name, which keeps its case. A term is a phrase, not a name."""
+    return template.startswith("{") and not template.startswith("{term}")

@@ -7,10 +7,12 @@ from enum import IntEnum
 
 from hasim.core.cib.score import format_score
 from hasim.core.failcount import get_fail_count, get_failure_name, is_fail_count
+from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.summary import FencingRow
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause, format_names
 from hasim.explain.scheduling.reason_text import describe_reason, describe_result
 from hasim.explain.statement import NOTE, Statement
@@ -32,8 +34,10 @@ def rank_activity(decision: Decision) -> dict[Primitive, Activity]:
     changing = {row.resource for row in decision.summary.resources}
     ranks = dict.fromkeys((failure.resource for failure in cluster.failures), Activity.FAILED_EARLIER)
     for leaf in cluster.leaves():
-        if leaf.failed or leaf.id in changing:
-            ranks[leaf] = Activity.FAILED if leaf.failed else Activity.CHANGING
+        if leaf.failed:
+            ranks[leaf] = Activity.FAILED
+        elif leaf.id in changing:
+            ranks[leaf] = Activity.CHANGING
     return ranks
 
 
@@ -50,22 +54,41 @@ def note_operations(decision: Decision, leaves: Collection[Primitive], causes: I
             fields["result"] = describe_result(failed.rc, failed.status, failed.exit_reason)
             notes.append(Statement(NOTE, "explanation.failed", fields))
     explained = {(get_failure_name(failure.resource), failure.node) for failure in failures}
-    for node in cluster.nodes:
-        for leaf in leaves if any(is_fail_count(name) for name in node.attributes) else ():
-            if (get_failure_name(leaf), node) not in explained and (count := get_fail_count(leaf, node).count):
-                fields = {"resource": leaf.name, "node": node.name, "value": format_score(count)}
-                notes.append(Statement(NOTE, "explanation.fail-count", fields))
-    for history in cluster.histories:
-        if history.resource is not None and history.resource in leaves:
-            fields = {"resource": history.resource.name, "node": history.node.name}
-            notes += [
-                Statement(NOTE, "explanation.pending", {"operation": operation.operation, **fields})
-                for operation in history.operations
-                if operation.status == ExecutionStatus.PENDING
-                # A recurring operation whose first run failed keeps its pending entry.
-                and not (operation.interval_ms and (get_failure_name(history.resource), history.node) in explained)
-            ]
+    notes += _note_fail_counts(cluster, leaves, explained)
+    notes += _note_pending(cluster, leaves, explained)
     return list(dict.fromkeys(notes))
+
+
+def _note_fail_counts(
+    cluster: WorkingSet, leaves: Collection[Primitive], explained: set[tuple[str, Node]]
+) -> Iterator[Statement]:
+    """Yield the fail counts of primitives, except where `explained` has a failed operation for them."""
+    for node in cluster.nodes:
+        if not any(is_fail_count(name) for name in node.attributes):
+            continue
+        for leaf in leaves:
+            if (get_failure_name(leaf), node) in explained:
+                continue
+            if count := get_fail_count(leaf, node).count:
+                fields = {"resource": leaf.name, "node": node.name, "value": format_score(count)}
+                yield Statement(NOTE, "explanation.fail-count", fields)
+
+
+def _note_pending(
+    cluster: WorkingSet, leaves: Collection[Primitive], explained: set[tuple[str, Node]]
+) -> Iterator[Statement]:
+    """Yield the operations of primitives that have no result yet."""
+    for history in cluster.histories:
+        leaf = history.resource
+        if leaf is None or leaf not in leaves:
+            continue
+        for entry in history.operations:
+            if entry.status != ExecutionStatus.PENDING:
+                continue
+            if entry.interval_ms and (get_failure_name(leaf), history.node) in explained:
+                continue  # A recurring operation whose first run failed keeps its pending entry.
+            fields = {"operation": entry.operation, "resource": leaf.name, "node": history.node.name}
+            yield Statement(NOTE, "explanation.pending", fields)
 
 
 def note_fencing(row: FencingRow, lang: str) -> Statement:

@@ -32,11 +32,18 @@ def read_logged_error(world: World, leaf: Primitive, node: str, operation: str, 
         return ""
     journal = str(world.machines[node].journal)
     if leaf.agent_class in ("systemd", "service") and operation == "start":
-        unit = resolve_unit(world.machines[node], leaf.type)
-        output = journal.rpartition(f"systemd[1]: {unit}: Failed with result")[0]
-        output = re.sub(rf"(?m)^.*systemd\[1\]: {re.escape(unit)}: .*$", "", output)
-        lines = re.findall(r"(?m)^(?:\S+ ){4}(?!pacemaker)[\w.-]+: (.*)", output.rpartition("systemd[1]: ")[2])
+        lines = _read_unit_output(journal, resolve_unit(world.machines[node], leaf.type))
     else:
         logged = find_agent_error(journal, leaf.configured_id, exit_reason)
         lines = [line.partition("ERROR: ")[2] for line in logged]
     return summarize_errors(lines)
+
+
+def _read_unit_output(journal: str, unit: str) -> list[str]:
+    """Return the messages that programs other than Pacemaker logged during the last failed start of a unit."""
+    before_failure, _, _ = journal.rpartition(f"systemd[1]: {unit}: Failed with result")
+    without_status = re.sub(rf"(?m)^.*systemd\[1\]: {re.escape(unit)}: .*$", "", before_failure)
+    # The last line that remains from systemd announces the start.
+    _, _, since_start = without_status.rpartition("systemd[1]: ")
+    # A line has a timestamp of three words, the host, the program, and the message.
+    return re.findall(r"(?m)^(?:\S+ ){4}(?!pacemaker)[\w.-]+: (.*)", since_start)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
+from functools import partial
 
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
@@ -95,13 +96,12 @@ class BlockerSearch:
         options = self.cluster.options
         if options.maintenance_mode:
             yield self._blame_property("maintenance-mode", "maintenance-mode", "false")
-        for name, key, value, matches in (
-            ("target-role", "target-role", "Started", lambda text: Role.parse(text) is Role.STOPPED),
-            ("is-managed", "unmanaged", "true", lambda text: parse_boolean(text) is False),
-            ("maintenance", "resource-maintenance", "false", is_true),
-        ):
-            if matches(leaf.meta.get(name)):
-                yield self._blame_meta_attribute(key, leaf, name, value)
+        if Role.parse(leaf.meta.get("target-role")) is Role.STOPPED:
+            yield self._blame_meta_attribute("target-role", leaf, "target-role", "Started")
+        if parse_boolean(leaf.meta.get("is-managed")) is False:
+            yield self._blame_meta_attribute("unmanaged", leaf, "is-managed", "true")
+        if is_true(leaf.meta.get("maintenance")):
+            yield self._blame_meta_attribute("resource-maintenance", leaf, "maintenance", "false")
 
     def find_unmanaged_causes(self, leaf: Primitive) -> Iterator[Cause]:
         """Yield the reasons why the cluster does not manage a resource."""
@@ -132,16 +132,18 @@ class BlockerSearch:
             for ancestor in iter_lineage(leaf)
             if self._has_meta_attribute(ancestor, name, current)
         ]
-        fixes = tuple(
-            changes.set_meta_attribute(holder, name, value)
-            for holder in holders or [self.candidates.find_meta_holder(leaf, name)]
-        )
-        override = changes.set_meta_attribute(leaf.configured_id, name, value)
-        edit = changes.combine_edits(fixes) if holders else changes.combine_edits((*fixes, override))
-        fields = {"resource": fixes[0].fields["resource"]}
-        if not holders and any(pair.get("name") == name for pair in self.cib.rsc_defaults.walk()):
-            fixes = (changes.set_default(name, value), *fixes)
-        return Cause(key, fields, edit, remedies=fixes, settings=(Setting(name),))
+        if holders:
+            holder = holders[0]
+            fixes = [changes.set_meta_attribute(each, name, value) for each in holders]
+            edit = changes.combine_edits(fixes)
+        else:  # The value comes from somewhere else, such as the resource defaults.
+            holder = self.candidates.find_meta_holder(leaf, name)
+            fixes = [changes.set_meta_attribute(holder, name, value)]
+            override = changes.set_meta_attribute(leaf.configured_id, name, value)
+            edit = changes.combine_edits([*fixes, override])
+            if any(pair.get("name") == name for pair in self.cib.rsc_defaults.walk()):
+                fixes.insert(0, changes.set_default(name, value))
+        return Cause(key, {"resource": holder}, edit, remedies=tuple(fixes), settings=(Setting(name),))
 
     def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
         """Return whether a meta-attribute is set to `value` directly on the resource's element."""
@@ -162,8 +164,9 @@ class BlockerSearch:
             yield self.failures.blame_operation(failure, "stop-unfenced" if is_unfenced else key)
         if not failures:
             yield from self.find_multiple_active(leaf)
-        for constraint in (ticket for owner in iter_lineage(leaf) for ticket in owner.tickets) if not failures else ():
-            yield from self._blame_ticket(constraint.id)
+            for owner in iter_lineage(leaf):
+                for constraint in owner.tickets:
+                    yield from self._blame_ticket(constraint.id)
 
     def find_multiple_active(self, leaf: Primitive) -> Iterator[Cause]:
         """Yield a cause if a resource or a member of its group is active on several nodes."""
@@ -179,22 +182,25 @@ class BlockerSearch:
         fixes = tuple(changes.stop_manually(target, node.name, names) for node in first.active_on)
         nodes = tuple(node.name for node in first.active_on)
         fields = {"resource": first.name, "value": first.multiple_active.value}
-        edit = changes.combine_edits(fixes[1:])
+        edit = changes.combine_edits(fixes[1:])  # Leave it running on the first node.
         yield Cause("multiple-active", fields, edit, nodes, fixes, settings=(Setting("multiple-active"),))
 
     # -- causes on one node --
 
     def find_instance(self, leaf: Primitive, node: Node) -> Primitive | None:
         """Return the instance of a cloned primitive that is assigned to a node, if any."""
-        instances = leaf.in_clone.leaves() if leaf.in_clone is not None else ()
-        return next(
-            (one for one in instances if one.assigned is node and one.configured_id == leaf.configured_id), None
-        )
+        if leaf.in_clone is None:
+            return None
+        for instance in leaf.in_clone.leaves():
+            if instance.assigned is node and instance.configured_id == leaf.configured_id:
+                return instance
+        return None
 
     def find_blockers_on_node(self, leaf: Primitive, node: Node, *, promoted: bool = False) -> Iterator[Cause]:
         """Yield the causes that keep a primitive off a node or, if `promoted`, keep its instance there unpromoted."""
         if instance := self.find_instance(leaf, node):
-            yield from self._find_promotion_blockers(instance) if promoted else ()
+            if promoted:
+                yield from self._find_promotion_blockers(instance)
             return
         yield from self.find_node_problems(node)
         breakdown = self.scores.get_breakdown(leaf.id, node.name)
@@ -247,23 +253,33 @@ class BlockerSearch:
                 yield self.failures.blame_operation(failure, "standby-on-fail")
 
     def _blame_opt_in(self, leaf: Primitive, node: Node) -> Iterator[Cause]:
-        if not self.cluster.options.symmetric:
-            top = leaf.top.configured_id
-            allow = changes.prefer_node(top, node.name, "0", lambda id: self.cib.by_id(id) is not None)
-            if unknown := find_unknown_attribute(self.cluster, leaf, node, self.facts):
-                yield blame_unknown_attribute(*unknown, node, allow.edit, self.facts)
-                return
-            fixes = (allow, changes.set_property("symmetric-cluster", "true"))
-            locations = (each for each in self.cib.constraints.all("rsc_location") if each.get("rsc") == top)
-            rules = ((each, rule) for each in locations for rule in each.all("rule"))
-            allowing = [(each, rule) for each, rule in rules if not (rule.get("score") or "").startswith("-")]
-            ids = tuple(each.id for each, _ in allowing)
-            settings = (Setting("symmetric-cluster"),)
-            # A rule for one role can match without allowing the resource.
-            unmatched = [each.id for each, rule in allowing if not (each.get("role") or rule.get("role"))]
-            key, fields = ("opt-in.rule", {"id": unmatched[0]}) if unmatched else ("opt-in", {})
-            fields["resource"] = top
-            yield Cause(key, fields, allow.edit, (node.name,), fixes, elements=ids, settings=settings)
+        """Yield a cause if the cluster is opt-in and no constraint allows a primitive on a node."""
+        if self.cluster.options.symmetric:
+            return
+        top = leaf.top.configured_id
+        allow = changes.prefer_node(top, node.name, "0", lambda id: self.cib.by_id(id) is not None)
+        if unknown := find_unknown_attribute(self.cluster, leaf, node, self.facts):
+            attribute, constraint_id = unknown
+            yield blame_unknown_attribute(attribute, constraint_id, node, allow.edit, self.facts)
+            return
+        allowing, unmatched = [], []
+        for location in self.cib.constraints.all("rsc_location"):
+            if location.get("rsc") != top:
+                continue
+            for rule in location.all("rule"):
+                if (rule.get("score") or "").startswith("-"):
+                    continue
+                allowing.append(location.id)
+                # A rule for one role can match without allowing the resource.
+                if not (location.get("role") or rule.get("role")):
+                    unmatched.append(location.id)
+        if unmatched:
+            key, fields = "opt-in.rule", {"id": unmatched[0], "resource": top}
+        else:
+            key, fields = "opt-in", {"resource": top}
+        fixes = (allow, changes.set_property("symmetric-cluster", "true"))
+        settings = (Setting("symmetric-cluster"),)
+        yield Cause(key, fields, allow.edit, (node.name,), fixes, elements=tuple(allowing), settings=settings)
 
     def _trace_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the causes behind the -INFINITY terms of a score or, if there are none, behind all negative terms."""
@@ -273,7 +289,8 @@ class BlockerSearch:
             yield from self._trace_score_cause(cause, owner, node)
 
     def _trace_score_cause(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
-        inner = (self.cluster.resource(cause.resource) or owner) if cause.resource else owner
+        """Yield the causes behind one negative term of the score of `owner`."""
+        inner = self.candidates.find_term_resource(cause, owner)
         match cause.kind:
             case CauseKind.LOCATION:
                 yield from self._blame_location(cause, owner, node)
@@ -287,9 +304,8 @@ class BlockerSearch:
                 yield from self._trace_colocation(cause.id, owner, inner, node)
             case CauseKind.DEPENDENT:
                 link = ResourceDependency("dependent", owner.name, inner.name, cause.id)
-                yield from (
-                    blocker.with_link(link) for blocker in self._trace_negative_scores(cause.because, inner, node)
-                )
+                for blocker in self._trace_negative_scores(cause.because, inner, node):
+                    yield blocker.with_link(link)
             case CauseKind.TICKET:
                 yield from self._blame_ticket(cause.id)
             case CauseKind.HEALTH:
@@ -303,14 +319,18 @@ class BlockerSearch:
                     "exclusive", owner, node, self.candidates.suggest_discovery_fixes(owner)
                 )
             case CauseKind.SHUTDOWN_LOCK:
-                lock = owner.lock_node.name if owner.lock_node is not None else ""
-                fix = changes.start_node(lock) if lock else changes.set_property("shutdown-lock", "false")
-                edit = changes.set_property("shutdown-lock", "false").edit
-                yield Cause("shutdown-lock", {"resource": owner.name, "other": lock}, edit, (), (fix,))
+                yield self._blame_shutdown_lock(owner)
             case CauseKind.TARGET_ROLE if isinstance(inner, Primitive):
                 yield from self._find_disabling_settings(inner)
             case CauseKind.PROMOTION:
                 yield self._blame_promotion_score(owner, node, cause.score)
+
+    def _blame_shutdown_lock(self, owner: Resource) -> Cause:
+        """Return the cause for a resource that is locked to a node that was shut down."""
+        lock = owner.lock_node.name if owner.lock_node is not None else ""
+        unlock = changes.set_property("shutdown-lock", "false")
+        fix = changes.start_node(lock) if lock else unlock
+        return Cause("shutdown-lock", {"resource": owner.name, "other": lock}, unlock.edit, (), (fix,))
 
     def _blame_constraints(
         self, key: str, owner: Resource, node: Node, candidates: Iterable[changes.RemedyChange]
@@ -323,6 +343,7 @@ class BlockerSearch:
             )
 
     def _blame_location(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
+        """Yield the location constraint behind a negative term, or the node attribute that makes its rule match."""
         constraint = self.find_constraint(cause.id)
         if constraint is None:
             return
@@ -363,19 +384,17 @@ class BlockerSearch:
             yield Cause(key, {"ticket": name, "id": constraint.id}, fix.edit, (), (fix,), elements=(id,))
 
     def _blame_health(self, node: Node) -> Iterator[Cause]:
+        """Yield a cause for each health attribute of a node that is neither green nor 0."""
         for name, value in node.attributes.items():
             if name.startswith("#health") and value.lower() != "green" and value not in ("0", ""):
-                yield Cause(
-                    "health",
-                    {"name": name, "value": value},
-                    lambda cib, name=name: cib_edits.override_node_attribute(cib, node.name, name, "green"),  # type: ignore[misc]
-                    (node.name,),
-                    tuple(self.candidates.suggest_health_fixes(node))[:-1],
-                    elements=(name,),
-                )
+                edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="green")
+                *fixes, _disable_checks = self.candidates.suggest_health_fixes(node)
+                fields = {"name": name, "value": value}
+                yield Cause("health", fields, edit, (node.name,), tuple(fixes), elements=(name,))
 
     def _blame_capacity(self, owner: Resource, node: Node) -> Cause:
-        fixes = tuple(self.candidates.suggest_capacity(owner, node))
+        """Return the cause for a node that has too little capacity left for a resource."""
+        *fixes, disable_checks = self.candidates.suggest_capacity(owner, node)
         exhausted = [
             name
             for leaf in owner.leaves()
@@ -383,9 +402,8 @@ class BlockerSearch:
             if node.capacity.get(name, 0) < leaf.utilization[name]
         ]
         fields = {"resource": owner.name, "name": ", ".join(dict.fromkeys(exhausted)) or "utilization"}
-        return Cause(
-            "capacity", fields, changes.combine_edits(fixes), (node.name,), fixes[:-1], elements=("utilization",)
-        )
+        edit = changes.combine_edits([*fixes, disable_checks])
+        return Cause("capacity", fields, edit, (node.name,), tuple(fixes), elements=("utilization",))
 
     def blame_clone_limit(self, owner: Resource) -> Iterator[Cause]:
         """Yield the instance limits of the clone that contains a resource."""
@@ -399,32 +417,31 @@ class BlockerSearch:
     # -- causes in other resources --
 
     def _trace_colocation(self, id: str, owner: Resource, other: Resource, node: Node) -> Iterator[Cause]:
-        colocation = self._find_colocation(id, owner, other)
+        """Yield what keeps the primary `other` off a node, then the colocation through which that affects `owner`."""
+        colocation = self._find_colocation(id, owner)
         constraint = self.find_constraint(id)
-        score = colocation.score if colocation is not None else INFINITY
-        if score < 0 and constraint is not None:
+        fields = {"resource": owner.name, "other": other.name}
+        if colocation is not None and colocation.score < 0 and constraint is not None:
             removal = changes.remove_constraint(constraint)
-            fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
-            key = "anti-colocation" if score <= -INFINITY else "anti-colocation-optional"
-            roles = (colocation.dependent_role, colocation.primary_role) if colocation is not None else ()
-            key = "anti-colocation-role" if key == "anti-colocation" and max(roles) >= Role.UNPROMOTED else key
+            key = _classify_anti_colocation(colocation)
+            fields["id"] = constraint.id
             yield Cause(key, fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE)
             return
-        promoted = colocation is not None and colocation.primary_role is Role.PROMOTED
+        primary_role = colocation.primary_role if colocation is not None else None
+        promoted = primary_role is Role.PROMOTED
         link = ResourceDependency("with-promoted" if promoted else "with", owner.name, other.name, id)
         own_ids = {ancestor.configured_id for ancestor in iter_lineage(owner)}
         for blocker in self._trace_absence(other, node, promoted=promoted):
-            yield (
-                blocker if constraint is None and blocker.fields.get("resource") in own_ids else blocker.with_link(link)
-            )
+            if constraint is None and blocker.fields.get("resource") in own_ids:
+                yield blocker  # It affects the resource directly, for example through its group.
+            else:
+                yield blocker.with_link(link)
         if constraint is None:
-            fields = {"resource": owner.name, "other": other.name}
             yield Cause("colocation-elsewhere", fields, lambda cib: cib, (node.name,), depth=CauseDepth.RELATION)
         else:
             removal = changes.remove_constraint(constraint)
-            fields = {"resource": owner.name, "other": other.name, "id": constraint.id}
-            is_unpromoted = colocation is not None and colocation.primary_role is Role.UNPROMOTED
-            key = "colocation-unpromoted" if is_unpromoted else "colocation"
+            key = "colocation-unpromoted" if primary_role is Role.UNPROMOTED else "colocation"
+            fields["id"] = constraint.id
             yield Cause(key, fields, removal.edit, (), (removal,), elements=(id,), depth=CauseDepth.RELATION)
 
     def find_primary(self, leaf: Primitive, node: Node) -> tuple[Primitive, ResourceDependency] | None:
@@ -433,23 +450,25 @@ class BlockerSearch:
             other = self.cluster.resource(term.resource)
             if term.kind is not CauseKind.COLOCATION or term.score > -INFINITY or other is None:
                 continue
-            colocation = self._find_colocation(term.id, leaf, other)
+            colocation = self._find_colocation(term.id, leaf)
             promoted = colocation is not None and colocation.primary_role is Role.PROMOTED
-            running = [
-                one for one in other.leaves() if one.assigned and (one.next_role is Role.PROMOTED or not promoted)
-            ]
+            running = [one for one in other.leaves() if one.assigned]
+            if promoted:
+                running = [one for one in running if one.next_role is Role.PROMOTED]
             if running:
                 link = ResourceDependency("with-promoted" if promoted else "with", leaf.name, other.name, term.id)
-                return next((one for one in running if one.assigned is leaf.assigned), running[0]), link
+                primary = next((one for one in running if one.assigned is leaf.assigned), running[0])
+                return primary, link
         return None
 
-    def _find_colocation(self, id: str, owner: Resource, other: Resource) -> Colocation | None:
+    def _find_colocation(self, id: str, owner: Resource) -> Colocation | None:
+        """Return the colocation with an id. Of those from one resource set, prefer the one that places `owner`."""
         matching = [colocation for colocation in self.cluster.colocations if colocation.id == id]
         lineage = set(iter_lineage(owner))
-        return next(
-            (colocation for colocation in matching if colocation.dependent in lineage),
-            matching[0] if matching else None,
-        )
+        for colocation in matching:
+            if colocation.dependent in lineage:
+                return colocation
+        return matching[0] if matching else None
 
     def _trace_absence(self, other: Resource, node: Node, *, promoted: bool) -> Iterator[Cause]:
         """Yield the reasons why a required resource is stopped or cannot run on a node."""
@@ -462,8 +481,7 @@ class BlockerSearch:
                 yield from self.find_blockers(leaf, promoted=promoted)
         elif all(leaf.assigned is not node for leaf in running) and (other.id, node.name) not in self._visited_pairs:
             self._visited_pairs.add((other.id, node.name))
-            for leaf in running[:1]:
-                yield from self.find_blockers_on_node(leaf, node, promoted=promoted)
+            yield from self.find_blockers_on_node(running[0], node, promoted=promoted)
 
     def get_promotion_score(self, leaf: Primitive) -> tuple[Resource, ScoreRecord | None]:
         """Return the clone instance that contains a primitive, and its promotion score."""
@@ -483,11 +501,12 @@ class BlockerSearch:
             yield from self._trace_negative_scores(record.causes, instance, leaf.assigned)
 
     def _blame_promotion_score(self, owner: Resource, node: Node, score: int) -> Cause:
+        """Return the cause for an instance whose agent has set a negative promotion score, or none."""
         leaf = next(owner.leaves())
         name = f"master-{leaf.attribute_name if leaf.unique else leaf.configured_id}"
         value = node.attributes.get(name)
         fields = {"resource": leaf.configured_id, "name": f"master-{leaf.configured_id}"}
-        edit: Callable[[Cib], Cib] = lambda cib: cib_edits.override_node_attribute(cib, node.name, name, "1")  # noqa: E731
+        edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="1")
         if value is None:
             is_set = any(name in other.attributes for other in self.cluster.nodes)
             key = "no-promotion-score" if is_set or can_promote(leaf.provider, leaf.type) else "no-promote-action"
@@ -502,54 +521,72 @@ class BlockerSearch:
         return Cause("unprobed", {"resource": leaf.name}, start.edit, (node.name,), (start,))
 
     def _trace_orderings(self, leaf: Primitive, task: str) -> Iterator[Cause]:
-        """Yield the causes that block the actions ordered before a start or promotion."""
+        """Yield the causes that block the actions ordered before a start or promotion, then the orderings."""
         actions = [action for action in self.decision.actions if action.resource is leaf and action.task == task]
-        for action in _find_root_actions(action for action in actions if action.required and not action.runnable):
-            other = action.resource
-            if other is leaf and action.task == "monitor" and action.node is not None:
-                yield self._blame_pending_probe(leaf, action.node)
-            if other is None or other is leaf:
-                continue
-            kind = "stops-after" if action.task in ("stop", "stopped") else "after"
-            if (
-                kind == "after"
-                and other.top is not leaf.top
-                and (parse_integer(other.top.meta.get("clone-min")) or 0) > 1
-            ):
-                kind = "after-min"
-            link = ResourceDependency(
-                kind, leaf.name, other.name if isinstance(other, Primitive) else other.configured_id
-            )
-            promoted = action.task in ("promote", "promoted") or other.promotable
-            for part in other.leaves():
-                yield from (blocker.with_link(link) for blocker in self.find_blockers(part, promoted=promoted))
+        blocked = [action for action in actions if action.required and not action.runnable]
+        if not blocked:
+            return
+        for action in _find_root_actions(blocked):
+            yield from self._trace_awaited_action(leaf, action)
         ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
         for ordering in self.cib.constraints.all("rsc_order"):
-            if list_referenced_ids(ordering) & ids and any(
-                action.required and not action.runnable for action in actions
-            ):
-                removal = changes.remove_constraint(ordering)
-                first = self.cluster.resource(ordering.get("first") or "")
-                shortage = _find_instance_shortage(first) if first is not leaf.top else {}
-                key, fields = "order-min" if shortage else "order", {"id": ordering.id, "resource": leaf.name}
-                yield Cause(
-                    key,
-                    fields | shortage,
-                    removal.edit,
-                    (),
-                    (removal,),
-                    elements=(ordering.id,),
-                    depth=CauseDepth.RELATION,
-                )
+            if list_referenced_ids(ordering) & ids:
+                yield self._blame_ordering(leaf, ordering)
+
+    def _trace_awaited_action(self, leaf: Primitive, action: Action) -> Iterator[Cause]:
+        """Yield the reasons why an action that a primitive waits for cannot run."""
+        other = action.resource
+        if other is None:
+            return
+        if other is leaf:
+            if action.task == "monitor" and action.node is not None:
+                yield self._blame_pending_probe(leaf, action.node)
+            return
+        if action.task in ("stop", "stopped"):
+            kind = "stops-after"
+        elif other.top is not leaf.top and _read_clone_min(other.top) > 1:
+            kind = "after-min"
+        else:
+            kind = "after"
+        other_name = other.name if isinstance(other, Primitive) else other.configured_id
+        link = ResourceDependency(kind, leaf.name, other_name)
+        promoted = action.task in ("promote", "promoted") or other.promotable
+        for part in other.leaves():
+            for blocker in self.find_blockers(part, promoted=promoted):
+                yield blocker.with_link(link)
+
+    def _blame_ordering(self, leaf: Primitive, ordering: Element) -> Cause:
+        """Return an ordering constraint as the cause of a blocked start or promotion."""
+        removal = changes.remove_constraint(ordering)
+        first = self.cluster.resource(ordering.get("first") or "")
+        shortage = _find_instance_shortage(first) if first is not leaf.top else {}
+        key = "order-min" if shortage else "order"
+        fields = {"id": ordering.id, "resource": leaf.name, **shortage}
+        return Cause(key, fields, removal.edit, (), (removal,), elements=(ordering.id,), depth=CauseDepth.RELATION)
+
+
+def _classify_anti_colocation(colocation: Colocation) -> str:
+    """Return the message key for a colocation with a negative score."""
+    if colocation.score > -INFINITY:
+        return "anti-colocation-optional"
+    if max(colocation.dependent_role, colocation.primary_role) >= Role.UNPROMOTED:
+        return "anti-colocation-role"
+    return "anti-colocation"
+
+
+def _read_clone_min(resource: Resource) -> int:
+    return parse_integer(resource.meta.get("clone-min")) or 0
 
 
 def _find_instance_shortage(clone: Resource | None) -> dict[str, str]:
     """Return the message fields for a clone that has some instances, but fewer than its ``clone-min``."""
     if not isinstance(clone, Clone):
         return {}
-    least = parse_integer(clone.meta.get("clone-min")) or 0
-    placed = sum(all(leaf.assigned for leaf in instance.leaves()) for instance in clone.children)
-    return {"other": clone.configured_id, "least": str(least), "placed": str(placed)} if 0 < placed < least else {}
+    least = _read_clone_min(clone)
+    placed = [instance for instance in clone.children if all(leaf.assigned for leaf in instance.leaves())]
+    if 0 < len(placed) < least:
+        return {"other": clone.configured_id, "least": str(least), "placed": str(len(placed))}
+    return {}
 
 
 def _is_limit_reached(owner: Resource, node: Node) -> bool:
@@ -563,7 +600,9 @@ def _is_limit_reached(owner: Resource, node: Node) -> bool:
 
 def _find_root_actions(actions: Iterable[Action]) -> list[Action]:
     """Return the unrunnable actions that wait for no other unrunnable action."""
-    stack, seen, roots = list(actions), set[int](), list[Action]()
+    stack = list(actions)
+    seen: set[int] = set()
+    roots = []
     while stack:
         action = stack.pop()
         if id(action) in seen:

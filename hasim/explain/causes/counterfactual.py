@@ -73,28 +73,36 @@ def _select_necessary(
     """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes."""
     needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
     local = [_minimize(group, lambda kept: suffices([*needed, *kept])) for group in groups]
-    return list({cause.identity: cause for group in (needed, *local) for cause in group}.values())
+    distinct = {cause.identity: cause for group in (needed, *local) for cause in group}
+    return list(distinct.values())
 
 
 def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
     """Group the node-specific causes by node, and return the distinct groups."""
     local = [cause for cause in causes if cause.nodes]
     nodes = dict.fromkeys(node for cause in local for node in cause.nodes)
-    groups = {tuple(index for index, cause in enumerate(local) if node in cause.nodes): None for node in nodes}
-    return [[local[index] for index in group] for group in groups]
+    groups: dict[tuple[int, ...], list[Cause]] = {}
+    for node in nodes:
+        indices = tuple(index for index, cause in enumerate(local) if node in cause.nodes)
+        groups[indices] = [local[index] for index in indices]
+    return list(groups.values())
 
 
 def _minimize(causes: Sequence[Cause], suffices: SufficiencyTest) -> list[Cause]:
     """Return a minimal sufficient subset, preferring earlier causes. This is QuickXplain (Junker, 2004)."""
 
-    def needed(background: list[Cause], candidates: list[Cause], *, grown: bool) -> list[Cause]:
-        if grown and suffices(background):
+    def select_needed(background: list[Cause], candidates: list[Cause], *, has_grown: bool) -> list[Cause]:
+        """Return the candidates that `background` needs to suffice. It is tested only if it has grown."""
+        if has_grown and suffices(background):
             return []
         if len(candidates) == 1:
             return candidates
         half = (len(candidates) + 1) // 2
         first, second = candidates[:half], candidates[half:]
-        later = needed([*background, *first], second, grown=True)
-        return [*needed([*background, *later], first, grown=bool(later)), *later]
+        from_second = select_needed([*background, *first], second, has_grown=True)
+        from_first = select_needed([*background, *from_second], first, has_grown=bool(from_second))
+        return [*from_first, *from_second]
 
-    return [] if not causes or suffices([]) else needed([], list(causes), grown=False)
+    if not causes or suffices([]):
+        return []
+    return select_needed([], list(causes), has_grown=False)

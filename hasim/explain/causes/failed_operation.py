@@ -29,6 +29,7 @@ _OPTION_BY_KEY = {
     **dict.fromkeys(("failed-policy", "failed-fence", "standby-on-fail", "ignored"), "on-fail"),
 }
 """The option that chose the response to a failure, by the key of the message that names it."""
+_DEFAULT_TIMEOUT_MS = 20_000
 
 
 class ConstraintPresence(Enum):
@@ -52,13 +53,11 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
         return None
     for prerequisite in prerequisites:
         ids = {provider.id for provider in prerequisite.on}
-        providers = [leaf for leaf in cluster.leaves() if leaf.configured_id in ids]
-        if (
-            prerequisite.missing.rc != operation.rc
-            or not providers
-            or any(provider.top is leaf.top for provider in providers)
-        ):
+        providers = [other for other in cluster.leaves() if other.configured_id in ids]
+        if prerequisite.missing.rc != operation.rc or not providers:
             continue
+        if any(provider.top is leaf.top for provider in providers):
+            continue  # A group needs no constraints between its members.
         if any(_has_started_before(cluster.cib, node, provider.attribute_name, operation) for provider in providers):
             continue
         presence = {tag: _check_constraint(cluster.cib, tag, leaf, providers[0]) for tag in _ENDPOINT_ATTRIBUTES}
@@ -69,15 +68,19 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
 
 
 def _check_constraint(cib: Cib, tag: str, dependent: Resource, primary: Resource) -> ConstraintPresence:
-    sides = [{ancestor.configured_id for ancestor in iter_lineage(resource)} for resource in (dependent, primary)]
+    """Return whether a mandatory constraint with this tag makes `dependent` depend on `primary`."""
+    dependent_ids = {ancestor.configured_id for ancestor in iter_lineage(dependent)}
+    primary_ids = {ancestor.configured_id for ancestor in iter_lineage(primary)}
+    dependent_attribute, primary_attribute = _ENDPOINT_ATTRIBUTES[tag]
     presence = ConstraintPresence.MISSING
     for constraint in cib.constraints.all(tag):
         referenced = list_referenced_ids(constraint)
-        if not all(referenced & side for side in sides):
+        if referenced.isdisjoint(dependent_ids) or referenced.isdisjoint(primary_ids):
             continue
-        if _is_mandatory(constraint) and all(
-            constraint.get(name) in side for name, side in zip(_ENDPOINT_ATTRIBUTES[tag], sides, strict=True)
-        ):
+        has_right_direction = (
+            constraint.get(dependent_attribute) in dependent_ids and constraint.get(primary_attribute) in primary_ids
+        )
+        if _is_mandatory(constraint) and has_right_direction:
             return ConstraintPresence.PRESENT
         presence = ConstraintPresence.CONFLICTING
     return presence
@@ -95,25 +98,32 @@ def _has_started_before(cib: Cib, node: str, resource: str, failure: HistoryEntr
 
     Timestamps have a resolution of one second, so operations of the same transition count as simultaneous.
     """
-    for state in cib.status.all("node_state"):
-        for history in state.walk() if state.get("uname") == node else ():
-            if history.tag == "lrm_resource" and history.id == resource:
-                operations = [HistoryEntry.from_element(entry) for entry in history.all("lrm_rsc_op")]
-                successful = [
-                    entry
-                    for entry in operations
-                    if not entry.interval_ms and entry.rc == 0 and entry.operation != "stop"
-                ]
-                earlier = (entry for entry in successful if entry.last_rc_change <= failure.last_rc_change)
-                return any(_get_transition_id(entry) != _get_transition_id(failure) for entry in earlier)
+    for entry in _read_history(cib, node, resource):
+        shows_running = not entry.interval_ms and entry.rc == 0 and entry.operation != "stop"
+        is_earlier = entry.last_rc_change <= failure.last_rc_change
+        if shows_running and is_earlier and _get_transition_id(entry) != _get_transition_id(failure):
+            return True
     return False
+
+
+def _read_history(cib: Cib, node: str, resource: str) -> list[HistoryEntry]:
+    """Return the recorded operations of a resource on a node."""
+    for state in cib.status.all("node_state"):
+        if state.get("uname") != node:
+            continue
+        for history in state.walk():
+            if history.tag == "lrm_resource" and history.id == resource:
+                return [HistoryEntry.from_element(entry) for entry in history.all("lrm_rsc_op")]
+    return []
 
 
 def _get_transition_id(operation: HistoryEntry) -> str:
     """Return the transition number and DC UUID of an operation."""
-    _, _, rest = operation.transition_key.partition(":")
-    number, _, rest = rest.partition(":")
-    return f"{number}:{rest.partition(':')[2]}"
+    # The key has the form action:transition:expected-rc:uuid.
+    _, _, after_action = operation.transition_key.partition(":")
+    number, _, after_number = after_action.partition(":")
+    _, _, uuid = after_number.partition(":")
+    return f"{number}:{uuid}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,26 +135,32 @@ class FailureCauseBuilder:
     candidates: CandidateGenerator
 
     def blame_operation(self, failure: FailedOperation, key: str, **extra_fields: str) -> Cause:
-        """Return a failed operation as a cause with the given message key."""
+        """Return a failed operation as a cause with the given message key, or a more specific one if that applies."""
         operation, node = failure.operation, failure.node
         result = describe_result(operation.rc, operation.status, operation.exit_reason)
         fixes = self._suggest_repairs(failure, result)
         fields = {"resource": failure.resource.name, "operation": operation.operation, "result": result, **extra_fields}
         if key == "not-installed" and operation.status == AGENT_MISSING and failure.resource.agent_class == "ocf":
-            key, fields["agent"] = "no-agent", f"ocf:{failure.resource.provider}:{failure.resource.type}"
+            key = "no-agent"
+            fields["agent"] = f"ocf:{failure.resource.provider}:{failure.resource.type}"
         configured = failure.resource.operation_by_key.get((operation.operation, operation.interval_ms))
         policy = configured.get("on-fail") if configured is not None else None
         if key in ("failed", "blocked", "blocked-other") and policy in ("stop", "block"):
-            key, fields["policy"] = "failed-policy", policy
+            key = "failed-policy"
+            fields["policy"] = policy
         elif key == "failed" and policy == "fence" and not self.cluster.options.fencing_enabled:
-            key, fields["policy"] = "failed-policy", "fence (stonith-enabled=false)"
+            key = "failed-policy"
+            fields["policy"] = "fence (stonith-enabled=false)"
         if dependency := find_missing_constraints(self.cluster, failure):
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)
             kinds = "/".join(tag.removeprefix("rsc_") for tag in missing)
-            key, fields = "missing-constraint", fields | {"other": other.configured_id, "missing": kinds}
-        settings = (Setting(_OPTION_BY_KEY[key]),) if key in _OPTION_BY_KEY else ()
-        if not settings and policy not in (None, "restart") and policy == failure.on_fail.name.lower():
+            key = "missing-constraint"
+            fields |= {"other": other.configured_id, "missing": kinds}
+        settings: tuple[Setting, ...] = ()
+        if key in _OPTION_BY_KEY:
+            settings = (Setting(_OPTION_BY_KEY[key]),)
+        elif policy not in (None, "restart") and policy == failure.on_fail.name.lower():
             settings = (Setting("on-fail", "on-fail", {**fields, "policy": policy}),)
         return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,), settings=settings)
 
@@ -164,43 +180,58 @@ class FailureCauseBuilder:
         fixes = [changes.repair(cleanup, result)]
         configured = leaf.operation_by_key.get((operation.operation, operation.interval_ms))
         if operation.status == TIMED_OUT and configured is not None:
-            seconds = 2 * (parse_duration(configured.get("timeout")) or 20_000) // 1000
+            timeout_ms = parse_duration(configured.get("timeout")) or _DEFAULT_TIMEOUT_MS
+            seconds = 2 * timeout_ms // 1000
             fixes.insert(0, changes.extend_timeout(leaf.configured_id, configured, seconds))
         return tuple(fixes)
 
     def blame_threshold(self, owner: Resource, node: Node) -> Cause:
         """Return the cause for a resource that has reached its migration threshold on a node."""
-        failed = [leaf for leaf in owner.leaves() if count_failures(leaf, node)] or [next(owner.leaves())]
-        leaf = next((leaf for leaf in failed if 0 < leaf.migration_threshold <= count_failures(leaf, node)), failed[0])
-        recorded = [
-            failure for failure in self.cluster.failures if failure.node is node and failure.resource.name == leaf.name
-        ]
-        fix = self.candidates.suggest_cleanup(leaf, node)
-        count, threshold = format_score(count_failures(leaf, node)), format_score(leaf.migration_threshold)
-        key, fields = "failures", {"resource": leaf.name, "count": count, "threshold": threshold}
+        leaf = _find_failed_member(owner, node)
+        count = format_score(count_failures(leaf, node))
+        threshold = format_score(leaf.migration_threshold)
+        key = "failures"
+        fields = {"resource": leaf.name, "count": count, "threshold": threshold}
         limit = Setting("migration-threshold")
+        fix = self.candidates.suggest_cleanup(leaf, node)
+
+        local = [failure for failure in self.cluster.failures if failure.node is node]
+        recorded = [failure.operation for failure in local if failure.resource.name == leaf.name]
+        if recorded:
+            failed = next((entry for entry in recorded if entry.operation == "start"), recorded[0])
+            result = describe_result(failed.rc, failed.status, failed.exit_reason)
+            fix = changes.repair(fix, result)
+            if failed.operation == "start":
+                if self.cluster.options.start_failure_is_fatal and count == "INFINITY":
+                    limit = Setting("start-failure-is-fatal", "start-fatal")
+                    setting = "start-failure-is-fatal=true"
+                else:
+                    limit = Setting("migration-threshold", "start-counted", fields)
+                    setting = f"migration-threshold={threshold}"
+                key = "start-failed"
+                fields = {"resource": leaf.name, "result": result, "setting": setting}
+
         expiry = {"resource": leaf.name, "seconds": str(leaf.failure_timeout)}
         timeout = Setting("failure-timeout", "expires" if leaf.failure_timeout else "never-expires", expiry)
-        if recorded:
-            last = min((failure.operation for failure in recorded), key=lambda entry: entry.operation != "start")
-            result = describe_result(last.rc, last.status, last.exit_reason)
-            fix = changes.repair(fix, result)
-            if last.operation == "start":
-                limit = Setting("migration-threshold", "start-counted", fields)
-                setting = f"migration-threshold={threshold}"
-                if self.cluster.options.start_failure_is_fatal and count == "INFINITY":
-                    limit, setting = Setting("start-failure-is-fatal", "start-fatal"), "start-failure-is-fatal=true"
-                key, fields = "start-failed", {"resource": leaf.name, "result": result, "setting": setting}
-        ids = tuple(failure.operation.id for failure in recorded)
+        ids = tuple(entry.id for entry in recorded)
         return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=ids, settings=(limit, timeout))
 
     def find_banning_failures(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the failures that ban a resource from a node regardless of its threshold."""
         names = {leaf.name for leaf in owner.top.leaves()}
         related = [failure for failure in self.cluster.failures if failure.resource.name in names]
-        exact = [failure for failure in related if failure.operation.id == cause.id] or [
-            failure for failure in related if failure.node is node
-        ]
-        for failure in exact:
+        banning = [failure for failure in related if failure.operation.id == cause.id]
+        if not banning:
+            banning = [failure for failure in related if failure.node is node]
+        for failure in banning:
             key = "not-installed" if failure.operation.rc == NOT_INSTALLED else "failed"
             yield self.blame_operation(failure, key)
+
+
+def _find_failed_member(owner: Resource, node: Node) -> Primitive:
+    """Return the first primitive that has reached its threshold on a node, or else has failed there, or else any."""
+    failed = [leaf for leaf in owner.leaves() if count_failures(leaf, node)]
+    for leaf in failed:
+        if 0 < leaf.migration_threshold <= count_failures(leaf, node):
+            return leaf
+    return failed[0] if failed else next(owner.leaves())

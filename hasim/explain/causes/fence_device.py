@@ -12,7 +12,7 @@ from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.network.reachability import resolve
-from hasim.simulator.stack.fencing.devices import build_call, read_devices
+from hasim.simulator.stack.fencing.devices import FenceDevice, build_call, read_devices
 from hasim.simulator.stack.fencing.hardware import find_server_by_bmc
 from hasim.simulator.stack.status.records import FenceRequestRecord
 from hasim.simulator.stack.support.agent_notices import find_missing_hardware
@@ -35,9 +35,12 @@ def add_device_fault(
 def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
     named = {name for cause in explanation.causes if cause.key in DEVICE_FAILURE for name in cause.elements}
-    named |= {explanation.primitive} if "start-failed" in explanation.cause_keys else set()
+    if "start-failed" in explanation.cause_keys:
+        named.add(explanation.primitive)
     node = next((name for name in world.nodes if world.machines[name].on), "")
-    for device in read_devices(cib, int(world.now)) if named and node else ():
+    if not named or not node:
+        return None
+    for device in read_devices(cib, int(world.now)):
         if device.id in named:
             notice = find_missing_hardware(device.id, device.type, build_call(Simulation(world), node, device))
             if notice is not None:
@@ -49,8 +52,9 @@ def _find_wrong_login(explanation: Explanation, world: World, cib: Cib) -> State
     """Name a device that works once its login is no longer checked. Its agent reports a wrong address alike."""
     named = {explanation.primitive, *(name for cause in explanation.causes for name in cause.elements)}
     node = next((name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged), "")
-    is_checked = node and world.network.power_switch_login
-    for device in read_devices(cib, int(world.now)) if is_checked else ():
+    if not node or not world.network.power_switch_login:
+        return None
+    for device in read_devices(cib, int(world.now)):
         if device.id in named and device.agent is not None:
             sim = Simulation(world)
             call = build_call(sim, node, device)
@@ -66,25 +70,37 @@ def _find_silent_device(explanation: Explanation, world: World, cib: Cib, member
     """Name a device that has failed, and whose hardware exists but answers no member."""
     failed = (cause for cause in explanation.causes if cause.key in DEVICE_FAILURE)
     named = {name for cause in failed for name in (*cause.elements, cause.fields.get("resource"))}
-    sim, nodes = Simulation(world), [node for node in members if world.machines[node].on]
-    for device in read_devices(cib, int(world.now)) if named and nodes and explanation.is_problem else ():
-        given = build_call(sim, nodes[0], device).get_parameter("ip", "ipaddr")
-        address = resolve(sim, nodes[0], given) or ""
-        if device.id not in named or device.agent is None or address not in world.network.hosts:
-            continue
-        server, fields = find_server_by_bmc(world.network, address), {"device": device.id, "address": given}
-        if server and world.machines[server].is_bmc_down:
-            return Statement(HIDDEN_CAUSE, "hidden_cause.dead-bmc", {"node": server, **fields})
-        if address in world.network.down:
-            return Statement(HIDDEN_CAUSE, "hidden_cause.device-off", fields)
-        if not any(world.network.is_host_reachable(node, address) for node in nodes):
-            return Statement(HIDDEN_CAUSE, "hidden_cause.no-route", {"nodes": nodes, **fields})
+    nodes = [node for node in members if world.machines[node].on]
+    if not named or not nodes or not explanation.is_problem:
+        return None
+    sim = Simulation(world)
+    for device in read_devices(cib, int(world.now)):
+        if device.id in named and device.agent is not None and (fault := _diagnose_silence(sim, world, device, nodes)):
+            return fault
+    return None
+
+
+def _diagnose_silence(sim: Simulation, world: World, device: FenceDevice, nodes: list[str]) -> Statement | None:
+    """Say why the hardware at a device's address answers none of the nodes, or return None."""
+    given = build_call(sim, nodes[0], device).get_parameter("ip", "ipaddr")
+    address = resolve(sim, nodes[0], given) or ""
+    if address not in world.network.hosts:
+        return None
+    fields = {"device": device.id, "address": given}
+    server = find_server_by_bmc(world.network, address)
+    if server and world.machines[server].is_bmc_down:
+        return Statement(HIDDEN_CAUSE, "hidden_cause.dead-bmc", {"node": server, **fields})
+    if address in world.network.down:
+        return Statement(HIDDEN_CAUSE, "hidden_cause.device-off", fields)
+    if not any(world.network.is_host_reachable(node, address) for node in nodes):
+        return Statement(HIDDEN_CAUSE, "hidden_cause.no-route", {"nodes": nodes, **fields})
     return None
 
 
 def _find_delay(explanation: Explanation, world: World) -> Statement | None:
     """Name the long delay of a fencing that is due and has no other known obstacle."""
-    for node in (node for cause in explanation.causes if cause.key in ("unfenced", "unclean") for node in cause.nodes):
+    targets = [node for cause in explanation.causes if cause.key in ("unfenced", "unclean") for node in cause.nodes]
+    for node in targets:
         if seconds := find_long_fence_delay(world, node):
             return Statement(HIDDEN_CAUSE, "hidden_cause.fence-delay", {"node": node, "seconds": seconds})
     return None
@@ -94,22 +110,20 @@ def _find_wrong_victim(
     explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib
 ) -> Statement | None:
     """Name a device that switches no machine or the wrong one for the last fencing of a node, if a node is missing."""
-    is_affected = explanation.cause_keys & (OFFLINE | LOST_CONTACT)
-    requests = [record for record in records if isinstance(record, FenceRequestRecord)] if is_affected else []
-    for request in {request.target: request for request in requests}.values():
+    if not explanation.cause_keys & (OFFLINE | LOST_CONTACT):
+        return None
+    last_requests = {record.target: record for record in records if isinstance(record, FenceRequestRecord)}
+    for request in last_requests.values():
         for device in read_devices(cib, int(world.now)):
             if device.agent is None or request.target not in (device.hosts or device.aliases):
                 continue
             call = build_call(Simulation(world), request.asker, device, request.target)
             victim = device.agent.find_victim(call)
-            has_failed = any(
-                device.id in cause.elements and device.agent.no_plug in cause.fields.get("reason", "")
-                for cause in explanation.causes
-            )
-            if has_failed and not victim and device.agent.lists and not device.agent.find_problem(call):
-                fields = {"device": device.id, "node": request.target, "plug": call.plug}
-                return Statement(HIDDEN_CAUSE, "hidden_cause.no-plug", fields)
+            fields = {"device": device.id, "node": request.target}
             if victim and victim != request.target:
-                fields = {"device": device.id, "node": request.target, "victim": victim}
-                return Statement(HIDDEN_CAUSE, "hidden_cause.wrong-victim", fields)
+                return Statement(HIDDEN_CAUSE, "hidden_cause.wrong-victim", {**fields, "victim": victim})
+            errors = [cause.fields.get("reason", "") for cause in explanation.causes if device.id in cause.elements]
+            has_missed_plug = any(device.agent.no_plug in error for error in errors)
+            if has_missed_plug and not victim and device.agent.lists and not device.agent.find_problem(call):
+                return Statement(HIDDEN_CAUSE, "hidden_cause.no-plug", {**fields, "plug": call.plug})
     return None

@@ -33,21 +33,34 @@ class FencingLoop:
 
 def find_fencing_loop(context: Context) -> FencingLoop | None:
     """Return the fencing loop that the cluster is in, if any."""
-    world, records, view = context.world, context.records, context.viewpoint
+    records, view = context.records, context.viewpoint
     fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"]
-    recent = [r.target for r in fencings[-3:] if r.client.startswith(CONTROLLERS) and world.time - r.time < LOOP_MS]
-    if len(recent) == 3 and recent[0] == recent[2] != recent[1] and not {*recent} <= {*view.members}:
+    pair = _find_alternating_targets(fencings, context.world.time)
+    if pair and not all(node in view.members for node in pair):
         is_ignored = context.cluster.options.no_quorum_policy == "ignore"
-        return FencingLoop("loop.ignore" if is_ignored else "loop", (min(recent), max(recent)))
+        return FencingLoop("loop.ignore" if is_ignored else "loop", pair)
     for node in dict.fromkeys(record.target for record in reversed(fencings)):
-        if (resource := _find_recurring_failure(records, node)) and view.cib.by_id(resource) is not None:
+        resource = _find_recurring_failure(records, node)
+        if resource and view.cib.by_id(resource) is not None:
             return FencingLoop("loop.failure", (node,), resource)
     return None
 
 
+def _find_alternating_targets(fencings: Sequence[FenceSuccessRecord], now_ms: int) -> tuple[str, ...]:
+    """Return the two nodes, sorted, that the cluster has recently fenced in turn, or ()."""
+    recent = [record for record in fencings[-3:] if now_ms - record.time < LOOP_MS]
+    targets = [record.target for record in recent if record.client.startswith(CONTROLLERS)]
+    if len(targets) < 3:
+        return ()
+    first, second, third = targets
+    if first == third and first != second:
+        return tuple(sorted([first, second]))
+    return ()
+
+
 def _find_recurring_failure(records: Sequence[EventRecord], node: str) -> str:
     """Return the resource that got a node fenced twice in a row without ever running there, and has not recovered."""
-    periods: list[list[OperationRecord]] = [[]]
+    periods: list[list[OperationRecord]] = [[]]  # Each fencing of the node begins a new period.
     for record in records:
         if isinstance(record, FenceSuccessRecord) and record.target == node and record.action != "on":
             periods.append([])
@@ -57,8 +70,8 @@ def _find_recurring_failure(records: Sequence[EventRecord], node: str) -> str:
         return ""
     before, last, current = periods[-3:]
     for resource in sorted(_list_unstoppable(before) & _list_unstoppable(last)):
-        results = [record.failed for record in current if record.resource == resource]
-        if not results or any(results):
+        attempts = [record for record in current if record.resource == resource]
+        if not attempts or any(record.failed for record in attempts):
             return resource.partition(":")[0]
     return ""
 
@@ -73,24 +86,26 @@ def add_fencing_loop(explanation: Explanation, context: Context) -> Explanation:
     """Start an explanation with a loop that concerns it, and replace the advice that would continue the loop."""
     if (loop := find_fencing_loop(context)) is None:
         return explanation
-    is_involved = explanation.subject in loop.nodes or explanation.primitive == loop.resource
-    is_involved |= any({*cause.nodes} & {*loop.nodes} for cause in explanation.causes)
+    named = {explanation.subject, *(node for cause in explanation.causes for node in cause.nodes)}
+    is_involved = explanation.primitive == loop.resource or any(node in named for node in loop.nodes)
     if loop.resource and not is_involved:
         return explanation
-    lang, fields = explanation.lang, {"node": loop.nodes[0], "peer": loop.nodes[-1], "resource": loop.resource}
+    fields = {"node": loop.nodes[0], "peer": loop.nodes[-1], "resource": loop.resource}
     fixes = [changes.disable_at_boot(node) for node in loop.nodes if _starts_at_boot(context.world, node)]
     fixes.append(changes.advise("end-loop.failure" if loop.resource else "end-loop", fields, lambda cib: cib))
 
     def list_remedies() -> list[Remedy]:
-        others = [
-            remedy
-            for remedy in explanation.remedies
-            if not any(c.key in ("start-node", "power-on") and c.fields["node"] in loop.nodes for c in remedy.changes)
-        ]
-        return [Remedy(tuple(fixes), lang=lang), *others]
+        others = [remedy for remedy in explanation.remedies if not _continues_loop(remedy, loop)]
+        return [Remedy(tuple(fixes), lang=explanation.lang), *others]
 
     statement = Statement(HIDDEN_CAUSE, f"hidden_cause.{loop.key}", fields)
     return add_statements(replace(explanation, find_remedies=list_remedies), statement)
+
+
+def _continues_loop(remedy: Remedy, loop: FencingLoop) -> bool:
+    """Return whether a remedy starts a node that is part of a loop."""
+    started = [change.fields["node"] for change in remedy.changes if change.key in ("start-node", "power-on")]
+    return any(node in loop.nodes for node in started)
 
 
 def _starts_at_boot(world: World, node: str) -> bool:

@@ -35,58 +35,88 @@ def blame_attribute(
         return None
     name, value, alternative = deciding
     edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value=alternative)
-    fields, removal = {"name": name, "id": constraint.id}, changes.remove_constraint(constraint)
     if value is None:
-        if name in facts.unknown_attributes:
-            return blame_unknown_attribute(name, constraint.id, node, edit, facts)
-        key, details = _diagnose_unset_attribute(cluster, name, node)
-        is_apart = facts.missing_nodes.get(node.name) in ("network", "joining")
-        if is_apart or (key == "attribute-unwritten" and node.name in facts.running.get(details["writer"], ())):
-            key, details = "attribute-unreported", {}
-        is_orphaned = key != "attribute-unwritten" and all(name not in other.attributes for other in cluster.nodes)
-        elements = (constraint.id, details.get("writer", ""))
-        return Cause(key, fields | details, edit, (node.name,), (removal,) if is_orphaned else (), elements=elements)
-    is_permanent = name in node.permanent and name not in node.transient
-    fixes = (
-        (changes.set_node_attribute(node.name, name, alternative),) if is_permanent and alternative is not None else ()
-    )
-    fields["value"] = value
+        return _blame_unset_attribute(cluster, constraint, name, node, edit, facts)
+
+    fields = {"name": name, "id": constraint.id, "value": value}
     if limit := _find_misordered_limit(rule, name, value):
         fields["limit"] = limit
+        removal = changes.remove_constraint(constraint)
         return Cause("attribute-string", fields, edit, (node.name,), (removal,), elements=(constraint.id,))
+
+    fixes: tuple[changes.RemedyChange, ...] = ()
+    is_permanent = name in node.permanent and name not in node.transient
+    if is_permanent and alternative is not None:
+        fixes = (changes.set_node_attribute(node.name, name, alternative),)
     writer = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
     if writer is None:
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
-    fields |= {"writer": writer.configured_id, "hosts": get_parameters(writer).get("host_list", "")}
-    elements = (constraint.id, writer.configured_id)
-    if not fields["hosts"].split() and value == "0":
-        return Cause("no-hosts", fields, edit, (node.name,), elements=elements)
+
+    host_list = get_parameters(writer).get("host_list", "")
+    fields |= {"writer": writer.configured_id, "hosts": host_list}
+    key, lost_hosts = _diagnose_ping(cluster, name, value, node, host_list.split(), facts)
+    if key == "no-hosts":
+        fixes = ()
+    elif key == "reachable":
+        fixes = (changes.remove_constraint(constraint),)
+    elif key in ("unreachable", "unreachable.some"):
+        reconnect = changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost_hosts)}, edit)
+        fixes = (reconnect, *fixes)
+    return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint.id, writer.configured_id))
+
+
+def _blame_unset_attribute(
+    cluster: WorkingSet, constraint: Element, name: str, node: Node, edit: CibEdit, facts: RuntimeFacts
+) -> Cause:
+    """Return the cause for a rule that matches because a node lacks an attribute."""
+    if name in facts.unknown_attributes:
+        return blame_unknown_attribute(name, constraint.id, node, edit, facts)
+    key, details = _diagnose_unset_attribute(cluster, name, node)
+    is_apart = facts.missing_nodes.get(node.name) in ("network", "joining")
+    is_writer_running = key == "attribute-unwritten" and node.name in facts.running.get(details["writer"], ())
+    if is_apart or is_writer_running:
+        key, details = "attribute-unreported", {}
+    is_orphaned = key != "attribute-unwritten" and all(name not in other.attributes for other in cluster.nodes)
+    fixes = (changes.remove_constraint(constraint),) if is_orphaned else ()
+    fields = {"name": name, "id": constraint.id, **details}
+    return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint.id, details.get("writer", "")))
+
+
+def _diagnose_ping(
+    cluster: WorkingSet, name: str, value: str, node: Node, hosts: list[str], facts: RuntimeFacts
+) -> tuple[str, list[str]]:
+    """Return the message key for an attribute that a ping resource has set, and the hosts that may be unreachable."""
+    if not hosts and value == "0":
+        return "no-hosts", []
     published = iter_published_attributes(cluster.cib)
-    is_healthy = any(item.name == name and value == item.healthy != item.disconnected for item in published)
+    is_healthy = any(item.name == name and value == item.healthy and value != item.disconnected for item in published)
     if facts.can_reach is None:  # Only the value tells what the last ping found.
-        is_zero = not parse_score(value)
-        answers = {True} if is_healthy else {False} if is_zero else {True, False}
+        if is_healthy:
+            return "reachable", []
+        key = "unreachable.some" if parse_score(value) else "unreachable"
+        return key, hosts
+    lost = [host for host in hosts if not facts.can_reach(node.name, host)]
+    if hosts and not lost:
+        key = "reachable" if is_healthy else "attribute-stale"
+    elif is_healthy or not hosts:
+        key = "attribute"
+    elif len(lost) < len(hosts):
+        key = "unreachable.some"
     else:
-        answers = {facts.can_reach(node.name, host) for host in fields["hosts"].split()}
-    if is_healthy or False not in answers:
-        key = "attribute" if answers != {True} else "reachable" if is_healthy else "attribute-stale"
-        return Cause(key, fields, edit, (node.name,), (removal,) if key == "reachable" else fixes, elements=elements)
-    lost = (host for host in fields["hosts"].split() if not (facts.can_reach and facts.can_reach(node.name, host)))
-    repairs = (changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost)}, edit), *fixes)
-    key = "unreachable.some" if True in answers else "unreachable"
-    return Cause(key, fields, edit, (node.name,), repairs, elements=elements)
+        key = "unreachable"
+    return key, lost
 
 
 def _find_misordered_limit(rule: Element | None, name: str, value: str) -> str:
     """Return the number with which a rule compares an attribute as a string, if that reverses their order, or ""."""
-    for expression in rule.walk() if rule is not None and value.isdecimal() else ():
+    if rule is None or not value.isdecimal():
+        return ""
+    for expression in rule.walk():
+        is_string_test = expression.get("attribute") == name and expression.get("type") == "string"
+        if not is_string_test or expression.get("operation") not in ("lt", "lte", "gt", "gte"):
+            continue
         limit = expression.get("value") or ""
-        if (
-            (expression.get("attribute"), expression.get("type")) == (name, "string")
-            and expression.get("operation") in ("lt", "lte", "gt", "gte")
-            and limit.isdecimal()
-            and (value < limit) != (int(value) < int(limit))
-        ):
+        if limit.isdecimal() and (value < limit) != (int(value) < int(limit)):  # For example, "1000" < "500".
             return limit
     return ""
 
@@ -160,7 +190,8 @@ def _iter_alternative_values(rule: Element) -> Iterator[tuple[str, str | None]]:
         name, value = expression.get("attribute"), expression.get("value") or ""
         if expression.tag != "expression" or not name or name in BUILT_IN_ATTRIBUTES:
             continue
-        number = int(value) if value.removeprefix("-").isdecimal() else None
-        if number is not None:
-            yield from ((name, str(number + step)) for step in (1, 0, -1))
-        yield from ((name, text) for text in (value or "1", "0", None, f"not-{value}"))
+        if value.removeprefix("-").isdecimal():
+            for step in (1, 0, -1):
+                yield name, str(int(value) + step)
+        for text in (value or "1", "0", None, f"not-{value}"):
+            yield name, text

@@ -13,7 +13,7 @@ from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause, Setting
 from hasim.explain.remedies import changes
-from hasim.explain.runtime_facts import FencingProblem, RuntimeFacts
+from hasim.explain.runtime_facts import FencingProblem, QuorumVotes, RuntimeFacts
 from hasim.explain.scheduling.what_if import compose_edits
 
 
@@ -33,11 +33,7 @@ class LostNodeCauseBuilder:
         votes = self.facts.votes
         if votes is not None:
             fields |= {"present": str(votes.present), "expected": str(votes.expected)}
-            key = "no-quorum-tie" if votes.is_tie else "no-quorum-votes"
-            if (votes.present, votes.expected) == (1, 2) and not votes.is_tie and not votes.two_node:
-                key = "no-quorum-pair"
-            if votes.waiting:
-                key = "no-quorum-two-node" if votes.two_node else "no-quorum-waiting"
+            key = _classify_votes(votes)
             if key == "no-quorum-votes" and 2 * votes.present == votes.expected:
                 settings.append(Setting("auto_tie_breaker", "tie"))
         return Cause(
@@ -54,17 +50,17 @@ class LostNodeCauseBuilder:
         is_member = problem is None and self.facts.votes is not None
         if problem in ("network", "joining", "booting") or is_member:
             return ()
-        return (changes.power_on(node.name) if problem == "power" else changes.start_node(node.name),)
+        if problem == "power":
+            return (changes.power_on(node.name),)
+        return (changes.start_node(node.name),)
 
     def blame_pending_fencing(self, node: Node, leaf: Primitive) -> Cause:
         """Return the cause for a resource that waits for a node to be fenced."""
         problem = self.facts.fencing.get(node.name)
         key, fields = "unfenced", {"resource": leaf.name}
         if problem is not None:
-            key, fields = (
-                f"unfenced-{self._name_problem(problem)}",
-                fields | {"devices": ", ".join(problem.devices), "reason": problem.reason},
-            )
+            key = f"unfenced-{self._name_problem(problem)}"
+            fields |= {"devices": ", ".join(problem.devices), "reason": problem.reason}
         edit = changes.confirm_fencing(node.name).edit
         fixes = (*self._suggest_device_changes(node), *self._suggest_manual_fencing(node))
         return Cause(key, fields, edit, (node.name,), fixes, elements=problem.devices if problem else ())
@@ -74,8 +70,11 @@ class LostNodeCauseBuilder:
 
         For a CIB file, the user has to verify that it is off.
         """
-        state, has_problem = self.facts.missing_nodes.get(node.name), node.name in self.facts.fencing
-        if self.facts.votes is None or (state == "power" and (has_problem or not can_fence(self.cluster, node))):
+        if self.facts.votes is None:  # There is only a CIB file.
+            return (changes.confirm_fencing(node.name),)
+        state = self.facts.missing_nodes.get(node.name)
+        has_problem = node.name in self.facts.fencing
+        if state == "power" and (has_problem or not can_fence(self.cluster, node)):
             return (changes.confirm_fencing(node.name),)
         is_stuck = has_problem and self.cluster.options.fencing_enabled
         # A member, or a node whose services are merely stopped, only has to start them.
@@ -85,16 +84,18 @@ class LostNodeCauseBuilder:
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
         """Yield another attempt, or the changes that let a fence device cover the node or be used on a survivor."""
         problem = self.facts.fencing.get(node.name)
-        if problem is not None and problem.may_work:
+        if problem is None:
+            return
+        if problem.may_work:
             yield changes.fence_again(node.name)
-        for device in problem.devices[:1] if problem is not None and problem.key == "unknown" else ():
-            fix = changes.add_fence_target(self.cib, device, node.name)
+        if problem.key == "unknown" and problem.devices:
+            fix = changes.add_fence_target(self.cib, problem.devices[0], node.name)
             if fix is not None:
                 yield fix
         fixes: list[changes.RemedyChange] = []
-        if problem is not None and problem.key == "banned":
+        if problem.key == "banned":
             fixes = [fix for device in problem.devices for fix in self._suggest_allowing(device)]
-        elif problem is not None and problem.key == "disabled" and can_fence(self.cluster, node):
+        elif problem.key == "disabled" and can_fence(self.cluster, node):
             fixes = [changes.set_meta_attribute(device, "target-role", "Started") for device in problem.devices]
         for fix in fixes:  # The scheduler alone does not know that fencing then succeeds.
             yield replace(fix, edit=compose_edits(fix.edit, changes.confirm_fencing(node.name).edit))
@@ -119,7 +120,8 @@ class LostNodeCauseBuilder:
         manual, rejoin = self._suggest_manual_fencing(node), self.suggest_rejoin(node)
         # A node whose services are merely stopped does not have to be switched off.
         is_stopped = self.facts.missing_nodes.get(node.name) == "software"
-        fixes = (*self._suggest_device_changes(node), *(rejoin + manual if is_stopped else manual + rejoin))
+        node_fixes = rejoin + manual if is_stopped else manual + rejoin
+        fixes = (*self._suggest_device_changes(node), *node_fixes)
         settings = (Setting("stonith-enabled"),)
         if not self.cluster.options.fencing_enabled:
             return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, settings=settings)
@@ -146,4 +148,16 @@ class LostNodeCauseBuilder:
         devices = (leaf.top for leaf in self.cluster.leaves() if leaf.configured_id in problem.devices)
         locations = (location for top in devices for item in top.walk() for location in item.locations)
         nodes = (entry.node for location in locations for entry in location.entries)
-        return problem.key if any(node.online and not node.unclean for node in nodes) else "opt-in"
+        is_mentioned_for_survivor = any(node.online and not node.unclean for node in nodes)
+        return "banned" if is_mentioned_for_survivor else "opt-in"
+
+
+def _classify_votes(votes: QuorumVotes) -> str:
+    """Return the message key for a vote count that gives no quorum."""
+    if votes.waiting:
+        return "no-quorum-two-node" if votes.two_node else "no-quorum-waiting"
+    if votes.is_tie:
+        return "no-quorum-tie"
+    if (votes.present, votes.expected) == (1, 2) and not votes.two_node:
+        return "no-quorum-pair"
+    return "no-quorum-votes"

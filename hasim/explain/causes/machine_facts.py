@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from hasim.explain.cause import format_names
 from hasim.explain.causes.membership import has_idle_sbd
@@ -17,26 +17,38 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
     """Start an explanation with Pacemaker's fatal error, a watchdog reset, or an sbd that still waits for a restart."""
     if not explanation.is_problem:
         return explanation
-    lang, facts = explanation.lang, []
-    exits: dict[str, list[str]] = {}
-    for node in (node for cause in explanation.causes if cause.key == "join.pacemaker" for node in cause.nodes):
-        own = (item for item in reversed(records) if item.node == node and item.time >= world.machines[node].booted)
-        # A later operation shows that Pacemaker has run again since.
-        last = next((item for item in own if isinstance(item, FatalErrorRecord | OperationRecord)), None)
-        if isinstance(last, FatalErrorRecord):
-            exits.setdefault(last.reason, []).append(node)
-    for reason, nodes in exits.items():
-        fields = {"nodes": format_names(nodes, lang), "reason": reason}
-        facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.exited", fields))
+    facts = list(_state_fatal_errors(explanation, world, records))
     if explanation.cause_keys & {"no-quorum-two-node", "unclean-no-quorum-two-node"}:  # Only a new Corosync waits.
-        resets = {item.node: item for item in records if isinstance(item, WatchdogRecord) and item.why == "alone"}
-        for node, reset in resets.items():
-            starts = (item for item in records if isinstance(item, OperationRecord) and item.operation == "start")
-            if not any(item.time > reset.time for item in starts):
-                event = Statement(HIDDEN_CAUSE, "event.watchdog.alone", {"node": node})
-                facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.earlier", {"event": event}))
+        facts += _state_watchdog_resets(records)
     if explanation.cause_keys & {"no-fence-device", "unclean-no-device"}:
-        running = (node for node in world.nodes if world.stacks[node].launcher and not world.stacks[node].sbd)
-        if idle := [node for node in running if has_idle_sbd(world, node)]:
-            facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.sbd-idle", {"nodes": format_names(idle, lang)}))
+        unguarded = (node for node in world.nodes if world.stacks[node].launcher and not world.stacks[node].sbd)
+        if idle := [node for node in unguarded if has_idle_sbd(world, node)]:
+            fields = {"nodes": format_names(idle, explanation.lang)}
+            facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.sbd-idle", fields))
     return add_statements(explanation, *facts, first=True)
+
+
+def _state_fatal_errors(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Iterator[Statement]:
+    """Yield the errors with which Pacemaker has exited on the nodes where the explanation finds it stopped."""
+    stopped = [node for cause in explanation.causes if cause.key == "join.pacemaker" for node in cause.nodes]
+    nodes_by_reason: dict[str, list[str]] = {}
+    for node in stopped:
+        booted = world.machines[node].booted
+        since_boot = (record for record in reversed(records) if record.node == node and record.time >= booted)
+        # A later operation shows that Pacemaker has run again since.
+        last = next((record for record in since_boot if isinstance(record, FatalErrorRecord | OperationRecord)), None)
+        if isinstance(last, FatalErrorRecord):
+            nodes_by_reason.setdefault(last.reason, []).append(node)
+    for reason, nodes in nodes_by_reason.items():
+        fields = {"nodes": format_names(nodes, explanation.lang), "reason": reason}
+        yield Statement(HIDDEN_CAUSE, "hidden_cause.exited", fields)
+
+
+def _state_watchdog_resets(records: Sequence[EventRecord]) -> Iterator[Statement]:
+    """Yield the last reset of each node that was left alone, unless a resource has started since."""
+    resets = {record.node: record for record in records if isinstance(record, WatchdogRecord) and record.why == "alone"}
+    for node, reset in resets.items():
+        starts = (record for record in records if isinstance(record, OperationRecord) and record.operation == "start")
+        if not any(start.time > reset.time for start in starts):
+            event = Statement(HIDDEN_CAUSE, "event.watchdog.alone", {"node": node})
+            yield Statement(HIDDEN_CAUSE, "hidden_cause.earlier", {"event": event})

@@ -10,6 +10,7 @@ from operator import attrgetter
 
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
+from hasim.explain.runtime_facts import has_conflicting_settings
 from hasim.simulator.linux.accounts import check_password
 from hasim.simulator.linux.kernel_modules import has_watchdog
 from hasim.simulator.linux.machine import COROSYNC_PORT
@@ -30,6 +31,8 @@ from hasim.simulator.tools.pcs.cluster import pcsd_client
 
 CLUSTER_UNITS = ("corosync.service", "pacemaker.service")
 PROGRAMS = {"Pacemaker": "/usr/sbin/pacemakerd", "Corosync": "/usr/sbin/corosync"}
+_UNUSUAL_SPACE = re.compile(r"(?m)^[^#\n]*?([^\S \t\r\n])")
+"""White space outside a comment that is not a space, a tab, or a line break, such as a full-width space."""
 _RESTART = "systemctl restart corosync pacemaker"
 _ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload"
 
@@ -49,7 +52,9 @@ def is_starting(world: World, view: Viewpoint) -> bool:
 
 def diagnose_packaged(world: World) -> Iterator[Cause]:
     """Yield the machines whose one-node cluster from Debian's packages keeps pcs from setting up a cluster."""
-    for node in world.nodes if len(world.nodes) > 1 else ():
+    if len(world.nodes) < 2:
+        return
+    for node in world.nodes:
         if _has_packaged_cluster(world, node):
             yield _blame("packaged", node, "pcs cluster destroy")
 
@@ -59,10 +64,13 @@ def _has_packaged_cluster(world: World, node: str) -> bool:
     machine = world.machines[node]
     if not machine.on or "pcs" not in machine.packages or (file := machine.find_file(PATH)) is None:
         return False
-    text, saved, live = str(file.content), machine.find_file(cibstore.PATH), world.stacks[node].cib
+    text = str(file.content)
     if "cluster_name: debian" not in text or re.findall(r"ring0_addr: *(\S+)", text) != ["127.0.0.1"]:
         return False
-    return not live.resources.children if live else saved is None or "<primitive" not in str(saved.content)
+    if live_cib := world.stacks[node].cib:
+        return not live_cib.resources.children
+    saved_cib = machine.find_file(cibstore.PATH)
+    return saved_cib is None or "<primitive" not in str(saved_cib.content)
 
 
 def diagnose_node(world: World, node: str) -> Iterator[Cause]:
@@ -85,15 +93,19 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     elif (file := machine.find_file(PATH)) is None:
         yield _blame("no-conf", node)
     else:
-        try:
-            read_files(Simulation(world), node, 0)
-        except (ConfError, StartupError) as error:
-            yield _blame_conf(node, str(file.content), str(error))
-        else:
-            if idle := list(diagnose_pacemaker(world, node)) or list(_diagnose_sbd(world, node)):
-                yield from idle
-                return
-            yield Cause("offline-software", {}, lambda cib: cib, (node,), (changes.start_node(node),))
+        yield from _diagnose_startup(world, node, str(file.content))
+
+
+def _diagnose_startup(world: World, node: str, conf_text: str) -> list[Cause]:
+    """Return why the cluster services do not run on a machine that has the programs and a corosync.conf."""
+    try:
+        read_files(Simulation(world), node, 0)
+    except (ConfError, StartupError) as error:
+        return [_blame_conf(node, conf_text, str(error))]
+    obstacles = list(diagnose_pacemaker(world, node)) or list(_diagnose_sbd(world, node))
+    if obstacles:
+        return obstacles
+    return [Cause("offline-software", {}, lambda cib: cib, (node,), (changes.start_node(node),))]
 
 
 def _diagnose_programs(world: World, node: str) -> Iterator[Cause]:
@@ -144,8 +156,9 @@ def diagnose_pacemaker(world: World, node: str) -> Iterator[Cause]:
 
 def _blame_conf(node: str, text: str, error: str) -> Cause:
     """Return the cause of a startup error, and name its origin if Corosync's message does not reveal it."""
-    if "parser error" in error and (space := re.search(r"(?m)^[^#\n]*?([^\S \t\r\n])", text)):
-        return _blame("space", node, line=str(text.count("\n", 0, space.end()) + 1), code=f"U+{ord(space[1]):04X}")
+    if "parser error" in error and (space := _UNUSUAL_SPACE.search(text)):
+        line = text.count("\n", 0, space.end()) + 1
+        return _blame("space", node, line=str(line), code=f"U+{ord(space[1]):04X}")
     if name := re.fullmatch(r"failed to parse node address '([A-Za-z][\w.-]*)'", error):
         return _blame("unresolved", node, name=name[1])
     if "No valid name found for local host" in error:
@@ -156,46 +169,64 @@ def _blame_conf(node: str, text: str, error: str) -> Cause:
 def diagnose_hosts(world: World, node: str, names: Iterable[str]) -> Iterator[Cause]:
     """Yield the machines among `names` that /etc/hosts on a node lacks, or maps to an address that is not theirs."""
     for name in names:
-        found, address = lookup_hosts_file(Simulation(world), node, name), world.network.addresses[name]
+        found = lookup_hosts_file(Simulation(world), node, name)
+        address = world.network.addresses[name]
         if found is None and name != node:
             yield _blame("no-host", node, name=name, address=address)
         elif found and found not in (address, *world.machines[name].addresses):
-            if name != node or not is_loopback(found):
+            is_own_loopback = name == node and is_loopback(found)
+            if not is_own_loopback:
                 yield _blame("wrong-host", node, name=name, address=address, wrong=found)
 
 
 def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
     """Yield the reasons why two nodes that both run Corosync do not form one cluster."""
-    sim, own, other = Simulation(world), world.stacks[node].corosync, world.stacks[peer].corosync
+    sim = Simulation(world)
+    own, other = world.stacks[node].corosync, world.stacks[peer].corosync
     if own is None or other is None or can_communicate(sim, node, peer):
         return
     if frozen := [name for name in (node, peer) if "corosync" in world.stacks[name].frozen]:
-        yield from (_blame("frozen", name, "pkill -CONT -x corosync") for name in frozen)
+        for name in frozen:
+            yield _blame("frozen", name, "pkill -CONT -x corosync")
         return
     if _has_packaged_cluster(world, node) or _has_packaged_cluster(world, peer):
         return
-    disagree = find_mismatch(own, other) or not (is_listed(sim, node, peer) and is_listed(sim, peer, node))
-    disagree = disagree or is_loopback(own.bind_address) or is_loopback(other.bind_address)
-    if outdated := [name for name in (node, peer) if disagree and _has_unread_changes(world, name)]:
-        yield from (_blame("restart", name, _RESTART) for name in outdated)
-        return  # The other causes would describe files that have changed since.
-    for (name, state), (target, _) in permutations(((node, own), (peer, other))):
-        if not is_listed(sim, name, target):
-            named = [target] if any(entry.address == target for entry in state.conf.peers) else []
-            unlisted = _blame("unlisted", name, peer=target, address=world.network.addresses[target])
-            yield next(diagnose_hosts(world, name, named), unlisted)
-        elif is_loopback(state.bind_address):
-            if state.conf.network and not state.conf.nodes:
-                yield _blame("bindnetaddr", name, network=state.conf.network)
-            elif not any(is_loopback(entry.address) for entry in state.conf.nodes):
-                yield _blame("loopback", name)
-        yield from _diagnose_firewall(world, name, target, "Corosync", "udp", COROSYNC_PORT)
-    if setting := find_mismatch(own, other):
-        if setting.startswith("mcast") and own.conf.cluster_name != other.conf.cluster_name:
-            setting = "cluster_name"  # The default multicast address is derived from it.
-        elif setting == "crypto_cipher" and own.conf.hash != other.conf.hash:
-            setting = "crypto_cipher/crypto_hash"  # Corosync refuses to start with a cipher but no hash.
+    if has_conflicting_settings(sim, node, peer):
+        outdated = [name for name in (node, peer) if _has_unread_changes(world, name)]
+        for name in outdated:
+            yield _blame("restart", name, _RESTART)
+        if outdated:
+            return  # The other causes would describe files that have changed since.
+    yield from _diagnose_direction(world, node, own, peer)
+    yield from _diagnose_direction(world, peer, other, node)
+    if setting := _name_mismatch(own, other):
         yield _blame("mismatch", peer, peer=node, setting=setting)
+
+
+def _diagnose_direction(world: World, node: str, corosync: CorosyncState, peer: str) -> Iterator[Cause]:
+    """Yield what separates a node from a peer on the node's side: its node list, its address, and its firewall."""
+    conf = corosync.conf
+    if not is_listed(Simulation(world), node, peer):
+        cause = _blame("unlisted", node, peer=peer, address=world.network.addresses[peer])
+        if any(entry.address == peer for entry in conf.peers):  # It is listed by name, so /etc/hosts may be wrong.
+            cause = next(diagnose_hosts(world, node, [peer]), cause)
+        yield cause
+    elif is_loopback(corosync.bind_address):
+        if conf.network and not conf.nodes:
+            yield _blame("bindnetaddr", node, network=conf.network)
+        elif not any(is_loopback(entry.address) for entry in conf.nodes):
+            yield _blame("loopback", node)
+    yield from _diagnose_firewall(world, node, peer, "Corosync", "udp", COROSYNC_PORT)
+
+
+def _name_mismatch(own: CorosyncState, other: CorosyncState) -> str:
+    """Return the setting that the user must make equal on two nodes, or "" if their settings match."""
+    setting = find_mismatch(own, other)
+    if setting.startswith("mcast") and own.conf.cluster_name != other.conf.cluster_name:
+        return "cluster_name"  # The default multicast address is derived from it.
+    if setting == "crypto_cipher" and own.conf.hash != other.conf.hash:
+        return "crypto_cipher/crypto_hash"  # Corosync refuses to start with a cipher but no hash.
+    return setting
 
 
 def _read_saved(world: World, node: str) -> CorosyncState | None:
@@ -219,25 +250,40 @@ def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
     corosync = world.stacks[node].corosync
     if corosync is None or (corosync.quorate and corosync.conf.provider):
         return
-    conf, sim, saved = corosync.conf, Simulation(world), _read_saved(world, node)
+    conf = corosync.conf
+    saved = _read_saved(world, node)
     read_quorum = attrgetter("provider", "two_node", "wait_for_all", "votes")
+    listed_votes = replace(conf, expected=0).votes
     if saved is not None and read_quorum(saved.conf) != read_quorum(conf):
         yield _blame("restart", node, _RESTART)  # The other causes would describe a file that has changed since.
     elif not conf.provider:
         yield _blame("no-provider", node)
-    elif conf.nodes and (listed := replace(conf, expected=0).votes) < 2 * corosync.total <= conf.expected:
+    elif conf.nodes and _is_majority(corosync.total, listed_votes) and not _is_majority(corosync.total, conf.expected):
         fix = changes.advise("join.expected-votes", {}, lambda cib: cib)  # The highest value of any node applies.
-        fields = {"expected": str(conf.expected), "listed": str(listed)}
+        fields = {"expected": str(conf.expected), "listed": str(listed_votes)}
         yield Cause("join.expected-votes", fields, fix.edit, (node,), (fix,))
     elif len(conf.nodes) > len(world.nodes) and not conf.expected:
-        stale = [entry for entry in conf.nodes if not any(is_entry_for(sim, node, entry, n) for n in world.nodes)]
-        # The entries are to blame only if the partition would have a majority without their votes.
-        if corosync.expected - sum(entry.votes for entry in stale) < 2 * corosync.total <= corosync.expected:
-            fields = {"entries": ", ".join(entry.name or entry.address for entry in stale)}
-            fix = changes.advise("join.stale", fields, lambda cib: cib)
-            yield Cause("join.stale", fields, fix.edit, (node,), (fix,))
-    elif conf.device is not None and 2 * (corosync.total + conf.device.votes) > corosync.expected:
+        yield from _diagnose_stale_entries(world, node, corosync)
+    elif conf.device is not None and _is_majority(corosync.total + conf.device.votes, corosync.expected):
         yield from diagnose_quorum_device(world, node)
+
+
+def _is_majority(votes: int, expected: int) -> bool:
+    return 2 * votes > expected
+
+
+def _diagnose_stale_entries(world: World, node: str, corosync: CorosyncState) -> Iterator[Cause]:
+    """Yield the node list entries that match no machine, if the partition would have a majority without them."""
+    sim = Simulation(world)
+    stale = []
+    for entry in corosync.conf.nodes:
+        if not any(is_entry_for(sim, node, entry, name) for name in world.nodes):
+            stale.append(entry)
+    real_votes = corosync.expected - sum(entry.votes for entry in stale)
+    if _is_majority(corosync.total, real_votes) and not _is_majority(corosync.total, corosync.expected):
+        fields = {"entries": ", ".join(entry.name or entry.address for entry in stale)}
+        fix = changes.advise("join.stale", fields, lambda cib: cib)
+        yield Cause("join.stale", fields, fix.edit, (node,), (fix,))
 
 
 def diagnose_quorum_device(world: World, node: str) -> Iterator[Cause]:
@@ -257,24 +303,41 @@ def diagnose_quorum_device(world: World, node: str) -> Iterator[Cause]:
 
 def diagnose_pcsd(world: World) -> Iterator[Cause]:
     """Yield the reasons why pcs cannot reach the nodes. Once a cluster is set up, only firewalls are reported."""
-    machines = [world.machines[node] for node in world.nodes]
-    # On Debian and Ubuntu, the packages start a separate one-node cluster on each machine.
-    is_separate = all(stack.corosync and len(stack.corosync.conf.nodes) == 1 for stack in world.stacks.values())
-    has_conf = any(machine.find_file(PATH) for machine in machines)
-    is_set_up = world.has_implicit_pcsd or (has_conf and not (is_separate and len(machines) > 1))
-    running = [machine.name for machine in machines if machine.on and machine.is_active("pcsd.service")]
-    nodes = running if is_set_up else [machine.name for machine in machines if machine.on and "pcs" in machine.packages]
+    is_set_up = _is_set_up(world)
+    powered = [world.machines[node] for node in world.nodes if world.machines[node].on]
+    running = [machine.name for machine in powered if machine.is_active("pcsd.service")]
+    if is_set_up:
+        nodes = running
+    else:
+        nodes = [machine.name for machine in powered if "pcs" in machine.packages]
     causes = [_blame("pcsd", node, "systemctl enable --now pcsd") for node in nodes if node not in running]
     for node, peer in permutations(nodes, 2):
         causes += _diagnose_firewall(world, node, peer, "pcsd", "tcp", pcsd_client.PORT)
     if not causes and not is_set_up:
-        hosts = (cause for node in nodes for cause in diagnose_hosts(world, node, world.nodes))
-        causes = [cause for cause in hosts if cause.key == "join.wrong-host"]
-        strangers = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
-        locked = (node for node in strangers if not check_password(world.machines[node], "hacluster", None))
-        causes += [_blame("password", node) for node in locked]
-        causes = causes or [_blame("auth", node) for node in strangers]  # It cannot succeed before the rest is done.
+        causes = _diagnose_authentication(world, nodes)
     yield from causes
+
+
+def _is_set_up(world: World) -> bool:
+    """Return whether a cluster has been set up on the machines."""
+    if world.has_implicit_pcsd:
+        return True
+    # On Debian and Ubuntu, the packages start a separate one-node cluster on each machine.
+    is_separate = all(stack.corosync and len(stack.corosync.conf.nodes) == 1 for stack in world.stacks.values())
+    if is_separate and len(world.nodes) > 1:
+        return False
+    return any(world.machines[node].find_file(PATH) for node in world.nodes)
+
+
+def _diagnose_authentication(world: World, nodes: list[str]) -> list[Cause]:
+    """Return what keeps pcs from authenticating to the nodes or, if nothing does, the nodes that have yet to do so."""
+    host_faults = (cause for node in nodes for cause in diagnose_hosts(world, node, world.nodes))
+    causes = [cause for cause in host_faults if cause.key == "join.wrong-host"]
+    strangers = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
+    for node in strangers:
+        if not check_password(world.machines[node], "hacluster", None):
+            causes.append(_blame("password", node))
+    return causes or [_blame("auth", node) for node in strangers]
 
 
 def diagnose_peer_pcsd(world: World, node: str, peer: str) -> Iterator[Cause]:
@@ -292,11 +355,16 @@ def diagnose_peer_pcsd(world: World, node: str, peer: str) -> Iterator[Cause]:
 
 def _diagnose_firewall(world: World, node: str, peer: str, daemon: str, protocol: str, port: int) -> Iterator[Cause]:
     """Yield a cause if the firewall of `node`, regardless of the peer's, blocks a port in either direction."""
-    sim, addresses = Simulation(world), world.network.addresses
+    sim = Simulation(world)
     sim.machines[peer] = replace(world.machines[peer], chains={})
-    if not all(passes_firewalls(sim, a, addresses[b], protocol, port) for a, b in permutations((node, peer))):
-        # firewalld is responsible if the port is open without the rules that iptables or ufw added.
-        chains = {name: rules for name, rules in world.machines[node].chains.items() if name.startswith("firewalld")}
-        sim.machines[node] = replace(world.machines[node], chains=chains)
-        is_firewalld = not passes_firewalls(sim, peer, addresses[node], protocol, port)
-        yield _blame("firewall", node, _ALLOW_CLUSTER if is_firewalld else "", daemon=daemon, port=f"{port}/{protocol}")
+
+    def can_send(source: str, target: str) -> bool:
+        return passes_firewalls(sim, source, world.network.addresses[target], protocol, port)
+
+    if can_send(node, peer) and can_send(peer, node):
+        return
+    # firewalld is responsible if the port stays closed without the rules that iptables or ufw added.
+    chains = {name: rules for name, rules in world.machines[node].chains.items() if name.startswith("firewalld")}
+    sim.machines[node] = replace(world.machines[node], chains=chains)
+    command = "" if can_send(peer, node) else _ALLOW_CLUSTER
+    yield _blame("firewall", node, command, daemon=daemon, port=f"{port}/{protocol}")

@@ -5,8 +5,10 @@ from __future__ import annotations
 from datetime import UTC, tzinfo
 
 from hasim.core.cib import Cib
+from hasim.core.node import Node
 from hasim.core.roles import OnFail
 from hasim.core.scheduler import Decision, schedule
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Setting
 from hasim.explain.causes.activity import note_fencing
 from hasim.explain.causes.blockers import BlockerSearch
@@ -22,30 +24,19 @@ from hasim.i18n import format_list
 
 def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: RuntimeFacts, zone: tzinfo) -> Explanation:
     """Explain a node, given a decision that was computed with ``explain=True``. Raise KeyError for an unknown name."""
-    node = decision.cluster.node(name)
+    cluster = decision.cluster
+    node = cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")
-    search = BlockerSearch(decision, facts)
-    causes = list(search.find_node_problems(node))
-    changes = adapt_changes((change for cause in causes for change in cause.remedies), decision.cluster.cib)
-    remedies = tuple(Remedy((change,), lang=lang) for change in changes)
+    causes = list(BlockerSearch(decision, facts).find_node_problems(node))
     notes = tuple(note_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)
-    if not causes and facts.is_status_assumed:
-        return Explanation(node.name, "node-unknown", lang=lang)
-    if not causes and notes:
-        fields = {"reason": notes[0].describe(lang)}
-        return Explanation(node.name, "node-fencing", fields, statements=notes[1:], lang=lang)
     if not causes:
-        running = [leaf.id for leaf in node.running]
-        key = "node-busy" if running else "node-idle"
-        votes, fields = facts.votes, {"resources": format_list(running[:8], lang)}
-        is_alone = votes is not None and votes.two_node and (votes.present, votes.expected) == (1, 2)
-        if is_alone and decision.cluster.quorate:
-            notes += (Statement(ACTUAL_STATE, "actual_state.two-node"),)
-        return Explanation(node.name, key, fields, statements=notes, lang=lang)
+        return _explain_available_node(cluster, node, notes, lang, facts)
+    changes = adapt_changes((change for cause in causes for change in cause.remedies), cluster.cib)
+    remedies = tuple(Remedy((change,), lang=lang) for change in changes)
     settings: tuple[Setting, ...] = ()
-    is_cut_off = facts.missing_nodes.get(name) == "network" and decision.cluster.quorate
-    if is_cut_off and not decision.cluster.options.fencing_enabled:
+    is_cut_off = facts.missing_nodes.get(name) == "network" and cluster.quorate
+    if is_cut_off and not cluster.options.fencing_enabled:
         notes += (Statement(ACTUAL_STATE, "actual_state.unfenced.node"),)
         settings = (Setting("stonith-enabled"),)
     return Explanation(
@@ -55,9 +46,27 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
         statements=notes,
         event_settings=settings,
         lang=lang,
-        find_evidence=lambda: EvidenceFinder(decision.cluster, zone).find_lines(causes, lang),
+        find_evidence=lambda: EvidenceFinder(cluster, zone).find_lines(causes, lang),
         find_remedies=lambda: remedies,
     )
+
+
+def _explain_available_node(
+    cluster: WorkingSet, node: Node, fencing_notes: tuple[Statement, ...], lang: str, facts: RuntimeFacts
+) -> Explanation:
+    """Explain a node that nothing keeps from running resources."""
+    if facts.is_status_assumed:
+        return Explanation(node.name, "node-unknown", lang=lang)
+    if fencing_notes:
+        fields = {"reason": fencing_notes[0].describe(lang)}
+        return Explanation(node.name, "node-fencing", fields, statements=fencing_notes[1:], lang=lang)
+    running = [leaf.id for leaf in node.running]
+    situation = "node-busy" if running else "node-idle"
+    fields = {"resources": format_list(running[:8], lang)}
+    votes = facts.votes
+    is_alone = votes is not None and votes.two_node and (votes.present, votes.expected) == (1, 2)
+    notes = (Statement(ACTUAL_STATE, "actual_state.two-node"),) if is_alone and cluster.quorate else ()
+    return Explanation(node.name, situation, fields, statements=notes, lang=lang)
 
 
 def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = UTC) -> str:
@@ -66,16 +75,11 @@ def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = 
     rows = [row for row in decision.summary.fencing if row.node == name]
     if not rows:
         return ""
-    failed = [
-        failure
-        for failure in decision.cluster.failures
-        if failure.node.name == name and failure.on_fail is OnFail.FENCE
-    ]
-    if not failed:
-        return describe_reason(rows[0].reason, lang)
-    key = (
-        "failed"
-        if failed[0].operation.operation == "stop" or failed[0].resource.is_remote_connection
-        else "failed-fence"
-    )
-    return BlockerSearch(decision).failures.blame_operation(failed[0], key).describe(lang)
+    for failure in decision.cluster.failures:
+        if failure.node.name == name and failure.on_fail is OnFail.FENCE:
+            if failure.operation.operation == "stop" or failure.resource.is_remote_connection:
+                key = "failed"
+            else:
+                key = "failed-fence"
+            return BlockerSearch(decision).failures.blame_operation(failure, key).describe(lang)
+    return describe_reason(rows[0].reason, lang)

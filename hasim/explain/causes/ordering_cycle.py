@@ -67,30 +67,37 @@ def _is_in_cycle(constraint: Element, steps: Collection[CycleStep], cluster: Wor
     for name in {resource for _, resource in steps}:
         member = cluster.resource(name)
         owners = {ancestor.configured_id for ancestor in iter_lineage(member)} if member is not None else {name}
-        endpoints.add(frozenset(owners & referenced))
-    return len(endpoints - {frozenset()}) > 1
+        if endpoint := owners & referenced:
+            endpoints.add(frozenset(endpoint))
+    return len(endpoints) > 1
 
 
 def _find_cycle_steps(decision: Decision, leaf: Primitive) -> tuple[CycleStep, ...]:
     """Return the steps that lead from an action of the primitive into and around a cycle, or () if there is none."""
-    graph = decision.graph
-    # Drop the inputs that are not part of the transition, so that only a cycle can block an action.
-    synapses = tuple(
-        replace(synapse, inputs=tuple(i for i in synapse.inputs if i in graph.actions)) for synapse in graph.synapses
-    )
-    done = {action.id for action in replace(graph, synapses=synapses).list_executable_actions()}
-    inputs = {
-        action.id: [session_input for session_input in synapse.inputs if session_input not in done]
-        for synapse in synapses
-        for action in synapse.actions
-        if action.id not in done
-    }
+    inputs = _find_deadlocked_actions(decision)
     names = (leaf.id, leaf.attribute_name)
     for first in inputs:
-        action = graph.actions[first]
+        action = decision.graph.actions[first]
         if action.primitive is not None and action.primitive.id in names and _to_step(action) is not None:
             return _summarize_path(decision, _trace_cycle(inputs, first))
     return ()
+
+
+def _find_deadlocked_actions(decision: Decision) -> dict[int, list[int]]:
+    """Map the id of each action that a cycle blocks to the ids of the blocked actions that it waits for."""
+    graph = decision.graph
+    # Drop the inputs that are not part of the transition, so that only a cycle can block an action.
+    synapses = []
+    for synapse in graph.synapses:
+        present = tuple(other for other in synapse.inputs if other in graph.actions)
+        synapses.append(replace(synapse, inputs=present))
+    done = {action.id for action in replace(graph, synapses=tuple(synapses)).list_executable_actions()}
+    inputs = {}
+    for synapse in synapses:
+        for action in synapse.actions:
+            if action.id not in done:
+                inputs[action.id] = [other for other in synapse.inputs if other not in done]
+    return inputs
 
 
 def _trace_cycle(inputs: Mapping[int, list[int]], first: int) -> list[int]:
@@ -98,32 +105,37 @@ def _trace_cycle(inputs: Mapping[int, list[int]], first: int) -> list[int]:
     import networkx as nx
 
     graph: nx.DiGraph[int] = nx.DiGraph([(action, other) for action, others in inputs.items() for other in others])
-    return next(
-        [*approach, *path[1:], entry]
-        for entry, approach in nx.single_source_shortest_path(graph, first).items()
-        for last, path in nx.single_source_shortest_path(graph, entry).items()
-        if graph.has_edge(last, entry)
-    )
+    for entry, approach in nx.single_source_shortest_path(graph, first).items():
+        for last, path in nx.single_source_shortest_path(graph, entry).items():
+            if graph.has_edge(last, entry):
+                return [*approach, *path[1:], entry]
+    raise AssertionError("a deadlocked action always leads to a cycle")
 
 
 def _to_step(action: GraphAction) -> CycleStep | None:
     """Return the task and resource of an action, or None for tasks such as monitor."""
     resource, task, _ = split_key(action.operation_key)
-    verb = TASKS.get(task)
-    return (verb, action.primitive.id if action.primitive is not None else resource) if verb else None
+    if task not in TASKS:
+        return None
+    if action.primitive is not None:
+        return TASKS[task], action.primitive.id
+    return TASKS[task], resource
 
 
 def _summarize_path(decision: Decision, path: list[int]) -> tuple[CycleStep, ...]:
     """Convert actions to steps, omitting a group or clone action if a member has the same action."""
-    pairs = [
-        (step, action.primitive) for number in path if (step := _to_step(action := decision.graph.actions[number]))
-    ]
-    owners = {leaf.id: [ancestor.id for ancestor in iter_lineage(leaf)] for leaf in decision.cluster.leaves()}
-    by_members = {
-        (step[0], owner)
-        for step, primitive in pairs
-        if primitive
-        for owner in owners.get(primitive.long_id or primitive.id, ())
-    }
-    steps = [step for step, primitive in pairs if primitive or step not in by_members]
-    return tuple(step for step, _ in groupby(steps))
+    lineages = {leaf.id: [ancestor.id for ancestor in iter_lineage(leaf)] for leaf in decision.cluster.leaves()}
+    candidates = []
+    covered_by_members: set[CycleStep] = set()
+    for action_id in path:
+        action = decision.graph.actions[action_id]
+        step = _to_step(action)
+        if step is None:
+            continue
+        candidates.append((step, action.primitive))
+        if action.primitive:
+            task, _ = step
+            owners = lineages.get(action.primitive.long_id or action.primitive.id, ())
+            covered_by_members.update((task, owner) for owner in owners)
+    steps = [step for step, primitive in candidates if primitive or step not in covered_by_members]
+    return tuple(step for step, _ in groupby(steps))  # Merge consecutive duplicates.

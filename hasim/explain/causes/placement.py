@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from hasim.core.cib.score import INFINITY, format_score
-from hasim.core.resource import Clone, Primitive
+from hasim.core.node import Node
+from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.config_changes import DEFINITION_CHANGE, DigestComparison, compare_digests
 from hasim.core.scheduler.history.mark_active import is_multiply_active
@@ -26,30 +28,55 @@ RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
 """The verbs of the transition summary for resources that stay on their node."""
 
 
+class _Change(NamedTuple):
+    """What happens to a resource, on which nodes, and the clauses that say why."""
+
+    situation: str
+    nodes: list[str]
+    reasons: Sequence[Cause | str]
+
+
 def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
     """Describe the root cause of a restart and the resources that propagate it. Return "" if there is no restart."""
     rows = {row.resource: row for row in search.decision.summary.resources}
-    row, links = rows.get(leaf.id), list[ResourceDependency]()
+    row = rows.get(leaf.id)
     if row is None or row.verb not in RESTART_VERBS:
         return ""
-    seen = {leaf.id}
-    while True:
-        other = search.cluster.resource(row.reason.resource if row.reason else "")
-        related = [rows[part.id] for part in other.leaves() if part.id in rows] if other is not None else []
-        following = next((candidate for candidate in related if candidate.resource not in seen), None)
-        if other is None or following is None:
+    root_row, links = _trace_restart(search.cluster, rows, row)
+    root = _explain_root(search, root_row, lang)
+    if root_row.reason and links:
+        root = translate("restart.root", lang, resource=root_row.resource, reason=root)
+    clauses = [root, *(link.describe(lang) for link in links)]
+    return translate("why.separator", lang).join(filter(None, clauses))
+
+
+def _trace_restart(
+    cluster: WorkingSet, rows: dict[str, ResourceRow], row: ResourceRow
+) -> tuple[ResourceRow, list[ResourceDependency]]:
+    """Follow the resources that the scheduler's reasons name. Return the last row and the links that lead to it."""
+    links: list[ResourceDependency] = []
+    seen = {row.resource}
+    while row.reason and (other := cluster.resource(row.reason.resource)) is not None:
+        unseen = [rows[part.id] for part in other.leaves() if part.id in rows and part.id not in seen]
+        if not unseen:
             break
-        top = dependent.top if (dependent := search.cluster.resource(row.resource)) else None
-        is_clone_pair = isinstance(other.top, Clone) and other.top is not top and following.origin != row.origin
-        key = "after-all" if is_clone_pair and isinstance(top, Clone) and not top.interleave else "after"
+        following = unseen[0]
+        is_on_other_node = following.origin != row.origin
+        if is_on_other_node and _waits_for_all_instances(cluster.resource(row.resource), other):
+            key = "after-all"
+        else:
+            key = "after"
         links.append(ResourceDependency(key, row.resource, following.resource))
         seen.add(following.resource)
         row = following
-    root = _explain_root(search, row, lang)
-    if row.reason and links:
-        root = translate("restart.root", lang, resource=row.resource, reason=root)
-    clauses = [root, *(link.describe(lang) for link in links)]
-    return translate("why.separator", lang).join(filter(None, clauses))
+    return row, links
+
+
+def _waits_for_all_instances(dependent: Resource | None, other: Resource) -> bool:
+    """Return whether two resources are in different clones, and that of the dependent one is not interleaved."""
+    if dependent is None or not isinstance(dependent.top, Clone):
+        return False
+    return isinstance(other.top, Clone) and other.top is not dependent.top and not dependent.top.interleave
 
 
 def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
@@ -59,24 +86,34 @@ def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
     leaf = next((leaf for leaf in search.cluster.leaves() if leaf.id == row.resource), None)
     if leaf is None:
         return ""
-    failed = [
-        failure for failure in search.cluster.failures if failure.resource is leaf and failure.node in leaf.active_on
-    ]
-    if row.verb == "Recover" and failed:
-        return search.failures.blame_operation(failed[0], "failed").describe(lang)
+    if row.verb == "Recover":
+        for failure in search.cluster.failures:
+            if failure.resource is leaf and failure.node in leaf.active_on:
+                return search.failures.blame_operation(failure, "failed").describe(lang)
     if is_multiply_active(leaf):
         return next((cause.describe(lang) for cause in search.find_multiple_active(leaf)), "")
     if leaf.dangling_sources or leaf.partial_source is not None or leaf.partial_target is not None:
         return translate("placement_reason.reason", lang, reason=translate("reason.unfinished-migration", lang))
     # In a group, the scheduler discards the reason for the restart of a member whose parameters have changed.
-    histories = (item for item in search.cluster.histories if item.resource is leaf and item.node in leaf.active_on)
-    starts = ((item.node, entry) for item in histories for entry in item.operations if entry.operation == "start")
-    if row.verb == "Restart" and any(compare_digests(leaf, *start) is not DigestComparison.NONE for start in starts):
+    if row.verb == "Restart" and _has_changed_parameters(search.cluster, leaf):
         return translate("restart.changed", lang, resource=row.resource, reason=DEFINITION_CHANGE)
     fields = {"resource": row.resource, "before": row.origin, "node": row.destination}
     if row.verb == "Start":
         return translate("restart.start", lang, **fields)
-    return translate("restart.move", lang, **fields) if row.verb in ("Move", "Migrate") else ""
+    if row.verb in ("Move", "Migrate"):
+        return translate("restart.move", lang, **fields)
+    return ""
+
+
+def _has_changed_parameters(cluster: WorkingSet, leaf: Primitive) -> bool:
+    """Return whether a primitive was started with other parameters than it has now."""
+    for history in cluster.histories:
+        if history.resource is not leaf or history.node not in leaf.active_on:
+            continue
+        for entry in history.operations:
+            if entry.operation == "start" and compare_digests(leaf, history.node, entry) is not DigestComparison.NONE:
+                return True
+    return False
 
 
 MAX_OTHER_NODES = 32
@@ -92,59 +129,95 @@ def explain_placement(
     if multiple_active is not None:
         return multiple_active
     instances = [instance for instance in search.cluster.leaves() if instance.configured_id == leaf.configured_id]
-    new_nodes = [node for node in state.planned if node not in state.current]
-    if state.current:  # for a clone, describe the instance that changes
-        leaf = next(
-            (
-                instance
-                for instance in instances
-                if instance.assigned is not None and instance.assigned.name in new_nodes
-            ),
-            leaf,
-        )
-    old_nodes = [node for node in state.current if node not in state.planned]
-    causes, parts = _explain_other_nodes(scheduler, search, leaf, state, lang)
-    failed = _find_failures(search, leaf, state)
-    recovers = bool(failed) and "stop" in state.tasks
-    is_banned = bool(recovers and old_nodes and causes)  # a ban on the old node is more informative than the failure
-    if not is_banned or (leaf.failed and not any(cause.key in categories.FAILURE_BAN for cause in causes)):
-        parts = [*failed, *parts]
-        causes = [*failed, *causes]
-    restart = next(filter(None, (explain_restart(search, instance, lang) for instance in instances)), "")
-    if restart or recovers:
-        parts = [restart] if restart and not failed else parts[:1]
-    if old_nodes:
-        situation = "moves"
-    elif restart or recovers:
-        situation = "restarts"
-    elif new_nodes:
-        situation = "starts"
-    else:
-        situation = "running"
-    if old_nodes and not new_nodes:
-        situation = "instance.leaves"
-    staying = [node for node in state.planned if node in state.current]
-    affected = {"starts": new_nodes, "moves": new_nodes, "restarts": staying, "instance.leaves": old_nodes}
-    nodes = affected.get(situation, [*state.planned])
-    for instance in instances if situation == "running" else ():
-        if instance.next_role is Role.PROMOTED and instance.role is not Role.PROMOTED and instance.assigned is not None:
-            situation, nodes = "promotes", [instance.assigned.name]
-    if situation == "running" and (change := _explain_other_change(search, instances, failed, lang)):
-        situation, nodes, parts = change
-    unclean = {node.name for node in search.cluster.nodes if node.unclean}
-    if situation == "instance.leaves" and unclean.issuperset(nodes):  # Only fencing ends it there, and that may fail.
-        situation = "instance.leaves.unclean"
-    parts = [part for part in parts if part] or [
-        translate("placement_reason.clone" if len(state.planned) > 1 else "placement_reason.single_node", lang)
-    ]
-    clauses = (part.describe(lang) if isinstance(part, Cause) else part for part in parts)
+    subject = _find_changing_instance(instances, state) or leaf
+
+    causes, reasons = _explain_other_nodes(scheduler, search, subject, state, lang)
+    failures = _find_failures(search, subject, state)
+    recovers = bool(failures) and "stop" in state.tasks
+    is_driven_off = recovers and bool(state.old_nodes)
+    if not (is_driven_off and _can_omit_failures(subject, causes)):
+        causes = [*failures, *causes]
+        reasons = [*failures, *reasons]
+
+    restart = _explain_first_restart(search, instances, lang)
+    restarts = bool(restart) or recovers
+    if restart and not failures:
+        reasons = [restart]
+    elif restarts:
+        reasons = reasons[:1]
+
+    situation, nodes = _classify_placement(instances, state, restarts=restarts)
+    change = _Change(situation, nodes, reasons)
+    if situation == "running":
+        change = _explain_other_change(search, instances, failures, lang) or change
+    return _describe_change(search.cluster, subject, state, change, causes, lang)
+
+
+def _find_changing_instance(instances: list[Primitive], state: PredictedResourceRoles) -> Primitive | None:
+    """Return the instance of a running resource that goes to a new node, if any."""
+    if not state.current:
+        return None
+    new_nodes = state.new_nodes
+    for instance in instances:
+        if instance.assigned is not None and instance.assigned.name in new_nodes:
+            return instance
+    return None
+
+
+def _can_omit_failures(leaf: Primitive, causes: list[Cause]) -> bool:
+    """Return whether the causes explain a move after a failure. A ban on the old node says more than the failure."""
+    if leaf.failed:
+        return any(cause.key in categories.FAILURE_BAN for cause in causes)
+    return bool(causes)
+
+
+def _explain_first_restart(search: BlockerSearch, instances: list[Primitive], lang: str) -> str:
+    """Describe the restart of the first instance that has one, or return ""."""
+    for instance in instances:
+        if restart := explain_restart(search, instance, lang):
+            return restart
+    return ""
+
+
+def _classify_placement(
+    instances: list[Primitive], state: PredictedResourceRoles, *, restarts: bool
+) -> tuple[str, list[str]]:
+    """Return the situation of a resource that is going to run, and the nodes that the situation is about."""
+    if state.old_nodes and state.new_nodes:
+        return "moves", state.new_nodes
+    if state.old_nodes:
+        return "instance.leaves", state.old_nodes
+    if restarts:
+        return "restarts", [node for node in state.planned if node in state.current]
+    if state.new_nodes:
+        return "starts", state.new_nodes
+    for instance in reversed(instances):
+        is_being_promoted = instance.next_role is Role.PROMOTED and instance.role is not Role.PROMOTED
+        if is_being_promoted and instance.assigned is not None:
+            return "promotes", [instance.assigned.name]
+    return "running", list(state.planned)
+
+
+def _describe_change(
+    cluster: WorkingSet, leaf: Primitive, state: PredictedResourceRoles, change: _Change, causes: list[Cause], lang: str
+) -> Explanation:
+    """Return a change as an explanation, with a general reason if it has none of its own."""
+    situation = change.situation
+    unclean = {node.name for node in cluster.nodes if node.unclean}
+    if situation == "instance.leaves" and unclean.issuperset(change.nodes):
+        situation = "instance.leaves.unclean"  # Only fencing ends it there, and that may fail.
+    reasons = [reason for reason in change.reasons if reason]
+    if not reasons:
+        key = "placement_reason.clone" if len(state.planned) > 1 else "placement_reason.single_node"
+        reasons = [translate(key, lang)]
+    clauses = (reason.describe(lang) if isinstance(reason, Cause) else reason for reason in reasons)
     fields = {
-        "nodes": format_list(nodes, lang),
-        "before": format_list(old_nodes, lang),
+        "nodes": format_list(change.nodes, lang),
+        "before": format_list(state.old_nodes, lang),
         "reason": translate("why.separator", lang).join(clauses),
     }
-    cited = tuple(part for part in parts if isinstance(part, Cause))
-    return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, targets=tuple(nodes), cited=cited)
+    cited = tuple(reason for reason in reasons if isinstance(reason, Cause))
+    return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, targets=tuple(change.nodes), cited=cited)
 
 
 def _explain_other_nodes(
@@ -153,29 +226,40 @@ def _explain_other_nodes(
     """Return a reason for every node on which the resource does not run or is not promoted, and the main clauses."""
     nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
     others = [node for node in nodes if node.name not in state.planned][:MAX_OTHER_NODES]
-    causes = merge_causes(cause for node in others for cause in explain_absence(search, leaf, node, lang))
-    # The nodes that the resource is leaving come first, followed by those that a preference favors in vain.
-    contested = {name for cause in causes if cause.key in ("tied", "outweighed") for name in cause.nodes}
-    causes.sort(
-        key=lambda cause: (
-            state.current.keys().isdisjoint(cause.nodes),
-            contested.isdisjoint(cause.nodes),
-            cause.depth is CauseDepth.DETAIL,
-        )
-    )
-    causes = demote_idle_bans(scheduler, search, leaf, causes, lang)
+    absences = _explain_absences(search, leaf, others, lang)
+    causes = demote_idle_bans(scheduler, search, leaf, _sort_by_relevance(absences, state), lang)
+    clauses = []
     promoted = [node for node in nodes if state.planned.get(node.name) is Role.PROMOTED]
-    parts = []
     if promoted and (instance := search.find_instance(leaf, promoted[0])):
         rivals = [node for node in nodes if node.name in state.planned and node not in promoted]
-        causes += merge_causes(
-            cause for node in rivals for cause in explain_absence(search, instance, node, lang, promoted=True)
-        )
+        causes += _explain_absences(search, instance, rivals, lang, promoted=True)
         if instance.role is Role.PROMOTED:
             names = format_list([node.name for node in promoted], lang)
-            parts.append(translate("placement_reason.promoted", lang, nodes=names))
+            clauses.append(translate("placement_reason.promoted", lang, nodes=names))
     main = causes[:MAX_HEADLINE_CAUSES]
-    return causes, [*parts, *main, *describe_links(main, lang)]
+    return causes, [*clauses, *main, *describe_links(main, lang)]
+
+
+def _explain_absences(
+    search: BlockerSearch, leaf: Primitive, nodes: list[Node], lang: str, *, promoted: bool = False
+) -> list[Cause]:
+    """Return the merged reasons why a primitive does not run, or is not promoted, on the nodes."""
+    causes = []
+    for node in nodes:
+        causes += explain_absence(search, leaf, node, lang, promoted=promoted)
+    return merge_causes(causes)
+
+
+def _sort_by_relevance(causes: list[Cause], state: PredictedResourceRoles) -> list[Cause]:
+    """Put the nodes that the resource is leaving first, followed by those that a preference favors in vain."""
+    contested = {name for cause in causes if cause.key in ("tied", "outweighed") for name in cause.nodes}
+
+    def rank(cause: Cause) -> tuple[bool, bool, bool]:
+        is_left = any(name in state.current for name in cause.nodes)
+        is_contested = any(name in contested for name in cause.nodes)
+        return not is_left, not is_contested, cause.depth is CauseDepth.DETAIL
+
+    return sorted(causes, key=rank)
 
 
 _SITUATION_BY_VERB = {
@@ -190,27 +274,27 @@ _SITUATION_BY_VERB = {
 
 
 def _explain_other_change(
-    search: BlockerSearch, instances: list[Primitive], failed: list[Cause], lang: str
-) -> tuple[str, list[str], Sequence[Cause | str]] | None:
-    """Explain a demotion, a change to a single instance, or an unhandled failure as (situation, nodes, reasons)."""
+    search: BlockerSearch, instances: list[Primitive], failures: list[Cause], lang: str
+) -> _Change | None:
+    """Return a reload, a demotion, a change to a single instance, or an unhandled failure, if there is one."""
     rows = {row.resource: row for row in search.decision.summary.resources}
     for instance in instances:
         row = rows.get(instance.id)
         if row is None:
             continue
-        if failed:
-            reasons = failed
-        elif row.verb == "Demote":
-            causes = merge_causes(search.reset().find_blockers(instance, promoted=True))
-            reasons = causes[:2]
-        else:
-            reasons = []
         situation, key = _SITUATION_BY_VERB.get(row.verb, ("restarts", "placement_reason.unexplained"))
-        fallback = _explain_root(search, row, lang) if row.reason else translate(key, lang)
-        return situation, [row.origin or row.destination], reasons or [fallback]
-    nodes = [node.name for instance in instances if instance.failed for node in instance.active_on]
-    if nodes:
-        return "failed", nodes, failed or [translate("placement_reason.failed", lang)]
+        nodes = [row.origin or row.destination]
+        if failures:
+            return _Change(situation, nodes, failures)
+        if row.verb == "Demote":
+            blockers = merge_causes(search.reset().find_blockers(instance, promoted=True))
+            if blockers:
+                return _Change(situation, nodes, blockers[:MAX_HEADLINE_CAUSES])
+        reason = _explain_root(search, row, lang) if row.reason else translate(key, lang)
+        return _Change(situation, nodes, [reason])
+    failed_on = [node.name for instance in instances if instance.failed for node in instance.active_on]
+    if failed_on:
+        return _Change("failed", failed_on, failures or [translate("placement_reason.failed", lang)])
     return None
 
 
@@ -227,29 +311,23 @@ def _explain_multiple_active(search: BlockerSearch, leaf: Primitive, lang: str) 
         "before": format_list(stopped, lang),
         "reason": translate("why.separator", lang).join(cause.describe(lang) for cause in causes),
     }
-    situation, targets = "restarts.stop-unexpected", tuple(stopped)
-    if leaf.assigned.name in stopped or leaf.assigned not in leaf.active_on:
+    keeps_running = leaf.assigned in leaf.active_on and leaf.assigned.name not in stopped
+    if keeps_running:
+        situation, targets = "restarts.stop-unexpected", tuple(stopped)
+    else:
         situation, targets = "restarts.multiple-active", (leaf.assigned.name,)
     return Explanation(leaf.name, situation, fields, causes, lang=lang, targets=targets, cited=causes)
 
 
 def _was_restarted(cluster: WorkingSet, failure: FailedOperation) -> bool:
     """Return whether the cluster started a resource again where it failed, without running it elsewhere in between."""
-    leaf, failed = failure.resource, failure.operation
-    entries = [
-        (history.node is failure.node, entry)
-        for history in cluster.histories
-        if history.resource is leaf
-        for entry in history.operations
-    ]
-    has_started = any(
-        is_here and entry.operation in ("start", "promote") and entry.call_id > failed.call_id
-        for is_here, entry in entries
-    )
-    has_left = any(
-        not is_here and entry.operation == "stop" and entry.last_rc_change > failed.last_rc_change
-        for is_here, entry in entries
-    )
+    failed = failure.operation
+    histories = [history for history in cluster.histories if history.resource is failure.resource]
+    here = [entry for history in histories if history.node is failure.node for entry in history.operations]
+    elsewhere = [entry for history in histories if history.node is not failure.node for entry in history.operations]
+    # Call ids are comparable only within one node.
+    has_started = any(entry.operation in ("start", "promote") and entry.call_id > failed.call_id for entry in here)
+    has_left = any(entry.operation == "stop" and entry.last_rc_change > failed.last_rc_change for entry in elsewhere)
     return has_started and not has_left
 
 
@@ -257,14 +335,24 @@ def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResou
     """Return the failures on the resource's current nodes that await recovery, plus earlier monitor failures."""
     causes = []
     for failure in search.cluster.failures:
-        is_local_monitor = failure.node.name in state.current and failure.operation.interval_ms > 0
-        is_current = failure.node.name in state.current or failure.operation.operation.startswith("migrate")
-        if failure.resource.name == leaf.name and (is_local_monitor or (is_current and failure.resource.failed)):
+        if failure.resource.name != leaf.name:
+            continue
+        is_local = failure.node.name in state.current
+        is_local_monitor = is_local and failure.operation.interval_ms > 0
+        is_migration = failure.operation.operation.startswith("migrate")
+        awaits_recovery = failure.resource.failed and (is_local or is_migration)
+        if is_local_monitor or awaits_recovery:
             count = count_failures(leaf, failure.node)
-            key = "recovers-repeatedly" if count > 1 else "recovers"
-            if "stop" not in state.tasks and not failure.resource.failed:
-                key = "restarted" if _was_restarted(search.cluster, failure) else "recovered"
-                key = "ignored" if failure.resource.failure_ignored else key
+            key = _classify_recovery(search.cluster, failure, state, count)
             fields = {"count": format_score(count), "threshold": format_score(leaf.migration_threshold or INFINITY)}
             causes.append(search.failures.blame_operation(failure, key, **fields))
     return merge_causes(causes)
+
+
+def _classify_recovery(cluster: WorkingSet, failure: FailedOperation, state: PredictedResourceRoles, count: int) -> str:
+    """Return the message key for the cluster's response to a failure, given the fail count."""
+    if "stop" in state.tasks or failure.resource.failed:
+        return "recovers-repeatedly" if count > 1 else "recovers"
+    if failure.resource.failure_ignored:
+        return "ignored"
+    return "restarted" if _was_restarted(cluster, failure) else "recovered"

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
-from functools import reduce
+from dataclasses import dataclass, replace
+from functools import partial, reduce
 
 from hasim.core.breakdown import describe_score_cause
 from hasim.core.cib.score import INFINITY, add, format_score
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, Setting, merge_causes
@@ -23,6 +24,14 @@ from hasim.i18n import translate
 MAX_TESTED_BANS = 4
 
 
+@dataclass(frozen=True, slots=True)
+class _NodeScore:
+    """The score of a primitive on one node, and its terms, with those of dependent resources expanded."""
+
+    total: int
+    terms: list[ScoreCause]
+
+
 def explain_absence(
     search: BlockerSearch, leaf: Primitive, node: Node, lang: str, *, promoted: bool = False
 ) -> list[Cause]:
@@ -30,119 +39,196 @@ def explain_absence(
     blockers = merge_causes(search.reset().find_blockers_on_node(leaf, node, promoted=promoted))
     if bans := [cause for cause in blockers if cause.key not in categories.COLOCATION]:
         return [min(bans, key=lambda cause: (cause.depth, len(cause.links)))]
-    links, visited = [], {leaf}
-    while not promoted and (step := search.find_primary(leaf, node)) and step[0] not in visited:
-        if leaf.in_clone and not step[0].in_clone:  # Wherever the primary ran, this would keep other instances off.
-            return [replace(cause, nodes=(node.name,)) for cause in blockers if not cause.links][:1]
-        leaf, link = step
+
+    # Follow the mandatory colocations to the resource whose scores decide.
+    decider = leaf
+    links = []
+    visited = {leaf}
+    while not promoted and (step := search.find_primary(decider, node)):
+        primary, link = step
+        if primary in visited:
+            break
+        if decider.in_clone and not primary.in_clone:  # Wherever the primary ran, this would keep other instances off.
+            direct = [cause for cause in blockers if not cause.links]
+            return [replace(cause, nodes=(node.name,)) for cause in direct[:1]]
+        decider = primary
         promoted = link.key == "with-promoted"
         links.append(link)
-        visited.add(leaf)
-    causes = list(_compare_scores(search, leaf, node, lang, promoted))
-    return [reduce(Cause.with_link, reversed(links), cause) for cause in causes]
+        visited.add(primary)
+
+    causes = [*_blame_instance_limit(search, decider, node, promoted)]
+    causes += _compare_scores(search, decider, node, lang, promoted)
+    for link in reversed(links):
+        causes = [cause.with_link(link) for cause in causes]
+    return causes
 
 
 def demote_idle_bans(
     scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, causes: list[Cause], lang: str
 ) -> list[Cause]:
     """Move the leading bans to the end if the primitive would be on the same node without them."""
+    if leaf.in_clone or not leaf.assigned:
+        return list(causes)
     # A ban that drove the resource off a node has had its effect, even if stickiness would now keep it away.
-    histories = (item for item in search.cluster.histories if item.resource is leaf)
-    used = {item.node.name for item in histories if any(entry.operation != "monitor" for entry in item.operations)}
+    used = _find_used_nodes(search.cluster, leaf)
     idle: list[Cause] = []
     reasons: list[Cause] = []
     for ban in causes[:MAX_TESTED_BANS]:
-        if ban.key not in categories.CONSTRAINT_BAN or used & set(ban.nodes) or leaf.in_clone or not leaf.assigned:
+        if ban.key not in categories.CONSTRAINT_BAN or used.intersection(ban.nodes):
             break
-        decision = scheduler.try_schedule(*(cause.edit for cause in (*idle, ban)), explain=True)
-        twin = decision.cluster.resource(leaf.id) if decision else None
-        if not (decision and isinstance(twin, Primitive) and twin.assigned and twin.assigned.id == leaf.assigned.id):
+        removals = [cause.edit for cause in (*idle, ban)]
+        decision = scheduler.try_schedule(*removals, explain=True)
+        if decision is None:
+            break
+        twin = decision.cluster.resource(leaf.id)
+        if not isinstance(twin, Primitive) or twin.assigned is None or twin.assigned.id != leaf.assigned.id:
             break
         node = next(node for node in decision.cluster.nodes if node.name in ban.nodes)
         reasons += explain_absence(BlockerSearch(decision, search.facts), twin, node, lang)
         idle.append(ban)
-    preferences = [replace(cause, key="preferred-anyway") for cause in reasons[:1] if cause.key == "preferred"]
-    return [*(causes[len(idle) :] or preferences), *idle]
+    leading = causes[len(idle) :]
+    if not leading and reasons and reasons[0].key == "preferred":
+        leading = [replace(reasons[0], key="preferred-anyway")]
+    return [*leading, *idle]
+
+
+def _find_used_nodes(cluster: WorkingSet, leaf: Primitive) -> set[str]:
+    """Return the nodes on which a primitive has had an operation other than a monitor."""
+    histories = (history for history in cluster.histories if history.resource is leaf)
+    return {history.node.name for history in histories for entry in history.operations if entry.operation != "monitor"}
 
 
 def find_missing_instance(search: BlockerSearch, leaf: Primitive, names: Iterable[str], lang: str) -> Statement | None:
     """Say what keeps a cloned primitive off the first of the named nodes that is available, or return None."""
-    clone = leaf.in_clone
-    for node in filter(None, map(search.cluster.node, names)):
-        if isinstance(clone, Clone) and node.available and search.find_instance(leaf, node) is None:
-            causes = list(search.reset().find_blockers_on_node(leaf, node))
-            causes += search.blame_clone_limit(leaf) if _count_instances(clone, leaf) >= clone.clone_max else ()
-            if text := translate("why.separator", lang).join(cause.describe(lang) for cause in merge_causes(causes)):
-                fields = {"resource": leaf.configured_id, "node": node.name, "causes": text}
-                return Statement(HIDDEN_CAUSE, "hidden_cause.absent", fields)
+    if not isinstance(leaf.in_clone, Clone):
+        return None
+    for name in names:
+        node = search.cluster.node(name)
+        if node is None or not node.available or search.find_instance(leaf, node) is not None:
+            continue
+        causes = list(search.reset().find_blockers_on_node(leaf, node))
+        if _has_all_instances(leaf):
+            causes += search.blame_clone_limit(leaf)
+        text = translate("why.separator", lang).join(cause.describe(lang) for cause in merge_causes(causes))
+        if text:
+            fields = {"resource": leaf.configured_id, "node": node.name, "causes": text}
+            return Statement(HIDDEN_CAUSE, "hidden_cause.absent", fields)
     return None
 
 
-def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: str, promoted: bool) -> Iterator[Cause]:
-    """Yield the term that decides between the primitive's node and another node, then the strongest opposing term."""
-    host = leaf.assigned or next(iter(leaf.active_on), node)
-    own, rival = (_list_terms(search, leaf, each, promoted) for each in (host, node))
-    own_total, rival_total = (reduce(add, (term.score for term in terms), 0) for terms in (own, rival))
-    own_terms, rival_terms = (list(_expand_dependents(terms)) for terms in (own, rival))
-    differences = [term for term in own_terms if term not in rival_terms]
-    differences += [replace(term, score=-term.score) for term in rival_terms if term not in own_terms]
-    differences.sort(key=lambda term: (abs(term.score), term.kind is CauseKind.LOCATION), reverse=True)
-    deciding = next((term for term in differences if term.score > 0), None)
-    # Stickiness only adds to a preference that would win without it.
-    lasting = [term for term in differences if term.kind is not CauseKind.STICKINESS]
-    if own_total > rival_total and deciding not in lasting and sum(term.score for term in lasting) > 0:
-        deciding = next((term for term in lasting if term.score > 0 and term.kind is CauseKind.LOCATION), deciding)
-    opposing = next((term for term in differences if term.score < 0), None)
-    is_current = leaf.role is Role.PROMOTED if promoted else host in leaf.active_on
-    stays = is_current and own_total > 0  # A tie at 0 is broken by the number of resources first.
+def _blame_instance_limit(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bool) -> Iterator[Cause]:
+    """Yield the limit that leaves a clone without an instance for a node, unless promotion is in question."""
+    if not promoted and _has_all_instances(leaf):
+        for cause in search.blame_clone_limit(leaf):
+            yield replace(cause, nodes=(node.name,))
 
-    def build(key: str, term: ScoreCause | None = None, **fields: str) -> Cause:
-        fields |= {"resource": leaf.name} | ({"term": _describe_term(term, lang)} if term else {})
-        is_sticky = term is not None and term.kind is CauseKind.STICKINESS
-        settings = (Setting("resource-stickiness"),) if is_sticky else ()
-        id_ = "" if term is None or is_sticky else term.id
-        constraint = search.find_constraint(id_) if key == "preferred" and id_.startswith("cli-") else None
-        fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
-        depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
-        edit = changes.combine_edits(fixes)
-        return Cause(key, fields, edit, (node.name,), fixes, elements=(id_,), depth=depth, settings=settings)
 
-    clone = leaf.in_clone
-    if not promoted and isinstance(clone, Clone) and _count_instances(clone, leaf) >= clone.clone_max:
-        yield from (replace(cause, nodes=(node.name,)) for cause in search.blame_clone_limit(leaf))
+def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: str, promoted: bool) -> list[Cause]:
+    """Return the term that decides between the primitive's node and another node, then the strongest opposing term."""
+    blame = partial(_blame_term, search, leaf, node, lang)
     if promoted and search.find_instance(leaf, node) is None:
-        yield build("no-instance")
-    elif deciding is not None and rival_total <= -INFINITY:
-        yield build("excluded", next((term for term in rival_terms if term.score <= -INFINITY), deciding))
-    elif deciding is not None and (own_total > rival_total or (own_total == rival_total and stays)):
+        return [blame("no-instance")]
+
+    host = leaf.assigned or next(iter(leaf.active_on), node)
+    own = _read_score(search, leaf, host, promoted)
+    rival = _read_score(search, leaf, node, promoted)
+    deciding, opposing = _select_terms(own, rival)
+    is_current = leaf.role is Role.PROMOTED if promoted else host in leaf.active_on
+    is_tie = own.total == rival.total
+    wins_tie = is_tie and is_current and own.total > 0  # A tie at 0 is broken by the number of resources first.
+
+    if deciding is not None and rival.total <= -INFINITY:
+        ban = next((term for term in rival.terms if term.score <= -INFINITY), deciding)
+        return [blame("excluded", ban)]
+    if deciding is not None and (own.total > rival.total or wins_tie):
         key = "sticky" if deciding.kind is CauseKind.STICKINESS else "preferred"
-        score = _describe_total(own_total, own_terms, deciding, lang)
-        yield build(key, deciding, host=host.name, score=score, rival=format_score(rival_total))
+        score = _describe_total(own, deciding, lang)
+        causes = [blame(key, deciding, host=host.name, score=score, rival=format_score(rival.total))]
         if opposing is not None and (opposing.kind, opposing.id) != (deciding.kind, deciding.id):
-            yield build("tied" if own_total == rival_total else "outweighed", opposing)
-    elif own_total != rival_total or search.facts.is_status_assumed:
-        yield build("allowed")
-    elif promoted or search.cluster.options.placement_strategy != "default":
-        yield build("equal")
-    else:
-        if stays:
-            yield build("equal-stays")
-        elif is_current:
-            yield build("equal-balanced")
+            causes.append(blame("tied" if is_tie else "outweighed", opposing))
+        return causes
+    if not is_tie or search.facts.is_status_assumed:
+        return [blame("allowed")]
+    return [blame(_classify_tie(search.cluster, promoted=promoted, is_current=is_current, wins_tie=wins_tie))]
+
+
+def _classify_tie(cluster: WorkingSet, *, promoted: bool, is_current: bool, wins_tie: bool) -> str:
+    """Return the message key that says how the scheduler chose between two nodes with the same score."""
+    if promoted or cluster.options.placement_strategy != "default":
+        return "equal"
+    if wins_tie:
+        return "equal-stays"
+    return "equal-balanced" if is_current else "equal-starts"
+
+
+def _read_score(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bool) -> _NodeScore:
+    """Return the allocation or promotion score of a primitive on a node."""
+    terms = _list_terms(search, leaf, node, promoted)
+    total = reduce(add, (term.score for term in terms), 0)
+    return _NodeScore(total, list(_expand_dependents(terms)))
+
+
+def _select_terms(own: _NodeScore, rival: _NodeScore) -> tuple[ScoreCause | None, ScoreCause | None]:
+    """Return the term that speaks most for the primitive's own node, and the one that speaks most against it."""
+    # A positive difference favors the primitive's own node.
+    differences = [term for term in own.terms if term not in rival.terms]
+    differences += [replace(term, score=-term.score) for term in rival.terms if term not in own.terms]
+    differences.sort(key=lambda term: (abs(term.score), term.kind is CauseKind.LOCATION), reverse=True)
+    favoring = [term for term in differences if term.score > 0]
+    opposing = next((term for term in differences if term.score < 0), None)
+    if not favoring:
+        return None, opposing
+    deciding = favoring[0]
+    if deciding.kind is CauseKind.STICKINESS and own.total > rival.total:
+        # Stickiness only adds to a preference that would win without it.
+        lead_without_stickiness = sum(term.score for term in differences if term.kind is not CauseKind.STICKINESS)
+        if lead_without_stickiness > 0:
+            deciding = next((term for term in favoring if term.kind is CauseKind.LOCATION), deciding)
+    return deciding, opposing
+
+
+def _blame_term(
+    search: BlockerSearch,
+    leaf: Primitive,
+    node: Node,
+    lang: str,
+    key: str,
+    term: ScoreCause | None = None,
+    **fields: str,
+) -> Cause:
+    """Return the outcome of a comparison of scores as a cause, which names `term` if there is one."""
+    fields["resource"] = leaf.name
+    id_ = ""
+    settings: tuple[Setting, ...] = ()
+    if term is not None:
+        fields["term"] = _describe_term(term, lang)
+        if term.kind is CauseKind.STICKINESS:
+            settings = (Setting("resource-stickiness"),)
         else:
-            yield build("equal-starts")
+            id_ = term.id
+    constraint = search.find_constraint(id_) if key == "preferred" and id_.startswith("cli-") else None
+    fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
+    depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
+    edit = changes.combine_edits(fixes)
+    return Cause(key, fields, edit, (node.name,), fixes, elements=(id_,), depth=depth, settings=settings)
 
 
-def _describe_total(total: int, terms: Iterable[ScoreCause], deciding: ScoreCause, lang: str) -> str:
+def _describe_total(score: _NodeScore, deciding: ScoreCause, lang: str) -> str:
     """Format a total, with the share of stickiness if that is most of it although another term is named."""
-    share = sum(term.score for term in terms if term.kind is CauseKind.STICKINESS)
-    if deciding.kind is not CauseKind.STICKINESS and share < total < min(2 * share, INFINITY):
-        return translate("term.share", lang, total=total, share=share)
-    return format_score(total)
+    share = sum(term.score for term in score.terms if term.kind is CauseKind.STICKINESS)
+    is_mostly_stickiness = share < score.total < min(2 * share, INFINITY)
+    if is_mostly_stickiness and deciding.kind is not CauseKind.STICKINESS:
+        return translate("term.share", lang, total=score.total, share=share)
+    return format_score(score.total)
 
 
-def _count_instances(clone: Clone, leaf: Primitive) -> int:
-    return sum(bool(one.assigned) for one in clone.leaves() if one.configured_id == leaf.configured_id)
+def _has_all_instances(leaf: Primitive) -> bool:
+    """Return whether a primitive is in a clone that has assigned ``clone-max`` instances of it."""
+    clone = leaf.in_clone
+    if not isinstance(clone, Clone):
+        return False
+    assigned = [one for one in clone.leaves() if one.configured_id == leaf.configured_id and one.assigned]
+    return len(assigned) >= clone.clone_max
 
 
 def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bool) -> list[ScoreCause]:
@@ -160,14 +246,18 @@ def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bo
 def _expand_dependents(terms: Iterable[ScoreCause]) -> Iterator[ScoreCause]:
     """Replace each score that was merged from a dependent resource with the terms behind it."""
     for term in terms:
-        if term.kind is CauseKind.DEPENDENT and term.because and term.score * sum(t.score for t in term.because) > 0:
-            yield from (
-                replace(inner, score=min(inner.score, term.score, key=abs))
-                for inner in _expand_dependents(term.because)
-                if inner.score * term.score > 0
-            )
+        if term.kind is CauseKind.DEPENDENT and _have_same_sign(term.score, sum(part.score for part in term.because)):
+            for inner in _expand_dependents(term.because):
+                if _have_same_sign(inner.score, term.score):
+                    # No term counts for more than the merged score.
+                    yield replace(inner, score=min(inner.score, term.score, key=abs))
         elif term.score:
             yield term
+
+
+def _have_same_sign(first: int, second: int) -> bool:
+    """Return whether two scores are both positive or both negative."""
+    return first * second > 0
 
 
 def _describe_term(term: ScoreCause, lang: str) -> str:

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, tzinfo
+from functools import partial
 
 from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.activity import Activity, note_operations, rank_activity
@@ -142,21 +144,22 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
 
 def find_unsettled_resources(decision: Decision) -> list[str]:
     """Return one member id per top-level resource that has a problem, has failed, or has actions planned."""
-    ids, cluster = _list_problems(TransitionPrediction(decision)), decision.cluster
-    covered = {leaf.top for name in ids for leaf in resolve_primitives(cluster, name)}
-    for leaf, rank in sorted(rank_activity(decision).items(), key=lambda item: item[1]):
-        if leaf.top not in covered and rank < Activity.FAILED_EARLIER:
+    ids = _list_problems(TransitionPrediction(decision))
+    covered = {leaf.top for name in ids for leaf in resolve_primitives(decision.cluster, name)}
+    ranks = rank_activity(decision)
+    for leaf in sorted(ranks, key=lambda leaf: ranks[leaf]):
+        if leaf.top not in covered and ranks[leaf] < Activity.FAILED_EARLIER:
             covered.add(leaf.top)
             ids.append(leaf.id)
     return ids
 
 
 def _list_problems(prediction: TransitionPrediction) -> list[str]:
+    """Return the id of the member with the most serious problem, for each top-level resource that has one."""
     ids = []
     for top in prediction.cluster.resources:
-        statuses = [
-            classify_resource(prediction, leaf) for leaf in {leaf.configured_id: leaf for leaf in top.leaves()}.values()
-        ]
+        last_instances = {leaf.configured_id: leaf for leaf in top.leaves()}
+        statuses = [classify_resource(prediction, leaf) for leaf in last_instances.values()]
         worst = min(statuses, key=lambda status: SITUATIONS.index(status.situation), default=None)
         if worst is not None and worst.situation not in HEALTHY_SITUATIONS:
             ids.append(worst.leaf.id)
@@ -186,64 +189,84 @@ class ResourceExplainer:
 
     def _select_worst(self, leaves: Sequence[Primitive]) -> PrimitiveSituation:
         """Return the status of the first primitive with the most serious situation."""
-        statuses = [
-            classify_resource(self._prediction, leaf)
-            for leaf in {leaf.configured_id: leaf for leaf in reversed(leaves)}.values()
-        ]
-        statuses.reverse()
-        ranks: dict[str, Activity] = {}
-        for leaf, rank in rank_activity(self._decision).items():
-            ranks[leaf.configured_id] = min(rank, ranks.get(leaf.configured_id, rank))
-        return min(
-            statuses,
-            key=lambda status: (
-                SITUATIONS.index(status.situation),
-                ranks.get(status.leaf.configured_id, Activity.NONE) if status.situation == "running" else Activity.NONE,
-            ),
-        )
+        first_instances = {leaf.configured_id: leaf for leaf in reversed(leaves)}
+        statuses = [classify_resource(self._prediction, leaf) for leaf in reversed(first_instances.values())]
+        activities: dict[str, Activity] = {}
+        for leaf, activity in rank_activity(self._decision).items():
+            known = activities.get(leaf.configured_id, Activity.NONE)
+            activities[leaf.configured_id] = min(activity, known)
+
+        def rank(status: PrimitiveSituation) -> tuple[int, Activity]:
+            severity = SITUATIONS.index(status.situation)
+            if status.situation == "running":  # Prefer a member that has failed or is about to change.
+                return severity, activities.get(status.leaf.configured_id, Activity.NONE)
+            return severity, Activity.NONE
+
+        return min(statuses, key=rank)
 
     # -- explanation --
 
     def explain(self) -> Explanation:
         """Return the explanation."""
-        explanation, leaf, lang = self._build_explanation(), self._status.leaf, self._lang
-        cluster = self._decision.cluster
-        leaves = dict.fromkeys(other for other in cluster.leaves() if other.configured_id in self._ids)
+        leaf = self._status.leaf
+        explanation = self._build_explanation()
+        members = dict.fromkeys(other for other in self._decision.cluster.leaves() if other.configured_id in self._ids)
         notes = self._note_other_causes(explanation)
-        notes += note_operations(self._decision, leaves, explanation.causes)
-        related = set(self._ids)
-        if self._status.situation in ("stop-blocked", "waiting"):
-            related.update(device for problem in self._facts.fencing.values() for device in problem.devices)
-        notices = (notice for name, notice in self._facts.notices.items() if name in related)
-        notes += [Statement(NOTE, f"agent-notice.{notice.key}", notice.fields) for notice in notices]
+        notes += note_operations(self._decision, members, explanation.causes)
+        notes += self._note_simulation_limits()
         if self._facts.is_status_assumed:
             notes.append(Statement(NOTE, "explanation.no-status"))
             if explanation.situation == "running":
                 explanation = replace(explanation, situation="running.assumed")
-        nodes = tuple(self._status.state.current)
-        explanation = replace(add_statements(explanation, *notes), primitive=leaf.configured_id, nodes=nodes)
-        if (actual := self._facts.running.get(leaf.configured_id)) is not None:
-            # An instance that the cluster does not know of may be promoted.
-            differing = {*actual} - {*nodes} if explanation.situation == "unpromoted" else {*nodes} - {*actual}
-            explanation = replace(explanation, is_outdated=bool(differing))
-            if explanation.situation == "starts" and {*actual} >= {*self._status.state.planned} > {*nodes}:
-                fields = {**explanation.fields, "nodes": format_list(list(actual), lang)}
-                explanation = replace(explanation, situation="starts.unconfirmed", fields=fields)
+        explanation = add_statements(explanation, *notes)
+        explanation = replace(explanation, primitive=leaf.configured_id, nodes=tuple(self._status.state.current))
+        explanation = self._compare_with_machines(explanation)
         return add_mistakes(explanation, self._decision, leaf, self._changes_outcome)
+
+    def _note_simulation_limits(self) -> list[Statement]:
+        """Return the notices about the agents of the resource and of the fence devices that it waits for."""
+        related = set(self._ids)
+        if self._status.situation in ("stop-blocked", "waiting"):
+            for problem in self._facts.fencing.values():
+                related.update(problem.devices)
+        notices = (notice for name, notice in self._facts.notices.items() if name in related)
+        return [Statement(NOTE, f"agent-notice.{notice.key}", notice.fields) for notice in notices]
+
+    def _compare_with_machines(self, explanation: Explanation) -> Explanation:
+        """Mark an explanation if the primitive actually runs on other nodes than the cluster reports."""
+        running = self._facts.running.get(self._status.leaf.configured_id)
+        if running is None:
+            return explanation
+        actual = set(running)
+        reported = set(self._status.state.current)
+        planned = set(self._status.state.planned)
+        if explanation.situation == "unpromoted":
+            differing = actual - reported  # An instance that the cluster does not know of may be promoted.
+        else:
+            differing = reported - actual
+        explanation = replace(explanation, is_outdated=bool(differing))
+        has_started_unreported = reported < planned <= actual
+        if explanation.situation == "starts" and has_started_unreported:
+            fields = {**explanation.fields, "nodes": format_list(list(running), self._lang)}
+            return replace(explanation, situation="starts.unconfirmed", fields=fields)
+        return explanation
 
     def _changes_outcome(self, edit: CibEdit) -> bool:
         """Return whether an edit solves the resource's problem or, if there is none, changes its placement."""
-        decision, status = self._scheduler.try_schedule(edit), self._status
-        return decision is not None and status.is_resolved(
-            TransitionPrediction(decision).get_state(status.leaf.configured_id)
-        )
+        decision = self._scheduler.try_schedule(edit)
+        return decision is not None and self._is_resolved_in(TransitionPrediction(decision))
+
+    def _is_resolved_in(self, prediction: TransitionPrediction) -> bool:
+        return self._status.is_resolved(prediction.get_state(self._status.leaf.configured_id))
 
     def _note_other_causes(self, explanation: Explanation) -> list[Statement]:
         """Describe the causes that the first line omits, so that there is a reason for every node."""
         causes = list(explanation.causes)
         if explanation.situation in ("stopped", "stopping") and all(cause.nodes for cause in causes):
-            search, covered = BlockerSearch(self._decision, self._facts), {name for c in causes for name in c.nodes}
-            for node in [node for node in search.cluster.nodes if node.name not in covered][:MAX_OTHER_NODES]:
+            search = BlockerSearch(self._decision, self._facts)
+            covered = {name for cause in causes for name in cause.nodes}
+            unexplained = [node for node in search.cluster.nodes if node.name not in covered]
+            for node in unexplained[:MAX_OTHER_NODES]:
                 blockers = search.reset().find_blockers_on_node(self._status.leaf, node)
                 causes += sorted(blockers, key=lambda cause: cause.depth)[:1]
         elif explanation.situation.startswith("restarts"):
@@ -251,73 +274,103 @@ class ResourceExplainer:
         return note_omitted(explanation, merge_causes(causes))
 
     def _build_explanation(self) -> Explanation:
-        status, lang = self._status, self._lang
-        evidence = EvidenceFinder(self._decision.cluster, self._scheduler.zone, self._facts)
-        if status.situation == "running" and (cycle := self._find_cycle()):
-            cib, fields = self._scheduler.cib, {"nodes": format_list(list(status.state.current), lang)}
-            return Explanation(
-                status.leaf.name,
-                "stopping.impossible",
-                fields,
-                tuple(cycle),
-                lang=lang,
-                find_evidence=lambda: evidence.find_lines(cycle, lang),
-                find_remedies=lambda: list_single_remedies(cycle, cib, lang),
-            )
-        if status.situation == "running":
-            search = BlockerSearch(self._decision, self._facts)
-            placement = explain_placement(self._scheduler, search, status.leaf, status.state, lang)
-            repairable = [cause for cause in placement.causes if cause.key in categories.REPAIRABLE]
-            return replace(
-                placement,
-                subject=status.leaf.name,
-                find_evidence=lambda: evidence.find_lines(placement.causes, lang),
-                find_remedies=lambda: list_single_remedies(repairable, self._scheduler.cib, lang),
-            )
-        if status.situation == "removed":
-            return Explanation(status.leaf.name, "removed", lang=lang)
+        """Return the explanation without its notes and mistakes."""
+        if self._status.situation == "removed":
+            return Explanation(self._status.leaf.name, "removed", lang=self._lang)
+        if self._status.situation != "running":
+            return self._explain_problem()
+        if cycle := self._find_cycle():
+            return self._explain_cycle(cycle)
+        return self._explain_running()
+
+    def _explain_cycle(self, cycle: list[Cause]) -> Explanation:
+        """Explain a resource that keeps running because an ordering cycle blocks its stop."""
+        return Explanation(
+            self._status.leaf.name,
+            "stopping.impossible",
+            {"nodes": format_list(list(self._status.state.current), self._lang)},
+            tuple(cycle),
+            lang=self._lang,
+            find_evidence=lambda: self._find_evidence(cycle),
+            find_remedies=lambda: list_single_remedies(cycle, self._scheduler.cib, self._lang),
+        )
+
+    def _explain_running(self) -> Explanation:
+        """Explain the placement of a resource that runs or is going to run."""
+        status = self._status
+        search = BlockerSearch(self._decision, self._facts)
+        placement = explain_placement(self._scheduler, search, status.leaf, status.state, self._lang)
+        repairable = [cause for cause in placement.causes if cause.key in categories.REPAIRABLE]
+        return replace(
+            placement,
+            subject=status.leaf.name,
+            find_evidence=lambda: self._find_evidence(placement.causes),
+            find_remedies=lambda: list_single_remedies(repairable, self._scheduler.cib, self._lang),
+        )
+
+    def _explain_problem(self) -> Explanation:
+        """Explain a resource that does not run as configured."""
+        status = self._status
         causes, is_proven = self.find_causes()
-        nodes = status.state.planned if status.situation in ("waiting", "unpromoted") else status.state.current
-        if status.situation == "waiting":  # Some instances of a clone may be running already.
-            nodes = {node: role for node, role in nodes.items() if node not in status.state.current} or nodes
-        targets = self._list_affected(nodes)
         situation = status.situation if causes else f"{status.situation}.unknown"
+        targets = self._list_targets()
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
             causes = self._find_cycle() or causes
-        unpredictable = [cause for cause in causes if cause.key == "ordering-cycle"]
-        unpredictable += _select_before_promotion(causes)
+        unverifiable = _select_unverifiable(causes)
         if situation == "instance" and status.leaf.active_on:
             targets = [node.name for node in status.leaf.active_on]
-            situation = "instance.stops"
-            if all(node.unclean and not can_fence(self._decision.cluster, node) for node in status.leaf.active_on):
-                search = BlockerSearch(self._decision, self._facts)
-                situation, causes = "stopping.impossible", merge_causes(search.find_stop_blockers(status.leaf))
-        is_certain = any(not cause.nodes and not cause.is_uncertain for cause in causes)
-        if not is_certain and any(cause.is_uncertain for cause in causes):
+            situation, causes = self._explain_instance_stop(causes)
+        if _is_undetermined(causes):
             situation = "undetermined.promotion" if status.situation == "unpromoted" else "undetermined"
             causes.sort(key=lambda cause: not cause.is_uncertain)
         return Explanation(
             status.leaf.name,
             situation,
-            {"nodes": format_list(targets, lang)},
+            {"nodes": format_list(targets, self._lang)},
             tuple(causes),
             is_proven,
-            lang=lang,
+            lang=self._lang,
             targets=tuple(targets),
             statements=tuple(self._state_takeover()) if situation == "stop-blocked" else (),
-            find_evidence=lambda: evidence.find_lines(causes, lang),
-            find_remedies=lambda: (
-                self.find_remedies(causes) or list_single_remedies(unpredictable, self._scheduler.cib, lang)
-            ),
+            find_evidence=partial(self._find_evidence, causes),
+            find_remedies=partial(self._list_remedies, causes, unverifiable),
         )
 
-    def _list_affected(self, nodes: Iterable[str]) -> list[str]:
-        """Omit the nodes of the managed instances if only some instances of a clone are unmanaged."""
-        name = self._status.leaf.configured_id
-        leaves = (leaf for leaf in self._decision.cluster.leaves() if leaf.configured_id == name)
-        unmanaged = {node.name for leaf in leaves if not leaf.managed for node in leaf.active_on}
-        return [node for node in nodes if self._status.situation != "unmanaged" or node in unmanaged] or list(nodes)
+    def _explain_instance_stop(self, causes: list[Cause]) -> tuple[str, list[Cause]]:
+        """Return the situation and the causes of an active clone instance for which `causes` leave no node."""
+        leaf = self._status.leaf
+        if all(node.unclean and not can_fence(self._decision.cluster, node) for node in leaf.active_on):
+            search = BlockerSearch(self._decision, self._facts)
+            return "stopping.impossible", merge_causes(search.find_stop_blockers(leaf))
+        return "instance.stops", causes
+
+    def _find_evidence(self, causes: Iterable[Cause]) -> tuple[str, ...]:
+        finder = EvidenceFinder(self._decision.cluster, self._scheduler.zone, self._facts)
+        return finder.find_lines(causes, self._lang)
+
+    def _list_remedies(self, causes: list[Cause], unverifiable: list[Cause]) -> list[Remedy]:
+        """Return the verified remedies for `causes` or, if there are none, the changes that `unverifiable` suggest."""
+        return self.find_remedies(causes) or list_single_remedies(unverifiable, self._scheduler.cib, self._lang)
+
+    def _list_targets(self) -> list[str]:
+        """Return the nodes that the resource's problem is about."""
+        state = self._status.state
+        match self._status.situation:
+            case "waiting":  # Some instances of a clone may be running already.
+                return state.new_nodes or list(state.planned)
+            case "unpromoted":
+                return list(state.planned)
+            case "unmanaged":  # Some instances of a clone may be managed.
+                instances = self._list_instances(self._decision.cluster)
+                unmanaged = {node.name for leaf in instances if not leaf.managed for node in leaf.active_on}
+                return [node for node in state.current if node in unmanaged] or list(state.current)
+            case _:
+                return list(state.current)
+
+    def _list_instances(self, cluster: WorkingSet) -> list[Primitive]:
+        """Return all instances of the explained primitive."""
+        return [leaf for leaf in cluster.leaves() if leaf.configured_id == self._status.leaf.configured_id]
 
     def _find_cycle(self) -> list[Cause]:
         """Return the ordering cycle that keeps a planned stop from running, if any."""
@@ -345,27 +398,32 @@ class ResourceExplainer:
 
         If removing the known causes does not solve the problem, the causes that they were masking are added.
         """
-        suspects = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
-        first = suspects
+        visible = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
         if self._status.situation == "stop-blocked":  # The failed stop and the lost node form a single cause.
-            state = self._runner.predict_without(suspects)
-            return suspects, state is not None and self._status.is_resolved(state)
+            state = self._runner.predict_without(visible)
+            is_proven = state is not None and self._status.is_resolved(state)
+            return visible, is_proven
+        suspects = visible
         for _ in range(MAX_SEARCH_ROUNDS):
             proven = prove_causes(suspects, self._runner, self._status.is_resolved)
-            if proven and all(cause.key == "colocation" for cause in proven):
-                proven = _select_before_promotion(suspects) or proven
             if proven:
+                if all(cause.key == "colocation" for cause in proven):
+                    proven = _select_before_promotion(suspects) or proven
                 return self._add_quorum(proven, suspects), True
-            decision = self._scheduler.try_schedule(*(cause.edit for cause in suspects), explain=True)
-            hidden = (
-                merge_causes(self._find_suspects(BlockerSearch(decision, self._facts))) if decision is not None else []
-            )
-            known = {cause.identity for cause in suspects}
-            new = [cause for cause in hidden if cause.identity not in known]
-            if not new:
+            masked = self._find_masked_causes(suspects)
+            if not masked:
                 break
-            suspects = [*suspects, *new]
-        return _select_shallowest(first), False
+            suspects = [*suspects, *masked]
+        return _select_shallowest(visible), False
+
+    def _find_masked_causes(self, suspects: Sequence[Cause]) -> list[Cause]:
+        """Return the causes that appear only once the suspects are removed."""
+        decision = self._scheduler.try_schedule(*(cause.edit for cause in suspects), explain=True)
+        if decision is None:
+            return []
+        known = {cause.identity for cause in suspects}
+        remaining = merge_causes(self._find_suspects(BlockerSearch(decision, self._facts)))
+        return [cause for cause in remaining if cause.identity not in known]
 
     def _add_quorum(self, proven: list[Cause], suspects: Sequence[Cause]) -> list[Cause]:
         """Put a lack of quorum first if the proof omits it because the return of a node restores quorum as well."""
@@ -374,58 +432,63 @@ class ResourceExplainer:
         return [*(cause for cause in suspects if cause.key in categories.NO_QUORUM), *proven]
 
     def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
+        """Yield everything that may cause the resource's problem, without proof."""
         status = self._status
         if status.situation == "stop-blocked":
             yield from search.find_stop_blockers(status.leaf)
-            return
-        if status.situation == "waiting":
+        elif status.situation == "waiting":
             for name in status.state.awaited_fencing:
                 node = search.cluster.node(name)
                 if node is not None:
                     yield search.lost_nodes.blame_pending_fencing(node, status.leaf)
-            return
-        if status.situation in ("blocked", "unmanaged"):
-            for leaf in search.cluster.leaves():
-                if leaf.configured_id == status.leaf.configured_id:
-                    yield from search.find_unmanaged_causes(leaf)
-            return
-        promoted = status.situation == "unpromoted"
-        for leaf in search.cluster.leaves():
-            if leaf.configured_id == status.leaf.configured_id:
-                yield from search.find_blockers(leaf, promoted=promoted)
+        elif status.situation in ("blocked", "unmanaged"):
+            for leaf in self._list_instances(search.cluster):
+                yield from search.find_unmanaged_causes(leaf)
+        else:
+            for leaf in self._list_instances(search.cluster):
+                yield from search.find_blockers(leaf, promoted=status.situation == "unpromoted")
                 yield from find_ordering_cycle(search.decision, leaf, self._scheduler.try_schedule)
 
     # -- remedies --
 
     def find_remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
         """Return verified remedies. Changes are combined only if no single change is sufficient."""
-        changes = list(dict.fromkeys(remedy for cause in causes for remedy in cause.remedies))
-        results = (
-            self._verify_remedy((change,)) for change in changes[: min(MAX_REMEDIES, max(1, self._runner.runs_left))]
-        )
-        remedies = [remedy for remedy in results if remedy is not None]
-        if self._status.situation == "unmanaged":  # A disabled resource would stop as soon as it is managed again.
-            settings = BlockerSearch(self._decision, self._facts).find_unmanaged_causes(self._status.leaf)
-            enabling = tuple(fix for cause in settings if cause.key == "target-role" for fix in cause.remedies[:1])
-            safer = (self._verify_remedy((*enabling, *remedy.changes)) for remedy in remedies if enabling)
-            remedies = list(filter(None, safer)) or remedies
-        first = tuple(dict.fromkeys(cause.remedies[0] for cause in causes if cause.remedies))
-        # A failure may have been repaired on any of its nodes, which only a trial can tell.
-        variants = [
-            tuple(other if change == cause.remedies[0] else change for change in first)
-            for cause in causes
-            for other in cause.remedies[1:MAX_REMEDIES]
-            if other.key in ("cleanup", "repair")
-        ]
-        for combinations in ([first, *variants], [tuple(changes)]):
-            usable = [item for item in dict.fromkeys(combinations) if 1 < len(item) <= MAX_REMEDIES]
-            remedies = remedies or list(filter(None, map(self._verify_remedy, usable)))
+        changes = tuple(dict.fromkeys(remedy for cause in causes for remedy in cause.remedies))
+        limit = min(MAX_REMEDIES, max(1, self._runner.runs_left))
+        remedies = self._verify_remedies((change,) for change in changes[:limit])
+        if self._status.situation == "unmanaged":
+            remedies = self._enable_first(remedies) or remedies
+        if not remedies:
+            remedies = self._verify_combinations(_combine_first_changes(causes))
+        if not remedies:
+            remedies = self._verify_combinations([changes])
         return prefer_safe_remedies(remedies)
 
+    def _enable_first(self, remedies: list[Remedy]) -> list[Remedy]:
+        """Return remedies that first enable a disabled resource, which would stop as soon as it is managed again."""
+        settings = BlockerSearch(self._decision, self._facts).find_unmanaged_causes(self._status.leaf)
+        enabling = [cause.remedies[0] for cause in settings if cause.key == "target-role" and cause.remedies]
+        if not enabling:
+            return []
+        return self._verify_remedies((*enabling, *remedy.changes) for remedy in remedies)
+
+    def _verify_combinations(self, combinations: Iterable[tuple[RemedyChange, ...]]) -> list[Remedy]:
+        """Return a remedy for each distinct combination of a few changes that solves the problem."""
+        distinct = dict.fromkeys(combinations)
+        return self._verify_remedies(changes for changes in distinct if 1 < len(changes) <= MAX_REMEDIES)
+
+    def _verify_remedies(self, candidates: Iterable[tuple[RemedyChange, ...]]) -> list[Remedy]:
+        """Return a remedy for each sequence of changes that solves the problem."""
+        results = (self._verify_remedy(changes) for changes in candidates)
+        return [remedy for remedy in results if remedy is not None]
+
     def _verify_remedy(self, changes: tuple[RemedyChange, ...]) -> Remedy | None:
+        """Return the changes as a remedy with its side effects, or None if they do not solve the problem."""
         decision = self._scheduler.try_schedule(*(change.edit for change in changes))
-        prediction = TransitionPrediction(decision) if decision is not None else None
-        if prediction is None or not self._status.is_resolved(prediction.get_state(self._status.leaf.configured_id)):
+        if decision is None:
+            return None
+        prediction = TransitionPrediction(decision)
+        if not self._is_resolved_in(prediction):
             return None
         before, after = self._predict_placement(self._prediction), self._predict_placement(prediction)
         effects = tuple(find_side_effects(before, after, {self._status.leaf.name}))
@@ -435,7 +498,9 @@ class ResourceExplainer:
     def _predict_placement(self, prediction: TransitionPrediction) -> dict[str, tuple[str, ...]]:
         """Return the planned placement, in which the resources that wait for a failing fencing stay where they are."""
         placement = prediction.get_placement()
-        for leaf in prediction.cluster.leaves() if self._facts.fencing else ():
+        if not self._facts.fencing:
+            return placement
+        for leaf in prediction.cluster.leaves():
             state = prediction.get_state(leaf.configured_id)
             if leaf.in_clone is None and self._facts.fencing.keys() & set(state.awaited_fencing):
                 placement[leaf.name] = tuple(state.current)
@@ -455,17 +520,20 @@ class ResourceExplainer:
 
     def correct_mistakes(self, node: str) -> Iterator[Remedy]:
         """Yield the corrections of configuration mistakes that place the resource on `node`."""
-        cib, leaf, before = self._scheduler.cib, self._status.leaf, self._prediction.get_placement()
-        for error in find_config_errors(self._decision) if node not in self._status.state.planned else ():
-            if (
-                error.fix
-                and leaf.top.id in error.related
-                and (decision := self._scheduler.try_schedule(error.fix.edit))
-            ):
-                prediction = TransitionPrediction(decision)
-                if node in prediction.get_state(leaf.configured_id).planned:
-                    effects = tuple(find_side_effects(before, prediction.get_placement(), {leaf.name}))
-                    yield Remedy(adapt_changes([error.fix], cib), effects, lang=self._lang)
+        if node in self._status.state.planned:
+            return
+        leaf = self._status.leaf
+        before = self._prediction.get_placement()
+        for error in find_config_errors(self._decision):
+            if not error.fix or leaf.top.id not in error.related:
+                continue
+            decision = self._scheduler.try_schedule(error.fix.edit)
+            if decision is None:
+                continue
+            prediction = TransitionPrediction(decision)
+            if node in prediction.get_state(leaf.configured_id).planned:
+                effects = tuple(find_side_effects(before, prediction.get_placement(), {leaf.name}))
+                yield Remedy(adapt_changes([error.fix], self._scheduler.cib), effects, lang=self._lang)
 
     @property
     def is_waiting(self) -> bool:
@@ -482,6 +550,31 @@ def list_single_remedies(causes: Iterable[Cause], cib: Cib, lang: str) -> list[R
     """Return each change that the causes suggest as a remedy of its own."""
     changes = dict.fromkeys(change for cause in causes for change in cause.remedies)
     return [Remedy(adapt_changes([change], cib), risk=assess_risk(cib, [change]), lang=lang) for change in changes]
+
+
+def _combine_first_changes(causes: Sequence[Cause]) -> list[tuple[RemedyChange, ...]]:
+    """Return the combination of each cause's first change, then its variants with another cleanup or repair."""
+    first = tuple(dict.fromkeys(cause.remedies[0] for cause in causes if cause.remedies))
+    combinations = [first]
+    # A failure may have been repaired on any of its nodes, which only a trial can tell.
+    for cause in causes:
+        for other in cause.remedies[1:MAX_REMEDIES]:
+            if other.key in ("cleanup", "repair"):
+                combinations.append(tuple(other if change == cause.remedies[0] else change for change in first))
+    return combinations
+
+
+def _is_undetermined(causes: Sequence[Cause]) -> bool:
+    """Return whether a cause rests on an unknown value, and no certain cause applies to all nodes."""
+    if any(not cause.nodes and not cause.is_uncertain for cause in causes):
+        return False
+    return any(cause.is_uncertain for cause in causes)
+
+
+def _select_unverifiable(causes: Sequence[Cause]) -> list[Cause]:
+    """Return the causes whose remedies are offered even if the scheduler does not confirm them."""
+    cycles = [cause for cause in causes if cause.key == "ordering-cycle"]
+    return cycles + _select_before_promotion(causes)
 
 
 def _select_before_promotion(causes: Iterable[Cause]) -> list[Cause]:
@@ -551,14 +644,16 @@ def suggest_remedies(
     ('crm resource ban web node1',)
     """
     explainer = ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, lang, facts)
-    causes = explainer.find_causes()[0] if explainer.has_problem else []
+    causes: list[Cause] = []
+    if explainer.has_problem:
+        causes, _ = explainer.find_causes()
     if node is None:
         return explainer.find_remedies(causes)
-    general = explainer.find_remedies(
-        [cause for cause in causes if not cause.nodes or node in cause.nodes or explainer.is_waiting]
-    )
+    relevant = [cause for cause in causes if not cause.nodes or node in cause.nodes or explainer.is_waiting]
+    general = explainer.find_remedies(relevant)
     extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]
     direct = find_remedies(cib, now, resource, node, zone=zone).remedies
     others = [replace(remedy, lang=lang) for remedy in direct]
     remedies = (*explainer.correct_mistakes(node), *extended, *others)
-    return prefer_safe_remedies({remedy.changes: remedy for remedy in remedies}.values())
+    distinct = {remedy.changes: remedy for remedy in remedies}
+    return prefer_safe_remedies(distinct.values())

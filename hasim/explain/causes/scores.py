@@ -87,12 +87,13 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
     matches = [each for top in decision.cluster.resources for each in top.walk() if each.configured_id == resource]
     if not matches and decision.cluster.resource(resource) is None:
         raise KeyError(f"no such resource: {resource}")
-    if matches:  # In a clone, use the instance on the node.
-        here = (each for each in matches for leaf in each.leaves() if leaf.assigned and leaf.assigned.name == node)
-        resource = next(here, matches[0]).id
     if decision.cluster.node(node) is None:
         raise KeyError(f"no such node: {node}")
-    return ScoreIndex(decision.scores).get_breakdown(resource, node)
+    scored_id = resource
+    if matches:  # In a clone, use the instance on the node.
+        here = (each for each in matches for leaf in each.leaves() if leaf.assigned and leaf.assigned.name == node)
+        scored_id = next(here, matches[0]).id
+    return ScoreIndex(decision.scores).get_breakdown(scored_id, node)
 
 
 def describe_unscored_causes(
@@ -101,40 +102,70 @@ def describe_unscored_causes(
     """Describe what keeps a resource off a node although its score there does not show it."""
     scheduler = WhatIfScheduler(cib, now, zone)
     search = BlockerSearch(scheduler.schedule(explain=True), facts)
-    leaves, host = resolve_primitives(search.cluster, resource), search.cluster.node(node)
+    leaves = resolve_primitives(search.cluster, resource)
+    host = search.cluster.node(node)
     if host is None or not leaves:
         return ()
-    causes = [] if any(leaf.assigned is host for leaf in leaves) else _list_exclusions(search, resource, leaves, host)
+    causes = []
+    if not any(leaf.assigned is host for leaf in leaves):
+        causes = _list_exclusions(search, resource, leaves, host)
     explainer = ResourceExplainer(scheduler, resource, lang, facts, search.decision)
-    if explainer.has_problem and (search.scores.get_breakdown(resource, node).score or 0) >= 0:
+    if explainer.has_problem and not _has_negative_score(search, resource, node):
         known = {cause.identity for cause in causes}
-        # A node that awaits fencing holds the resource up on the other nodes too.
-        fencing = () if host.unclean else categories.AWAITS_FENCING
-        for cause in explainer.find_causes()[0]:
-            is_local = node in cause.nodes and cause.key not in categories.UNFENCED
-            if cause.identity not in known and (is_local or not cause.nodes or cause.key in fencing):
-                causes.append(cause)
+        found, _ = explainer.find_causes()
+        causes += [cause for cause in found if cause.identity not in known and _applies_to(cause, host)]
+    return tuple(translate("explanation.also", lang, cause=clause.describe(lang)) for clause in _list_clauses(causes))
+
+
+def _has_negative_score(search: BlockerSearch, resource: str, node: str) -> bool:
+    score = search.scores.get_breakdown(resource, node).score
+    return score is not None and score < 0
+
+
+def _applies_to(cause: Cause, host: Node) -> bool:
+    """Return whether a cause keeps a resource from running on a node."""
+    if not cause.nodes:
+        return True
+    if cause.key in categories.AWAITS_FENCING and not host.unclean:
+        return True  # A node that awaits fencing holds the resource up on the other nodes too.
+    return host.name in cause.nodes and cause.key not in categories.UNFENCED
+
+
+def _list_clauses(causes: list[Cause]) -> list[Cause | ResourceDependency]:
+    """Return each distinct cause, followed by up to three of its dependencies that have not been named yet."""
     if any(cause.links for cause in causes):  # The links already name the dependencies.
         causes = [cause for cause in causes if cause.depth is not CauseDepth.RELATION] or causes
     clauses: list[Cause | ResourceDependency] = []
     for cause in merge_causes(causes):
-        clauses += [cause, *(link for link in cause.links[:3] if link not in clauses)]
-    return tuple(translate("explanation.also", lang, cause=clause.describe(lang)) for clause in clauses)
+        new_links = [link for link in cause.links[:3] if link not in clauses]
+        clauses += [cause, *new_links]
+    return clauses
 
 
 def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Primitive], host: Node) -> list[Cause]:
     """Return the reasons beyond the score why the scheduler has not assigned a resource to a node."""
-    settings = [*search.find_unmanaged_causes(leaves[0])]
-    name = leaves[0].configured_id
-    instances = clone.leaves() if (clone := leaves[0].in_clone) else ()
-    spare = [leaf for leaf in instances if leaf.configured_id == name and not (leaf.assigned or leaf.removed)]
-    settings += () if spare else search.blame_clone_limit(leaves[0])
+    leaf = leaves[0]
+    spare = _find_spare_instance(leaf)
+    settings = list(search.find_unmanaged_causes(leaf))
+    if spare is None:
+        settings += search.blame_clone_limit(leaf)
     keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
-    causes = [*search.find_node_problems(host), *(cause for cause in settings if cause.key in keys)]
-    if host.available and (search.scores.get_breakdown(resource, host.name).score or 0) >= 0:
+    causes = list(search.find_node_problems(host))
+    causes += [cause for cause in settings if cause.key in keys]
+    if host.available and not _has_negative_score(search, resource, host.name):
         # The score omits capacity, and that of a group or clone omits those of its members or instances.
-        causes += search.find_blockers_on_node(spare[0] if spare else leaves[0], host)
-    return [cause for cause in causes if cause.nodes in ((), (host.name,))]
+        causes += search.find_blockers_on_node(spare or leaf, host)
+    return [cause for cause in causes if not cause.nodes or cause.nodes == (host.name,)]
+
+
+def _find_spare_instance(leaf: Primitive) -> Primitive | None:
+    """Return an instance of a cloned primitive that has no node, if any."""
+    if leaf.in_clone is None:
+        return None
+    for instance in leaf.in_clone.leaves():
+        if instance.configured_id == leaf.configured_id and not instance.assigned and not instance.removed:
+            return instance
+    return None
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,15 +181,12 @@ class PlannedAction:
     def describe(self, lang: str = "en") -> str:
         """Return a one-line description."""
         parts = [translate("why.action", lang, action=self.name, node=self.node)]
-        parts += (
-            [translate("why.action.reason", lang, reason=describe_reason(self.reason, lang))] if self.reason else []
-        )
-        parts += (
-            [translate("why.action.waits", lang, actions=format_list(list(self.waits_for), lang))]
-            if self.waits_for
-            else []
-        )
-        parts += [] if self.is_runnable else [translate("why.action.impossible", lang)]
+        if self.reason:
+            parts.append(translate("why.action.reason", lang, reason=describe_reason(self.reason, lang)))
+        if self.waits_for:
+            parts.append(translate("why.action.waits", lang, actions=format_list(list(self.waits_for), lang)))
+        if not self.is_runnable:
+            parts.append(translate("why.action.impossible", lang))
         return translate("why.separator", lang).join(parts)
 
 

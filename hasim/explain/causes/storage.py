@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
@@ -41,27 +42,41 @@ def _find_lost_disk(explanation: Explanation, context: Context) -> Statement | N
     """Name a file system of a resource or its group that is mounted on a node which has lost the disk."""
     if not context.world.storage.lost:
         return None
-    sim, top = Simulation(context.world), resolve_primitives(context.cluster, explanation.primitive)[0].top
-    for leaf in (leaf for leaf in top.leaves() if leaf.type == "Filesystem"):
+    sim = Simulation(context.world)
+    top = resolve_primitives(context.cluster, explanation.primitive)[0].top
+    file_systems = [leaf for leaf in top.leaves() if leaf.type == "Filesystem"]
+    for leaf in file_systems:
         device = get_parameters(leaf).get("device", "")
-        for node in (node.name for node in leaf.active_on if node.name in sim.stacks):
-            if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device)):
-                executor = sim.stacks[node].executor
-                requests = [monitor.request for monitor in executor.recurring.values()] if executor else []
-                own = (request for request in requests if request.resource in (leaf.id, leaf.configured_id))
-                levels = {request.parameters.get("OCF_CHECK_LEVEL", "0") for request in own}
-                key = "storage.lost.unnoticed" if levels == {"0"} else "storage.lost"
+        if not device.startswith("/"):
+            continue
+        nodes = [node.name for node in leaf.active_on if node.name in sim.stacks]
+        for node in nodes:
+            if not can_reach(sim, node, get_volume_key(sim, node, device)):
+                # A monitor at level 0 does not access the disk.
+                key = "storage.lost.unnoticed" if _list_check_levels(sim, node, leaf) == {"0"} else "storage.lost"
                 return Statement(HIDDEN_CAUSE, key, {"device": device, "nodes": [node], "resource": leaf.name})
     return None
+
+
+def _list_check_levels(sim: Simulation, node: str, leaf: Primitive) -> set[str]:
+    """Return the ``OCF_CHECK_LEVEL`` of each recurring monitor that a node runs for a primitive."""
+    executor = sim.stacks[node].executor
+    if executor is None:
+        return set()
+    requests = [monitor.request for monitor in executor.recurring.values()]
+    own = [request for request in requests if request.resource in (leaf.id, leaf.configured_id)]
+    return {request.parameters.get("OCF_CHECK_LEVEL", "0") for request in own}
 
 
 def find_storage_faults(context: Context) -> Iterator[tuple[str, Statement]]:
     """Yield the id of each DRBD or file system resource whose storage has a fault now, with that fault."""
     world = context.world
-    sim, nodes = Simulation(world), [node for node in world.nodes if world.machines[node].on]
+    sim = Simulation(world)
+    nodes = [node for node in world.nodes if world.machines[node].on]
     leaves = list(context.cluster.leaves())
     activates_volumes = any(leaf.type in ("LVM", "LVM-activate") for leaf in leaves)
-    for name, leaf in {leaf.configured_id: leaf for leaf in leaves if not leaf.removed}.items():
+    configured = {leaf.configured_id: leaf for leaf in leaves if not leaf.removed}
+    for name, leaf in configured.items():
         parameters = get_parameters(leaf)
         if leaf.type == "drbd":
             yield from ((name, fault) for fault in _check_drbd(sim, nodes, parameters.get("drbd_resource", "")))
@@ -81,6 +96,7 @@ def _is_inactive_volume(sim: Simulation, nodes: list[str], device: str) -> bool:
 
 
 def _check_drbd(sim: Simulation, nodes: list[str], name: str) -> Iterator[Statement]:
+    """Yield the faults of a DRBD resource: no replica is up to date, or the replicas are not connected."""
     replicas = {node: drbd.load(sim.machines[node], name) for node in nodes}
     up = [node for node in nodes if replicas[node].role != drbd.DOWN]
     if up and not any(replicas[node].up_to_date for node in up):
@@ -94,17 +110,34 @@ def _check_drbd(sim: Simulation, nodes: list[str], name: str) -> Iterator[Statem
 
 
 def _check_device(sim: Simulation, nodes: list[str], device: str, fstype: str) -> Iterator[Statement]:
+    """Yield the faults of the block device behind a file system that only one node may mount."""
     if not is_local(device, fstype) or fstype in CLUSTER_AWARE:
         return
-    keys = {node: get_volume_key(sim, node, device) for node in nodes if is_block_device(sim.machines[node], device)}
-    if lost := [node for node, key in keys.items() if not can_reach(sim, node, key)]:
+    attached = [node for node in nodes if is_block_device(sim.machines[node], device)]
+    volume_keys = {node: get_volume_key(sim, node, device) for node in attached}
+    lost = [node for node in attached if not can_reach(sim, node, volume_keys[node])]
+    if lost:
         yield Statement(HIDDEN_CAUSE, "storage.lost", {"device": device, "nodes": lost})
-    mounted = [node for node in keys if any(entry.device == device for entry in list_mounts(sim.machines[node]))]
-    if len({keys[node] for node in mounted}) < len(mounted):
+    mounted = [node for node in attached if _is_mounted(sim, node, device)]
+    mounted_volumes = {volume_keys[node] for node in mounted}
+    if len(mounted_volumes) < len(mounted):
         yield Statement(HIDDEN_CAUSE, "storage.double-mount", {"device": device, "nodes": mounted})
-    found = {node: read_volume(sim, node, device) for node in keys if node not in lost}
-    if blank := [node for node, volume in found.items() if not volume.fstype and not mounted]:
+    if not mounted:
+        yield from _check_format(sim, [node for node in attached if node not in lost], device, fstype)
+
+
+def _is_mounted(sim: Simulation, node: str, device: str) -> bool:
+    return any(entry.device == device for entry in list_mounts(sim.machines[node]))
+
+
+def _check_format(sim: Simulation, nodes: list[str], device: str, fstype: str) -> Iterator[Statement]:
+    """Yield a fault if a device has no file system, or one that cannot be mounted as `fstype`."""
+    type_by_node = {node: read_volume(sim, node, device).fstype for node in nodes}
+    blank = [node for node in nodes if not type_by_node[node]]
+    types = set(type_by_node.values())
+    if blank:
         yield Statement(HIDDEN_CAUSE, "storage.blank", {"device": device, "nodes": blank})
-    elif len(types := {volume.fstype for volume in found.values()}) == 1 and not mounted:
-        if not is_mountable_as(actual := types.pop(), fstype):
+    elif len(types) == 1:
+        actual = types.pop()
+        if not is_mountable_as(actual, fstype):
             yield Statement(HIDDEN_CAUSE, "storage.fstype", {"device": device, "actual": actual, "fstype": fstype})

@@ -26,18 +26,12 @@ from hasim.simulator.stack.world import World
 
 def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Explanation | None:
     """Explain why a failed primitive is still reported as running. Only the first match is used."""
-    zone, running = get_timezone(world.timezone), find_running(world)
+    zone = get_timezone(world.timezone)
     cluster = unpack_cluster(cib, int(world.now), zone=zone)
-    dead = (
-        (leaf, node)
-        for leaf in resolve_primitives(cluster, name)
-        for node in leaf.active_on
-        if leaf.configured_id in running and node.name in world.machines and not leaf.pending_task
-        if node.name not in running[leaf.configured_id]
-    )
-    if (first := next(dead, None)) is None:
+    dead = _find_dead_instance(world, resolve_primitives(cluster, name))
+    if dead is None:
         return None
-    leaf, node = first
+    leaf, node = dead
     causes = (_blame_detection(world, leaf, node),)
     return Explanation(
         leaf.name,
@@ -52,27 +46,48 @@ def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Expl
     )
 
 
+def _find_dead_instance(world: World, leaves: list[Primitive]) -> tuple[Primitive, Node] | None:
+    """Return the first primitive that does not run on a node where the cluster reports it, and that node."""
+    running = find_running(world)
+    for leaf in leaves:
+        if leaf.configured_id not in running or leaf.pending_task:
+            continue
+        for node in leaf.active_on:
+            if node.name in world.machines and node.name not in running[leaf.configured_id]:
+                return leaf, node
+    return None
+
+
 def find_hidden_cause(context: Context, name: str) -> Statement | None:
     """Describe a fault that affects a running resource although no monitor can detect it, or return None."""
-    cluster, running = context.cluster, find_running(context.world)
-    world = context.world
-    is_watched = any(leaf.type in (*PING_AGENTS, "ethmonitor") for leaf in cluster.leaves())
+    world, cluster = context.world, context.cluster
+    running = find_running(world)
+    is_network_watched = any(leaf.type in (*PING_AGENTS, "ethmonitor") for leaf in cluster.leaves())
     for leaf in resolve_primitives(cluster, name):
-        for node in (n for n in running.get(leaf.configured_id, ()) if n in world.stacks and not leaf.is_fence_device):
+        if leaf.is_fence_device:
+            continue
+        nodes = running.get(leaf.configured_id, ())
+        is_sole = leaf.in_clone or len(nodes) == 1  # Clients may reach another copy.
+        for node in nodes:
+            if node not in world.stacks:
+                continue
             if "corosync" in world.stacks[node].frozen:
                 return Statement(HIDDEN_CAUSE, "hidden_cause.frozen", {"node": node})
-            has_link = (ring := world.stacks[node].corosync) and ring.conf.links > 1 and len(ring.members) > 1
-            if node in world.network.unplugged and has_link and not is_watched:
+            if not is_network_watched and _is_member_while_unplugged(world, node):
                 return Statement(HIDDEN_CAUSE, "hidden_cause.network", {"node": node})
-            is_sole = leaf.in_clone or len(running[leaf.configured_id]) == 1  # Clients may reach another copy.
-            if (
-                is_sole
-                and leaf.type.startswith(WEB_AGENT_PREFIXES)
-                and (port := find_blocked_port(world.machines[node]))
-            ):
+            is_web_server = leaf.type.startswith(WEB_AGENT_PREFIXES)
+            if is_sole and is_web_server and (port := find_blocked_port(world.machines[node])):
                 fields = {"node": node, "port": port, "resource": leaf.name}
                 return Statement(HIDDEN_CAUSE, "hidden_cause.firewall", fields)
     return None
+
+
+def _is_member_while_unplugged(world: World, node: str) -> bool:
+    """Return whether another Corosync link keeps a node in the cluster although its cable is unplugged."""
+    corosync = world.stacks[node].corosync
+    if corosync is None or node not in world.network.unplugged:
+        return False
+    return corosync.conf.links > 1 and len(corosync.members) > 1
 
 
 def state_extra_copy(context: Context, name: str, node: str) -> Statement:
@@ -95,8 +110,10 @@ def find_enabled_unit(world: World, leaf: Primitive, lang: str) -> Statement | N
         name = machine.os.apache.unit if leaf.type == "apache" else resolve_unit(machine, leaf.type)
         if (unit := read_unit(machine.files, name)) and get_enablement(machine.files, unit) == "enabled":
             enabled[node] = name
+    if not enabled:
+        return None
     nodes = format_list(list(enabled), lang)
-    return build_hazard("enabled", min(enabled.values()), nodes).to_statement(HIDDEN_CAUSE) if enabled else None
+    return build_hazard("enabled", min(enabled.values()), nodes).to_statement(HIDDEN_CAUSE)
 
 
 def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
@@ -106,14 +123,12 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
         return Cause(key, {}, lambda cib: cib, (node.name,))
     executor = world.stacks[node.name].executor
     requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
-    intervals = [
-        request.interval
-        for request in requests
-        if request.resource in (leaf.id, leaf.attribute_name, leaf.configured_id)
-    ]
-    fields = {"resource": leaf.name} | ({"seconds": f"{min(intervals) / 1000:g}"} if intervals else {})
-    if intervals:
+    names = (leaf.id, leaf.attribute_name, leaf.configured_id)
+    intervals_ms = [request.interval for request in requests if request.resource in names]
+    fields = {"resource": leaf.name}
+    if intervals_ms:
         key = "monitor-interval"
+        fields["seconds"] = f"{min(intervals_ms) / 1000:g}"
     elif monitors := list_recurring_monitors(leaf):
         key = "monitor-idle" if any(is_enabled for _, is_enabled in monitors) else "monitor-disabled"
     else:

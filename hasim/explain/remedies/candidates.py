@@ -34,7 +34,9 @@ def list_instances(cluster: WorkingSet, resource: str) -> list[Primitive]:
     leaves = resolve_primitives(cluster, resource)
     if isinstance(cluster.resource(resource), Bundle):
         return [leaf for leaf in leaves if leaf.is_container]
-    return [leaf for leaf in cluster.leaves() if leaves and leaf.configured_id == leaves[-1].configured_id]
+    if not leaves:
+        return []
+    return [leaf for leaf in cluster.leaves() if leaf.configured_id == leaves[-1].configured_id]
 
 
 class CandidateGenerator:
@@ -81,6 +83,7 @@ class CandidateGenerator:
         return any(leaf.top.promotable or leaf.type not in _STATELESS_AGENTS for leaf in self.cluster.leaves())
 
     def _fix_node(self, node: Node) -> Iterator[RemedyChange]:
+        """Yield the changes that make a node available. A remote node needs its connection to run somewhere."""
         if node.is_remote:
             if not node.online and node.connection is not None:
                 for other in self.cluster.nodes:
@@ -101,18 +104,21 @@ class CandidateGenerator:
     # -- settings of the resource and its parents --
 
     def _fix_meta_attributes(self, leaf: Primitive) -> Iterator[RemedyChange]:
+        """Yield the changes that enable, manage, and clean up a primitive."""
         for ancestor in iter_lineage(leaf):
             if ancestor.meta.get("target-role", "").lower() == "stopped":
-                yield changes.set_meta_attribute(
-                    self.find_meta_holder(ancestor, "target-role"), "target-role", "Started"
-                )
+                yield self._set_meta_attribute(ancestor, "target-role", "Started")
             if ancestor.meta.get("is-managed") is not None and not is_true(ancestor.meta["is-managed"]):
-                yield changes.set_meta_attribute(self.find_meta_holder(ancestor, "is-managed"), "is-managed", "true")
+                yield self._set_meta_attribute(ancestor, "is-managed", "true")
             if is_true(ancestor.meta.get("maintenance")) and not self.cluster.options.maintenance_mode:
-                yield changes.set_meta_attribute(self.find_meta_holder(ancestor, "maintenance"), "maintenance", "false")
+                yield self._set_meta_attribute(ancestor, "maintenance", "false")
         if leaf.blocked or leaf.failed:
             for node in leaf.active_on:
                 yield self.suggest_cleanup(leaf, node)
+
+    def _set_meta_attribute(self, resource: Resource, name: str, value: str) -> RemedyChange:
+        """Return a change that sets a meta-attribute where it takes effect for a resource."""
+        return changes.set_meta_attribute(self.find_meta_holder(resource, name), name, value)
 
     def find_meta_holder(self, resource: Resource, name: str) -> str:
         """Return the id of the innermost resource that sets a meta-attribute, or else of the resource to set it on."""
@@ -135,10 +141,16 @@ class CandidateGenerator:
         for cause in causes:
             if cause.score >= 0:
                 continue
-            inner = (self.cluster.resource(cause.resource) or owner) if cause.resource else owner
+            inner = self.find_term_resource(cause, owner)
             yield from self._fix_score_cause(cause, owner, inner, node)
             if cause.kind is CauseKind.DEPENDENT:
                 yield from self._fix_negative_scores(cause.because, inner, node)
+
+    def find_term_resource(self, cause: ScoreCause, owner: Resource) -> Resource:
+        """Return the resource that a term of a score names, or else the owner of the score."""
+        if not cause.resource:
+            return owner
+        return self.cluster.resource(cause.resource) or owner
 
     def _fix_score_cause(
         self, cause: ScoreCause, owner: Resource, inner: Resource, node: Node
@@ -178,13 +190,16 @@ class CandidateGenerator:
         for constraint in self.cib.constraints.children:
             if constraint.id == id or any(element.id == id for element in constraint.walk()):
                 clear = changes.unmove(constraint, self.cib)
-                yield clear if clear.fields["id"] == constraint.id else changes.remove_constraint(constraint)
+                removes_only_this = clear.fields["id"] == constraint.id
+                yield clear if removes_only_this else changes.remove_constraint(constraint)
                 return
 
     def _satisfy_rule(self, rule: str, node: Node) -> Iterator[RemedyChange]:
         """Yield changes that set the permanent node attributes that a rule tests."""
         element = self.cib.by_id(rule) if rule else None
-        for expression in element.all("expression") if element is not None else ():
+        if element is None:
+            return
+        for expression in element.all("expression"):
             name, operation = expression.get("attribute") or "", expression.get("operation") or ""
             is_transient = any(name in other.transient for other in self.cluster.nodes)
             if operation in _EXPRESSIONS and name and not name.startswith("#") and not is_transient:
@@ -208,9 +223,7 @@ class CandidateGenerator:
         for leaf in resource.leaves():
             count = count_failures(leaf, node)
             if 0 < leaf.migration_threshold <= count < INFINITY:
-                yield changes.set_meta_attribute(
-                    self.find_meta_holder(leaf, "migration-threshold"), "migration-threshold", str(count + 1)
-                )
+                yield self._set_meta_attribute(leaf, "migration-threshold", str(count + 1))
 
     def _relocate(self, other: Resource, node: Node) -> Iterator[RemedyChange]:
         """Yield changes that move another resource to the node, or ban it from the node if it is already there."""
@@ -219,10 +232,13 @@ class CandidateGenerator:
             return
         instances = {child.id for child in other.walk()}
         for record in self.cluster.records:  # Constraints that promote another node's instance instead.
-            if not record.function and record.resource in instances:
-                for cause in record.causes:
-                    if cause.kind is CauseKind.LOCATION and (cause.score < 0) == (record.node == node.name):
-                        yield from self._remove_constraint(cause.id)
+            is_promotion_score = not record.function
+            if not is_promotion_score or record.resource not in instances:
+                continue
+            for cause in record.causes:
+                opposes_node = cause.score < 0 if record.node == node.name else cause.score >= 0
+                if cause.kind is CauseKind.LOCATION and opposes_node:
+                    yield from self._remove_constraint(cause.id)
         if leaf.assigned is node:
             yield changes.ban(leaf.top.configured_id, node.name)
         else:
@@ -247,9 +263,8 @@ class CandidateGenerator:
             for name, amount in leaf.utilization.items():
                 remaining = node.capacity.get(name, 0)
                 if remaining < amount:
-                    yield changes.set_capacity(
-                        node.name, name, str(_read_capacity(self.cib, node, name) + amount - remaining)
-                    )
+                    needed = _read_capacity(self.cib, node, name) + amount - remaining
+                    yield changes.set_capacity(node.name, name, str(needed))
         yield changes.set_property("placement-strategy", "default")
 
     def suggest_clone_limits(self, owner: Resource) -> Iterator[RemedyChange]:
@@ -286,9 +301,9 @@ class CandidateGenerator:
         yield from self.suggest_clone_limits(leaf)
         top = leaf.top
         best = self.scores.get_breakdown(leaf.id, winner.name)
-        gap = (best.score or 0) - score
-        if -INFINITY < score < INFINITY and (best.score or 0) < INFINITY:
-            yield self._prefer(leaf, node, gap + 1)
+        best_score = best.score or 0
+        if -INFINITY < score < INFINITY and best_score < INFINITY:
+            yield self._prefer(leaf, node, best_score - score + 1)
         yield changes.move(top.configured_id, node.name)
         if leaf.in_clone is None and leaf.active_on:  # Forcing bans only a node that runs the resource.
             yield changes.move(top.configured_id, node.name, winner.name)
@@ -301,14 +316,12 @@ class CandidateGenerator:
         for cause in causes:
             if cause.score <= 0:
                 continue
-            inner = (self.cluster.resource(cause.resource) or owner) if cause.resource else owner
+            inner = self.find_term_resource(cause, owner)
             match cause.kind:
                 case CauseKind.LOCATION | CauseKind.COLOCATION:
                     yield from self._remove_constraint(cause.id)
                 case CauseKind.STICKINESS:
-                    yield changes.set_meta_attribute(
-                        self.find_meta_holder(owner, "resource-stickiness"), "resource-stickiness", "0"
-                    )
+                    yield self._set_meta_attribute(owner, "resource-stickiness", "0")
                 case CauseKind.DEPENDENT:
                     yield from self._remove_constraint(cause.id)
                     yield from self._remove_preferences(cause.because, inner)
@@ -325,18 +338,17 @@ class CandidateGenerator:
 
     def suggest_for_orderings(self, leaf: Primitive, blocking: Iterable[Resource]) -> Iterator[RemedyChange]:
         """Yield changes for an assigned resource that is ordered after resources that cannot start."""
-        blockers = list(blocking)
-        ids = {ancestor.id for other in blockers for part in other.leaves() for ancestor in iter_lineage(part)}
+        parts = [part for other in blocking for part in other.leaves()]
+        blocking_ids = {ancestor.id for part in parts for ancestor in iter_lineage(part)}
         own_ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
-        for other in blockers:
-            for part in other.leaves():
+        for part in parts:
+            if part.assigned is None or part.effective_next_role is Role.STOPPED:
                 for node in self.cluster.nodes:
-                    if part.assigned is None or part.effective_next_role is Role.STOPPED:
-                        yield from self.suggest_for_resource(part, node)
+                    yield from self.suggest_for_resource(part, node)
         for ordering in self.cib.constraints.all("rsc_order"):
             names = {ordering.get("first"), ordering.get("then")}
             names |= {element.id for element in ordering.walk() if element.tag == "resource_ref"}
-            if names & own_ids and names & ids:
+            if names & own_ids and names & blocking_ids:
                 yield changes.remove_constraint(ordering)
 
 
@@ -360,9 +372,11 @@ def _iter_meta_pairs(element: Element) -> Iterator[Element]:
 def _read_capacity(cib: Cib, node: Node, name: str) -> int:
     """Return a node's configured capacity for a utilization attribute."""
     for element in cib.nodes.all("node"):
-        if element.id == node.id:
-            for block in element.all("utilization"):
-                for pair in block.all("nvpair"):
-                    if pair.get("name") == name and (pair.get("value") or "").isdecimal():
-                        return int(pair.get("value") or "0")
+        if element.id != node.id:
+            continue
+        for block in element.all("utilization"):
+            for pair in block.all("nvpair"):
+                value = pair.get("value") or ""
+                if pair.get("name") == name and value.isdecimal():
+                    return int(value)
     return 0

@@ -106,8 +106,11 @@ class RemedyChange:
         str
             A sentence without a final period.
         """
-        key = f"fix.{self.key}.{tools}" if has_message(f"fix.{self.key}.{tools}") else f"fix.{self.key}"
-        return translate(key, lang, count=len(self.fields.get("id", "").split()) or 1, **self.fields)
+        key = f"fix.{self.key}.{tools}"
+        if not has_message(key):
+            key = f"fix.{self.key}"
+        ids = self.fields.get("id", "").split()  # Their number selects the plural form.
+        return translate(key, lang, count=len(ids) or 1, **self.fields)
 
     def get_command(self, tools: str) -> str:
         """Return the command line for one of the tools.
@@ -126,7 +129,9 @@ class RemedyChange:
     @property
     def is_manual(self) -> bool:
         """Whether the change needs more than a command or the power switch."""
-        return self.key == "stop-manually" or not (self.crm or self.key == "power-on")
+        if self.key == "stop-manually":  # Its command only refreshes the status afterward.
+            return True
+        return not self.crm and self.key != "power-on"
 
     @property
     def rank(self) -> int:
@@ -144,7 +149,8 @@ def has_described_locations(changes: Iterable[RemedyChange], before: Cib, after:
     relevant = [change for change in changes if change.key in PREFERENCES or change.key.startswith("remove-")]
     if not any(change.key in PREFERENCES for change in relevant):
         return True
-    return _read_locations(combine_edits(relevant)(before)) <= _read_locations(after)
+    expected = combine_edits(relevant)(before)
+    return _read_locations(expected) <= _read_locations(after)
 
 
 def _read_locations(cib: Cib) -> set[tuple[object, ...]]:
@@ -283,7 +289,8 @@ def power_on(node: str) -> RemedyChange:
 
 def advise(key: str, fields: Mapping[str, str], edit: CibEdit, command: str = "") -> RemedyChange:
     """Return a repair outside the cluster configuration. The command, if any, runs on the node that `fields` names."""
-    return RemedyChange(key, command, command, edit, fields, fields["node"] if command else "", command)
+    node = fields["node"] if command else ""
+    return RemedyChange(key, crm=command, low=command, edit=edit, fields=fields, node=node, pcs=command)
 
 
 def clean_up(resource: str, node: str, active: Mapping[str, bool], failed: tuple[Element, ...]) -> RemedyChange:
@@ -315,7 +322,8 @@ def set_capacity(node: str, name: str, value: str) -> RemedyChange:
 def grant_ticket(name: str) -> RemedyChange:
     """Grant a ticket to this site."""
     state = Element("ticket_state", {"id": name, "granted": "true", "standby": "false"})
-    edit, xml = partial(cib_edits.grant_ticket, ticket=name), write_xml_line(Element("tickets", {}, (state,)))
+    edit = partial(cib_edits.grant_ticket, ticket=name)
+    xml = write_xml_line(Element("tickets", {}, (state,)))
     return _build("ticket", "remedy.grant-ticket", edit, {"ticket": name}, xml=xml)
 
 
@@ -335,7 +343,8 @@ def confirm_fencing(node: str) -> RemedyChange:
 
 def fence_again(node: str) -> RemedyChange:
     """Request the fencing of a node, which the cluster stops doing after ``stonith-max-attempts`` failures."""
-    command, edit = f"stonith_admin --reboot {quote(node)}", partial(cib_edits.mark_fenced, node=node)
+    command = f"stonith_admin --reboot {quote(node)}"
+    edit = partial(cib_edits.mark_fenced, node=node)
     return RemedyChange("fence-again", command, command, edit, {"node": node}, pcs=f"pcs stonith fence {quote(node)}")
 
 
@@ -350,14 +359,19 @@ def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
     A new map entry reuses the port of the node's short name.
     """
     element = cib.by_id(device)
-    pairs = {pair.get("name"): pair.get("value") or "" for pair in element.walk()} if element is not None else {}
-    name = next((option for option in ("pcmk_host_map", "pcmk_host_list") if pairs.get(option)), None)
-    if element is None or name is None:
+    if element is None:
         return None
-    value = f"{pairs[name]} {node}"
-    if name == "pcmk_host_map":
-        plugs = dict(entry.split(":", 1) for entry in pairs[name].replace(";", " ").split() if ":" in entry)
-        value = f"{pairs[name].rstrip(';')};{node}:{plugs.get(node.partition('.')[0], 'PLUG')}"
+    pairs = {pair.get("name"): pair.get("value") for pair in element.walk()}
+    if host_map := pairs.get("pcmk_host_map"):
+        entries = host_map.replace(";", " ").split()
+        plugs = dict(entry.split(":", 1) for entry in entries if ":" in entry)
+        short_name, _, _ = node.partition(".")
+        plug = plugs.get(short_name, "PLUG")
+        name, value = "pcmk_host_map", f"{host_map.rstrip(';')};{node}:{plug}"
+    elif host_list := pairs.get("pcmk_host_list"):
+        name, value = "pcmk_host_list", f"{host_list} {node}"
+    else:
+        return None
 
     def edit(cib: Cib) -> Cib:
         cib = cib_edits.set_nvpair(cib, element, "instance_attributes", name, value, f"{device}-instance_attributes")
@@ -376,21 +390,30 @@ def repair(cleanup: RemedyChange, result: str) -> RemedyChange:
 
 def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = False) -> RemedyChange:
     """Add a mandatory colocation of `resource` with `other`, or with its promoted instance."""
-    id_, dialect = cib_edits.find_free_id(cib, f"{resource}-with-{other}"), infer_dialect(cib)
-    role = "Master" if dialect.has_master_role_names else "Promoted"
+    id_ = cib_edits.find_free_id(cib, f"{resource}-with-{other}")
+    role = "Master" if infer_dialect(cib).has_master_role_names else "Promoted"
     attributes = {"id": id_, "rsc": resource, "with-rsc": other, "score": "INFINITY"}
-    element = Element("rsc_colocation", attributes | ({"with-rsc-role": role} if promoted else {}))
-    edit, fields = partial(cib_edits.put_constraint, constraint=element), {"resource": resource, "other": other}
+    if promoted:
+        attributes["with-rsc-role"] = role
+    element = Element("rsc_colocation", attributes)
+    edit = partial(cib_edits.put_constraint, constraint=element)
+    fields = {"resource": resource, "other": other}
     key, verb = ("colocate.promoted", "colocation-promoted") if promoted else ("colocate.only", "colocation")
     return _build(key, f"remedy.{verb}", edit, fields, target=resource, id=id_, role=role, xml=write_xml_line(element))
 
 
 def replace_colocation(cib: Cib, constraint: Element, resource: str, other: str) -> RemedyChange:
     """Replace a constraint with a mandatory colocation of `resource` with `other`."""
-    steps = remove_constraint(constraint), add_colocation(cib, resource, other)
-    crm, pcs, low = map(" && ".join, zip(*((step.crm, step.pcs, step.low) for step in steps), strict=True))
-    fields = {"id": constraint.id, "resource": resource, "other": other}
-    return RemedyChange("colocate.instead", crm, low, combine_edits(steps), fields, pcs=pcs)
+    steps = [remove_constraint(constraint), add_colocation(cib, resource, other)]
+    return _join_steps("colocate.instead", steps, {"id": constraint.id, "resource": resource, "other": other})
+
+
+def _join_steps(key: str, steps: list[RemedyChange], fields: Mapping[str, str]) -> RemedyChange:
+    """Return one change that runs the commands and applies the edits of several steps in order."""
+    crm = " && ".join(step.crm for step in steps)
+    pcs = " && ".join(step.pcs for step in steps)
+    low = " && ".join(step.low for step in steps)
+    return RemedyChange(key, crm, low, combine_edits(steps), fields, pcs=pcs)
 
 
 def add_to_group(resource: str, group: str) -> RemedyChange:
@@ -408,15 +431,16 @@ def add_dependency(
         "colocation": (f"{resource}-with-{other}", {"rsc": resource, "with-rsc": other, "score": "INFINITY"}),
         "order": (f"{other}-then-{resource}", {"first": other, "then": resource, "kind": "Mandatory"}),
     }
-    fields, steps = {"resource": resource, "other": other, "failed": failed}, []
+    fields = {"resource": resource, "other": other, "failed": failed}
+    steps = []
     for kind, (name, attributes) in constraints.items():
         if f"rsc_{kind}" in missing:
             element = Element(f"rsc_{kind}", {"id": cib_edits.find_free_id(cib, name), **attributes})
-            edit, xml = partial(cib_edits.put_constraint, constraint=element), write_xml_line(element)
+            edit = partial(cib_edits.put_constraint, constraint=element)
+            xml = write_xml_line(element)
             steps.append(_build("colocate", f"remedy.{kind}", edit, fields, target=resource, id=element.id, xml=xml))
     steps.append(_build("colocate", "resource.cleanup", cleanup, fields, target=failed))
-    crm, pcs, low = map(" && ".join, zip(*((step.crm, step.pcs, step.low) for step in steps), strict=True))
-    return RemedyChange("colocate", crm, low, combine_edits(steps), fields, pcs=pcs)
+    return _join_steps("colocate", steps, fields)
 
 
 def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyChange:
@@ -460,13 +484,18 @@ def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
         if change.key == "remove-constraint":
             constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
             if constraint is not None and _is_protective(constraint):
-                risks.add("data" if constraint.tag == "rsc_ticket" or _pins_promotion(constraint) else "protection")
+                guards_data = constraint.tag == "rsc_ticket" or _pins_promotion(constraint)
+                risks.add("data" if guards_data else "protection")
     return next((risk for risk in ("data", "protection") if risk in risks), "")
 
 
 def assess_command_risk(command: str) -> str:
     """Return the risk of a command line that sets an unsafe cluster property, or ""."""
-    return next((risk for pair, risk in UNSAFE_PROPERTIES.items() if "=".join(pair) in command.lower().split()), "")
+    words = command.lower().split()
+    for (name, value), risk in UNSAFE_PROPERTIES.items():
+        if f"{name}={value}" in words:
+            return risk
+    return ""
 
 
 def _pins_promotion(constraint: Element) -> bool:

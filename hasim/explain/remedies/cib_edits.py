@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from itertools import chain, count
 
 from hasim.core.cib import Cib, Element
 from hasim.core.failcount import FAILURE_PREFIXES
@@ -55,11 +54,12 @@ def set_nvpair(cib: Cib, holder: Element, tag: str, name: str, value: str, set_i
 
 def find_free_id(cib: Cib, id: str) -> str:
     """Return `id`, with a numeric suffix if it is in use."""
-    return next(
-        candidate
-        for candidate in chain((id,), (f"{id}-{number}" for number in count(1)))
-        if cib.by_id(candidate) is None
-    )
+    candidate = id
+    number = 0
+    while cib.by_id(candidate) is not None:
+        number += 1
+        candidate = f"{id}-{number}"
+    return candidate
 
 
 def set_meta_attribute(cib: Cib, resource: str, name: str, value: str) -> Cib:
@@ -110,11 +110,10 @@ def override_node_attribute(cib: Cib, node: str, name: str, value: str | None) -
         block = state.first("transient_attributes") or Element("transient_attributes", {"id": state.id})
         attributes = block.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{state.id}"})
         pair = Element("nvpair", {"id": f"{attributes.id}-{name}", "name": name, "value": value})
-        block = block.with_children(
-            [attributes.with_child(pair), *(child for child in block.children if child.id != attributes.id)]
-        )
+        other_sets = [child for child in block.children if child.id != attributes.id]
+        updated = block.with_children([attributes.with_child(pair), *other_sets])
         kept = [child for child in state.children if child.tag != block.tag]
-        return cib.edit(state, state.with_children([block, *kept]))
+        return cib.edit(state, state.with_children([updated, *kept]))
     if next(_select_nodes(cib.nodes, "node", node), None) is None:  # a guest node without a state
         guest = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
         return override_node_attribute(cib.with_section(cib.status.with_child(guest)), node, name, value)
@@ -140,8 +139,9 @@ def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iter
     A running resource keeps the rest of its history, because a probe would find it running. The histories of stopped
     resources are deleted.
     """
-    failed_calls = {(child.get("operation_key"), child.get("call-id")) for child in failed}
+    failed_calls = {_identify_call(entry) for entry in failed}
     names = "|".join(map(re.escape, active))
+    # The name of an attribute may end in an instance number and an operation: fail-count-web:0#start_0.
     counts = re.compile(rf"(?:{'|'.join(FAILURE_PREFIXES)})(?:{names})(?::\d+)?(?:#.+)?")
 
     def clear_counts(block: Element) -> Element:
@@ -150,11 +150,7 @@ def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iter
     def clear_histories(histories: Element) -> Element:
         kept = []
         for child in histories.children:
-            remaining = [
-                entry
-                for entry in child.children
-                if (entry.get("operation_key"), entry.get("call-id")) not in failed_calls
-            ]
+            remaining = [entry for entry in child.children if _identify_call(entry) not in failed_calls]
             if child.id not in active or len(remaining) == len(child.children):
                 kept.append(child)
             elif active[child.id]:
@@ -162,13 +158,14 @@ def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iter
         return histories.with_children(kept)
 
     for state in _select_nodes(cib.status, "node_state", node):
-        cib = cib.edit(
-            state,
-            _map_descendants(
-                _map_descendants(state, "instance_attributes", clear_counts), "lrm_resources", clear_histories
-            ),
-        )
+        without_counts = _map_descendants(state, "instance_attributes", clear_counts)
+        cib = cib.edit(state, _map_descendants(without_counts, "lrm_resources", clear_histories))
     return cib
+
+
+def _identify_call(entry: Element) -> tuple[str | None, str | None]:
+    """Return the operation key and the call id of a history entry."""
+    return entry.get("operation_key"), entry.get("call-id")
 
 
 def remove_history(cib: Cib, node: str, names: Collection[str]) -> Cib:
@@ -184,8 +181,10 @@ def remove_history(cib: Cib, node: str, names: Collection[str]) -> Cib:
 
 def _build_probe_entry(entry: Element, resource: str) -> Element:
     """Convert a history entry into the result of a probe that found the resource running."""
-    run, _, identity = (entry.get("transition-key") or "0:0:0:0").rpartition(":")
-    key = f"{run.rpartition(':')[0]}:7:{identity}"
+    # The key has the form action:transition:expected-rc:uuid. A probe expects 7, "not running".
+    before_uuid, _, uuid = (entry.get("transition-key") or "0:0:0:0").rpartition(":")
+    action_and_transition, _, _ = before_uuid.rpartition(":")
+    key = f"{action_and_transition}:7:{uuid}"
     probe = {"operation": "monitor", "operation_key": f"{resource}_monitor_0", "interval": "0"}
     result = {"rc-code": "0", "op-status": "0", "exit-reason": None, "transition-key": key}
     return entry.with_attributes({**probe, **result, "id": f"{resource}_last_0", "transition-magic": f"0:0;{key}"})
@@ -204,20 +203,20 @@ def add_expected_attributes(cib: Cib, node: str) -> Cib:
         existing = {pair.get("name") for attributes in blocks for pair in attributes.children}
         expected = {name: value for name, value in _predict_attributes(cib, node).items() if name not in existing}
         if blocks and expected:
-            return cib.edit(
-                blocks[0], blocks[0].with_children([*blocks[0].children, *_build_nvpairs(state.id, expected)])
-            )
+            first = blocks[0]
+            return cib.edit(first, first.with_children([*first.children, *_build_nvpairs(state.id, expected)]))
     return cib
 
 
 def _predict_attributes(cib: Cib, node: str) -> dict[str, str]:
+    """Return the transient attributes that a node will probably have once it runs its clone instances."""
     peers = _list_online_peers(cib, node)
     reported = {name for state in peers for name in _read_transient_attributes(state)}
-    return {
-        attribute.name: attribute.healthy
-        for attribute in iter_published_attributes(cib)
-        if attribute.name not in reported and attribute.stopped is None
-    } | _find_common_attributes(peers)
+    healthy = {}
+    for attribute in iter_published_attributes(cib):
+        if attribute.name not in reported and attribute.stopped is None:
+            healthy[attribute.name] = attribute.healthy
+    return healthy | _find_common_attributes(peers)
 
 
 def _list_online_peers(cib: Cib, node: str) -> list[Element]:
@@ -279,6 +278,7 @@ def _read_transient_attributes(state: Element) -> dict[str, str]:
 
 
 def _find_common_attributes(states: list[Element]) -> dict[str, str]:
+    """Return the transient attributes that have the same value on all these nodes, except node-specific ones."""
     attributes = [_read_transient_attributes(state) for state in states]
     first = attributes[0] if attributes else {}
     return {
@@ -304,9 +304,11 @@ def remove_idle_histories(cib: Cib) -> Cib:
 
     def is_needed(history: Element) -> bool:
         entries = history.all("lrm_rsc_op")
-        first = entries[0] if len(entries) == 1 else None
-        idle = first is not None and first.get("operation") == "monitor" and first.get("rc-code") == "7"
-        return not idle or history.id.partition(":")[0] in cloned or cib.by_id(history.id) is None
+        is_idle = len(entries) == 1 and entries[0].get("operation") == "monitor" and entries[0].get("rc-code") == "7"
+        if not is_idle:
+            return True
+        name, _, _ = history.id.partition(":")
+        return name in cloned or cib.by_id(history.id) is None
 
     def prune(histories: Element) -> Element:
         return histories.with_children(child for child in histories.children if is_needed(child))

@@ -105,11 +105,13 @@ class Remedy:
 
     def format_lines(self, lang: str) -> list[str]:
         """Return the description, the commands, and the side effects as lines in the language `lang`."""
+        tools = [self.tools] if self.tools else [CRM, PCS]
         lines = [f"* {self.describe(lang)}"]
         for change in self.changes:
             if change.crm:
-                commands = map(change.get_command, [self.tools] if self.tools else [CRM, PCS])
-                lines.append(f"    {change.node}# {'    |    '.join(dict.fromkeys(commands))}")
+                commands = dict.fromkeys(change.get_command(tool) for tool in tools)
+                alternatives = "    |    ".join(commands)
+                lines.append(f"    {change.node}# {alternatives}")
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)
             lines.append("    " + translate("remedy.side_effects", lang, effects=effects))

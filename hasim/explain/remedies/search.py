@@ -79,8 +79,12 @@ class RemedySearchResult:
         names = {"resource": self.resource, "node": self.node, "count": self.trial_count, "most": MAX_CHANGES}
         if self.is_satisfied:
             return [translate("whatif.already_running", lang, **names)]
-        notes = [] if self.remedies else [translate("whatif.no_solution", lang, **names)]
-        return notes + ([translate("whatif.truncated", lang, **names)] if self.is_truncated else [])
+        notes = []
+        if not self.remedies:
+            notes.append(translate("whatif.no_solution", lang, **names))
+        if self.is_truncated:
+            notes.append(translate("whatif.truncated", lang, **names))
+        return notes
 
 
 def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> RemedySearchResult:
@@ -145,12 +149,12 @@ class _RemedySearch:
             raise KeyError(f"no such node: {node}")
         self._trials_left = count_affordable_runs(self._start.cluster, _WORK_LIMIT, _MIN_TRIALS, _MAX_TRIALS)
         self._trial_count = 0
-        self._schedule_cost = (
-            _SCHEDULE_COST_LARGE if measure_size(self._start.cluster) > _LARGE_SIZE else _SCHEDULE_COST
-        )
+        is_large = measure_size(self._start.cluster) > _LARGE_SIZE
+        self._schedule_cost = _SCHEDULE_COST_LARGE if is_large else _SCHEDULE_COST
         self._remedies: list[Remedy] = []
 
     def run(self) -> RemedySearchResult:
+        """Try ever larger sets of changes, until one is a safe remedy or no trials are left."""
         if self._is_assigned(self._start):
             self._decide(self._start)
         if self._start.decision is not None and self._can_start(self._start):
@@ -220,6 +224,7 @@ class _RemedySearch:
         return successor
 
     def _iter_candidates(self, state: _TrialState) -> Iterator[RemedyChange]:
+        """Yield the changes that may improve the assignment or, once that is right, unblock the start."""
         node = state.cluster.node(self._node)
         if node is None:
             return
@@ -227,27 +232,33 @@ class _RemedySearch:
         if state.decision is not None:
             generator = CandidateGenerator(state.cluster)
             for leaf in list_instances(state.cluster, self._resource):
-                names = [blocker.id for blocker in _find_blocking_resources(state.decision, leaf.id)]
-                blocking = [resource for name in names if (resource := state.cluster.resource(name)) is not None]
+                # The decision has its own copies of the resources.
+                blockers = _find_blocking_resources(state.decision, leaf.id)
+                twins = [state.cluster.resource(blocker.id) for blocker in blockers]
+                blocking = [twin for twin in twins if twin is not None]
                 yield from generator.suggest_for_orderings(leaf, blocking)
 
     def _place(self, cib: Cib) -> WorkingSet:
+        """Run only the scheduler's assignment phase."""
         cluster = unpack_cluster(cib, self._scheduler.now, explain=True, zone=self._scheduler.zone)
         prepare(cluster)
         assign_all(cluster)
         return cluster
 
     def _decide(self, state: _TrialState) -> None:
+        """Run the full scheduler with a state's changes, and store its decision in the state."""
         state.decision = self._scheduler.schedule(combine_edits(self._order_changes(state.changes)), explain=True)
 
-    def _order_changes(self, changes: Iterable[RemedyChange]) -> tuple[RemedyChange, ...]:
+    def _order_changes(self, changes: tuple[RemedyChange, ...]) -> tuple[RemedyChange, ...]:
         """Order changes so that each can take effect.
 
         For a running resource, node preferences come last, once the new node is ready. For a stopped resource, they
         come first, so that the resource does not start on another node and stay there because of stickiness.
         """
-        running = any(leaf.active_on for leaf in list_instances(self._start.cluster, self._resource))
-        return tuple(sorted(changes, key=lambda change: running == (change.key in PREFERENCES)))
+        is_running = any(leaf.active_on for leaf in list_instances(self._start.cluster, self._resource))
+        preferences = [change for change in changes if change.key in PREFERENCES]
+        others = [change for change in changes if change.key not in PREFERENCES]
+        return (*others, *preferences) if is_running else (*preferences, *others)
 
     def _is_assigned(self, state: _TrialState) -> bool:
         """Return whether the resource is assigned to the node."""
@@ -259,38 +270,35 @@ class _RemedySearch:
         assert decision is not None
         leaves = list_instances(decision.cluster, self._resource)
         names = {name for leaf in leaves for name in (leaf.id, leaf.attribute_name)}
-        actions = [
-            action
-            for action in decision.graph.list_executable_actions()
-            if action.primitive is not None and action.node == self._node
-        ]
-        tasks = {
-            action.operation
-            for action in actions
-            if action.primitive is not None and {action.primitive.id, action.primitive.long_id} & names
-        }
+        tasks = set()
+        for action in decision.graph.list_executable_actions():
+            if action.primitive is None or action.node != self._node:
+                continue
+            if action.primitive.id in names or action.primitive.long_id in names:
+                tasks.add(action.operation)
         if tasks & {"start", "migrate_from"}:
             return True
-        return "stop" not in tasks and any(
-            _is_assigned_to(leaf, self._node) and _is_staying(leaf, self._node) for leaf in leaves
-        )
+        if "stop" in tasks:
+            return False
+        return any(_is_assigned_to(leaf, self._node) and _is_staying(leaf, self._node) for leaf in leaves)
 
-    def _rate(self, state: _TrialState) -> tuple[int, int]:
+    def _rate(self, state: _TrialState) -> tuple[bool, int]:
         """Return a sort key made of the node's availability and the resource's score on that node."""
         node = state.cluster.node(self._node)
-        scores = [
-            leaf.scores[node].score
-            for leaf in list_instances(state.cluster, self._resource)
-            if node is not None and node in leaf.scores
-        ]
-        return int(node is not None and node.available), max(scores, default=-1)
+        if node is None:
+            return False, -1
+        leaves = list_instances(state.cluster, self._resource)
+        scores = [leaf.scores[node].score for leaf in leaves if node in leaf.scores]
+        return node.available, max(scores, default=-1)
 
     def _build_remedy(self, state: _TrialState) -> Remedy:
         before, after = _read_placement(self._start.cluster), _read_placement(state.cluster)
         leaves = (*list_instances(state.cluster, self._resource), *resolve_primitives(state.cluster, self._resource))
         own = {leaf.name for leaf in leaves}
-        changes, risk = self._order_changes(state.changes), assess_risk(self._scheduler.cib, state.changes)
-        return Remedy(adapt_changes(changes, self._scheduler.cib), tuple(find_side_effects(before, after, own)), risk)
+        cib = self._scheduler.cib
+        changes = adapt_changes(self._order_changes(state.changes), cib)
+        effects = tuple(find_side_effects(before, after, own))
+        return Remedy(changes, effects, assess_risk(cib, state.changes))
 
 
 def _is_assigned_to(leaf: Primitive, node: str) -> bool:
@@ -330,9 +338,10 @@ def _read_placement(cluster: WorkingSet) -> dict[str, tuple[str, ...]]:
     """Return the assigned nodes of each primitive. Instances of an anonymous clone share one entry."""
     placement: dict[str, tuple[str, ...]] = {}
     for leaf in cluster.leaves():
-        running = leaf.assigned is not None and leaf.next_role is not Role.STOPPED
-        nodes = (leaf.assigned.name,) if running and leaf.assigned is not None else ()
-        placement[leaf.name] = tuple(sorted({*placement.get(leaf.name, ()), *nodes}))
+        nodes = set(placement.get(leaf.name, ()))
+        if leaf.assigned is not None and leaf.next_role is not Role.STOPPED:
+            nodes.add(leaf.assigned.name)
+        placement[leaf.name] = tuple(sorted(nodes))
     return placement
 
 
@@ -340,7 +349,7 @@ def find_side_effects(
     before: Mapping[str, tuple[str, ...]], after: Mapping[str, tuple[str, ...]], ignored: set[str]
 ) -> Iterator[SideEffect]:
     """Yield the moves, starts and stops of other resources, ignoring instances that only swap nodes."""
-    for name in [*before, *(name for name in after if name not in before)]:
+    for name in dict.fromkeys([*before, *after]):
         if name not in ignored:
             old, new = before.get(name, ()), after.get(name, ())
             sources = [node for node in old if node not in new]

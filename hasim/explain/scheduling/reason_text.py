@@ -20,8 +20,10 @@ def describe_result(rc: int, status: int, reason: str = "") -> str:
     >>> describe_result(5, 0, "apache is missing")
     'not installed: apache is missing'
     """
-    has_timed_out = status == TIMED_OUT or rc == _TIMEOUT_EXIT_STATUS
-    text = "timed out" if has_timed_out else find_result_text(rc, "exit") or f"exit status {rc}"
+    if status == TIMED_OUT or rc == _TIMEOUT_EXIT_STATUS:
+        text = "timed out"
+    else:
+        text = find_result_text(rc, "exit") or f"exit status {rc}"
     return f"{text}: {reason}" if reason else text
 
 

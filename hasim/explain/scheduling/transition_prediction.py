@@ -30,20 +30,32 @@ class PredictedResourceRoles:
         """Whether an instance will be promoted."""
         return Role.PROMOTED in self.planned.values()
 
+    @property
+    def new_nodes(self) -> list[str]:
+        """The nodes on which the primitive will run, but does not run yet."""
+        return [node for node in self.planned if node not in self.current]
+
+    @property
+    def old_nodes(self) -> list[str]:
+        """The nodes on which the primitive runs, but will no longer run."""
+        return [node for node in self.current if node not in self.planned]
+
 
 def resolve_primitives(cluster: WorkingSet, resource: str) -> list[Primitive]:
     """Return the primitives that a resource or instance name refers to, or an empty list if it is unknown."""
     match = cluster.resource(resource)
-    matches = [match] if match is not None else [each for top in cluster.resources for each in top.walk()]
-    return [leaf for each in matches if each is match or each.configured_id == resource for leaf in each.leaves()]
+    if match is not None:
+        return list(match.leaves())
+    instances = [each for top in cluster.resources for each in top.walk() if each.configured_id == resource]
+    return [leaf for instance in instances for leaf in instance.leaves()]
 
 
 def _select_highest_roles(placements: Iterable[tuple[str, Role]]) -> dict[str, Role]:
-    """Return the highest role on each node, which may host several instances."""
+    """Return the highest role on each node, which may host several instances, sorted by node name."""
     roles: dict[str, Role] = {}
     for node, role in placements:
         roles[node] = max(role, roles.get(node, role))
-    return roles
+    return dict(sorted(roles.items()))
 
 
 class TransitionPrediction:
@@ -60,60 +72,67 @@ class TransitionPrediction:
     def get_state(self, name: str) -> PredictedResourceRoles:
         """Return the state of a primitive by its configured id."""
         leaves = [leaf for leaf in self.cluster.leaves() if leaf.configured_id == name]
-        current = _select_highest_roles(
-            (node.name, leaf.role) for leaf in leaves if leaf.role > Role.STOPPED for node in leaf.active_on
-        )
-        planned = _select_highest_roles(placement for leaf in leaves for placement in self._predict_roles(leaf).items())
+        current: list[tuple[str, Role]] = []
+        planned: list[tuple[str, Role]] = []
         actions: dict[tuple[str, str], int] = {}
         for leaf in leaves:
+            if leaf.role > Role.STOPPED:
+                current += [(node.name, leaf.role) for node in leaf.active_on]
+            planned += self._predict_roles(leaf).items()
             actions |= self._get_tasks(leaf)
-        tasks = tuple(sorted({task for task, _ in actions} - {"monitor", "notify", "cancel"}))
-        starts = [number for (task, _), number in actions.items() if task in ("start", "promote")]
-        managed, blocked = all(leaf.managed for leaf in leaves), any(leaf.blocked for leaf in leaves)
-        current, planned = dict(sorted(current.items())), dict(sorted(planned.items()))
-        return PredictedResourceRoles(current, planned, self._find_awaited_fencing(starts), tasks, managed, blocked)
+        tasks = {task for task, _ in actions} - {"monitor", "notify", "cancel"}
+        starts = [action_id for (task, _), action_id in actions.items() if task in ("start", "promote")]
+        return PredictedResourceRoles(
+            current=_select_highest_roles(current),
+            planned=_select_highest_roles(planned),
+            awaited_fencing=self._find_awaited_fencing(starts),
+            tasks=tuple(sorted(tasks)),
+            managed=all(leaf.managed for leaf in leaves),
+            blocked=any(leaf.blocked for leaf in leaves),
+        )
 
     def get_placement(self) -> dict[str, tuple[str, ...]]:
         """Return the planned nodes of each primitive. Instances of an anonymous clone share one entry."""
         placement: dict[str, tuple[str, ...]] = {}
         for leaf in self.cluster.leaves():
-            remaining = [node.name for node in leaf.active_on if ("stop", node.name) not in self._get_tasks(leaf)]
-            placement[leaf.name] = tuple(
-                sorted({*placement.get(leaf.name, ()), *(self._predict_roles(leaf) or remaining)})
-            )
+            nodes = list(self._predict_roles(leaf)) or self._list_remaining_nodes(leaf)
+            known = placement.get(leaf.name, ())
+            placement[leaf.name] = tuple(sorted({*known, *nodes}))
         return placement
 
+    def _list_remaining_nodes(self, leaf: Primitive) -> list[str]:
+        """Return the nodes on which an instance is active and is not going to be stopped."""
+        actions = self._get_tasks(leaf)
+        return [node.name for node in leaf.active_on if ("stop", node.name) not in actions]
+
     def _get_tasks(self, leaf: Primitive) -> dict[tuple[str, str], int]:
+        """Return the ids of an instance's executable actions, by operation and node."""
         return self._done.get(leaf.id, {}) | self._done.get(leaf.attribute_name, {})
 
     def _predict_roles(self, leaf: Primitive) -> dict[str, Role]:
         """Return the planned role of one instance, by node."""
-        actions = self._get_tasks(leaf)
         node = leaf.assigned
-        if node is None:  # an unmanaged resource stays as it is
-            remaining = (
-                []
-                if leaf.managed
-                else [active.name for active in leaf.active_on if ("stop", active.name) not in actions]
-            )
-            return dict.fromkeys(remaining, leaf.role)
+        if node is None:
+            if leaf.managed:
+                return {}
+            return dict.fromkeys(self._list_remaining_nodes(leaf), leaf.role)  # An unmanaged resource stays as it is.
         if leaf.next_role <= Role.STOPPED:
             return {}
-        stays = node in leaf.active_on and ("stop", node.name) not in actions
-        if not stays and not {("start", node.name), ("migrate_from", node.name)} & actions.keys():
+        tasks = {task for task, name in self._get_tasks(leaf) if name == node.name}
+        stays = node in leaf.active_on and "stop" not in tasks
+        arrives = "start" in tasks or "migrate_from" in tasks
+        if not stays and not arrives:
             return {}
-        stays_promoted = stays and leaf.role is Role.PROMOTED and ("demote", node.name) not in actions
-        is_promotion_blocked = (
-            leaf.next_role is Role.PROMOTED and not stays_promoted and ("promote", node.name) not in actions
-        )
-        return {node.name: Role.UNPROMOTED if is_promotion_blocked else leaf.next_role}
+        stays_promoted = stays and leaf.role is Role.PROMOTED and "demote" not in tasks
+        if leaf.next_role is Role.PROMOTED and not stays_promoted and "promote" not in tasks:
+            return {node.name: Role.UNPROMOTED}  # The promotion is blocked.
+        return {node.name: leaf.next_role}
 
     def _find_awaited_fencing(self, starts: list[int]) -> tuple[str, ...]:
         """Return the nodes that must be fenced before these actions can run."""
         actions = self._graph.actions
-        fencings = {
-            action.id for action in actions.values() if action.operation == "stonith" and action.downed
-        }  # Exclude unfencing.
+        # Unfencing is a stonith operation too, but takes no node down.
+        fencings = {action.id for action in actions.values() if action.operation == "stonith" and action.downed}
         if not starts or not fencings:
             return ()
         inputs = {action.id: synapse.inputs for synapse in self._graph.synapses for action in synapse.actions}
@@ -131,7 +150,9 @@ def count_expected_instances(cluster: WorkingSet, leaves: Iterable[Resource]) ->
     for leaf in leaves:
         clone = leaf.in_clone
         if isinstance(clone, Clone):
-            return clone.clone_max, clone.promoted_max if clone.promotable else 0
+            promoted = clone.promoted_max if clone.promotable else 0
+            return clone.clone_max, promoted
         if isinstance(leaf.bundle, Bundle) and isinstance(leaf, Primitive) and leaf.replica is not None:
-            return len(leaf.bundle.replicas), leaf.bundle.promoted_max if leaf.replica.child is leaf else 0
+            promoted = leaf.bundle.promoted_max if leaf.replica.child is leaf else 0
+            return len(leaf.bundle.replicas), promoted
     return 1, 0
