@@ -39,6 +39,11 @@ repos:
         language: system
         files: ^(hasim/.*\.py|pyproject\.toml)$
         pass_filenames: false
+      - id: complexity
+        name: complexity
+        entry: python -m scripts.check_complexity
+        language: system
+        files: ^hasim/.*\.py$
       - id: mypy
         name: mypy
         entry: mypy
