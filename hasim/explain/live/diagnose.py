@@ -94,7 +94,8 @@ def diagnose_cluster(
     findings += [Finding(_rank_refusal(command, item, findings, world), item) for command, item in refusals]
     findings.sort(key=lambda finding: finding.rank)
     explanations = _lead_with_symptom(findings)
-    explanations[:1] = [_mention_machines(item, world, records) for item in explanations[:1]]
+    if explanations:
+        explanations[0] = _mention_machines(explanations[0], world, records)
     verifier = Verifier(world, records, lang, viewpoint.node if viewpoint else None)
     return [verifier.verify(item, explanations) for item in explanations]
 
@@ -111,17 +112,28 @@ def _lead_with_symptom(findings: Sequence[Finding]) -> list[Explanation]:
 
 def _mention_machines(finding: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
     """Start a finding about missing nodes with an unplugged cable, or with a boot that did not start Pacemaker."""
-    is_lost = finding.cause_keys & categories.LOST_CONTACT
-    nodes = sorted(node for node in world.network.unplugged if is_lost and world.machines[node].on)
-    facts = [Statement(HIDDEN_CAUSE, "hidden_cause.unplugged", {"node": node}) for node in nodes]
-    for node in (node for cause in finding.causes if cause.key == "offline-software" for node in cause.nodes):
-        machine, unit = world.machines[node], read_unit(world.machines[node].files, "pacemaker.service")
-        has_run = any(
-            item.node == node and item.kind == "membership" and item.time > machine.booted for item in records
-        )
-        if machine.booted > 0 and not has_run and unit and get_enablement(machine.files, unit) == "disabled":
-            facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.not-enabled", {"node": node}))
+    facts = []
+    if finding.cause_keys & categories.LOST_CONTACT:
+        for node in sorted(world.network.unplugged):
+            if world.machines[node].on:
+                facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.unplugged", {"node": node}))
+    for cause in finding.causes:
+        if cause.key != "offline-software":
+            continue
+        for node in cause.nodes:
+            if _has_booted_without_pacemaker(world, records, node):
+                facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.not-enabled", {"node": node}))
     return add_statements(finding, *facts, first=True)
+
+
+def _has_booted_without_pacemaker(world: World, records: Sequence[EventRecord], node: str) -> bool:
+    """Return whether a node on which Pacemaker is disabled has not been a member since it was restarted."""
+    machine = world.machines[node]
+    has_run = any(item.node == node and item.kind == "membership" and item.time > machine.booted for item in records)
+    if machine.booted <= 0 or has_run:
+        return False
+    unit = read_unit(machine.files, "pacemaker.service")
+    return unit is not None and get_enablement(machine.files, unit) == "disabled"
 
 
 def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> list[Finding]:
@@ -143,6 +155,7 @@ def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_r
 
 
 def _is_duplicate(context: Context, finding: Finding, known: Finding) -> bool:
+    """Return whether a known finding already says what another one would."""
     new, old = finding.explanation, known.explanation
     if finding.rank in (Rank.MISTAKE, Rank.LEFTOVER_MOVE, Rank.HAZARD):
         (mistake,) = select_statements(new, MISTAKE)
@@ -162,10 +175,9 @@ def _is_duplicate(context: Context, finding: Finding, known: Finding) -> bool:
 
 def _detect_problems(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> Iterator[Finding]:
     """Yield the resources and nodes that are not in their expected state."""
-    absent = (node for node in context.world.nodes if context.cluster.node(node) is None)
-    # A machine that has run Pacemaker before was removed from the cluster on purpose.
-    outsiders = {node for node in absent if all(command.before.stacks[node].cib is None for command in commands)}
-    looping = set(loop.nodes) if (loop := find_fencing_loop(context)) else set()
+    outsiders = _find_outsiders(context, commands)
+    loop = find_fencing_loop(context)
+    looping = set(loop.nodes) if loop else set()
     problems = explain_problems(context)
     names = sorted((outsiders | looping) - {item.subject for item in problems})
     names += _find_hidden_faults(context, {item.primitive for item in problems})
@@ -182,6 +194,13 @@ def _detect_problems(context: Context, commands: Sequence[PastCommand], *, has_r
             yield Finding(Rank.FENCING_LOOP, item)
         else:
             yield Finding(_rank_problem(item, is_device=item.primitive in devices), item)
+
+
+def _find_outsiders(context: Context, commands: Sequence[PastCommand]) -> set[str]:
+    """Return the machines that have never joined the cluster."""
+    absent = (node for node in context.world.nodes if context.cluster.node(node) is None)
+    # A machine that has run Pacemaker before was removed from the cluster on purpose.
+    return {node for node in absent if all(command.before.stacks[node].cib is None for command in commands)}
 
 
 def _rank_problem(problem: Explanation, *, is_device: bool) -> Rank:
@@ -202,18 +221,28 @@ def _only_follows_nodes(explanation: Explanation) -> bool:
 def _find_hidden_faults(context: Context, known: set[str]) -> Iterator[str]:
     """Yield the resources that have a fault although the cluster reports them as running."""
     running = find_running(context.world)
-    for top in (top for top in context.cluster.resources if not top.removed):
-        if known.isdisjoint(leaf.configured_id for leaf in top.leaves()) and (
-            find_hidden_cause(context, top.id) or find_unnoticed_failure(context.world, context.cib, top.id, "en")
-        ):
+    for top in context.cluster.resources:
+        if top.removed:
+            continue
+        is_known = any(leaf.configured_id in known for leaf in top.leaves())
+        if not is_known and _has_hidden_fault(context, top.id):
             yield top.id
-        else:  # A copy that was started by hand is invisible to the cluster.
-            strays = (leaf for leaf in top.leaves() if len(leaf.active_on) == 1 and not leaf.in_clone)
-            doubled = [leaf.id for leaf in strays if len(running.get(leaf.id, ())) > 1 and not leaf.is_fence_device]
-            yield from (name for name in doubled[:1] if name not in known)
+            continue
+        for leaf in top.leaves():
+            is_reported_once = len(leaf.active_on) == 1 and not leaf.in_clone and not leaf.is_fence_device
+            # A copy that was started by hand is invisible to the cluster.
+            if is_reported_once and len(running.get(leaf.id, ())) > 1:
+                if leaf.id not in known:
+                    yield leaf.id
+                break
+
+
+def _has_hidden_fault(context: Context, name: str) -> bool:
+    return bool(find_hidden_cause(context, name) or find_unnoticed_failure(context.world, context.cib, name, "en"))
 
 
 def _detect_past_failures(context: Context) -> Iterator[Finding]:
+    """Yield the resources whose failures have not been cleaned up."""
     for name in _list_failed(context):
         item = _mention_failure(explain_in_context(context, name))
         yield Finding(Rank.FAILURE_BY_MISTAKE if item.mistake else Rank.PAST_FAILURE, item)
@@ -227,12 +256,14 @@ def _list_failed(context: Context) -> list[str]:
 
 
 def _mention_failure(explanation: Explanation) -> Explanation:
+    """Add that the resource has a failure that has not been cleaned up."""
     role = NOTE if explanation.mistake or explanation.agent_error else HIDDEN_CAUSE  # A known cause stays first.
     failure = Statement(role, "hidden_cause.not-cleaned", {"resource": explanation.subject})
     return add_statements(explanation, failure, first=True)
 
 
 def _detect_mistakes(context: Context) -> Iterator[Finding]:
+    """Yield the certain mistakes in the configuration, and those that look like typos."""
     cluster, network = context.decision.cluster, context.world.network
     taken = check_node_addresses(cluster, network.addresses, network.hosts)
     for error in (*taken, *find_config_errors(context.decision), *find_unknown_parameters(cluster)):
@@ -268,15 +299,34 @@ def _detect_lost_preferences(context: Context, commands: Sequence[PastCommand]) 
             continue
         if any(host.name == node for leaf in leaves for host in leaf.active_on):
             continue
-        views = ((item.before, find_viewpoint(item.before)) for item in reversed(commands))
-        before = next((past for past, view in views if view and view.cib.by_id(constraint.id) is None), None)
         name = leaves[0].configured_id
-        if before is None or node in find_running(before).get(name, ()):
+        before = _find_world_without(constraint.id, commands)
+        if before is None or _has_run_since(context, name, node, before):
             continue
-        if (start := find_last_placement(context.outcomes, name, [node])) is None or start.time < before.time:
-            placement = explain_in_context(context, name)
-            if any(cause.key in ("outweighed", "tied") and node in cause.nodes for cause in placement.causes):
-                yield Finding(Rank.LOST_PREFERENCE, placement)
+        placement = explain_in_context(context, name)
+        if _has_lost_preference(placement, node):
+            yield Finding(Rank.LOST_PREFERENCE, placement)
+
+
+def _find_world_without(element_id: str, commands: Sequence[PastCommand]) -> World | None:
+    """Return the last world in which a command was entered while the CIB lacked an element."""
+    for command in reversed(commands):
+        viewpoint = find_viewpoint(command.before)
+        if viewpoint and viewpoint.cib.by_id(element_id) is None:
+            return command.before
+    return None
+
+
+def _has_run_since(context: Context, name: str, node: str, past: World) -> bool:
+    """Return whether a primitive ran on a node in a past world, or has been placed there since."""
+    if node in find_running(past).get(name, ()):
+        return True
+    placement = find_last_placement(context.outcomes, name, [node])
+    return placement is not None and placement.time >= past.time
+
+
+def _has_lost_preference(placement: Explanation, node: str) -> bool:
+    return any(cause.key in ("outweighed", "tied") and node in cause.nodes for cause in placement.causes)
 
 
 def _detect_hazards(context: Context) -> Iterator[Finding]:
@@ -290,25 +340,35 @@ def _detect_hazards(context: Context) -> Iterator[Finding]:
 
 def _rank_refusal(command: PastCommand, refusal: Explanation, findings: Sequence[Finding], world: World) -> Rank:
     """Rank a refused command above the findings that it may have caused, and below the others."""
-
-    def select(*ranks: Rank) -> list[Explanation]:
-        return [finding.explanation for rank in ranks for finding in findings if finding.rank is rank]
-
-    for outage in select(Rank.OUTAGE):
+    for outage in _select_findings(findings, Rank.OUTAGE):
         if _ends_outage(refusal, world):
             return Rank.REFUSED_REMEDY
         view = find_viewpoint(command.before)
         if _concerns_cause(refusal, outage) and view and find_outage(command.before, view) is None:
             return Rank.REFUSAL_BEHIND_OUTAGE
-    for problem in select(Rank.FENCING_LOOP, Rank.REPEATED_FAILURE, Rank.PROBLEM, Rank.FENCE_DEVICE)[:1]:
-        # A resource that is down is an outage too, even if no website depends on it.
-        went_down = problem.is_problem and find_running(command.before).get(problem.primitive)
-        if (went_down and not _concerns_cause(refusal, problem)) or _was_unsettled(command.before, problem):
-            return Rank.SECONDARY_REFUSAL
-    unmanaged = [item for item in select(Rank.REQUESTED_STATE) if item.situation == "unmanaged"]
+    problems = _select_findings(findings, Rank.FENCING_LOOP, Rank.REPEATED_FAILURE, Rank.PROBLEM, Rank.FENCE_DEVICE)
+    if problems and _is_secondary(command, refusal, problems[0]):
+        return Rank.SECONDARY_REFUSAL
+    unmanaged = [item for item in _select_findings(findings, Rank.REQUESTED_STATE) if item.situation == "unmanaged"]
     if unmanaged and not refusal.remedies and _was_unsettled(command.before, unmanaged[0]):
         return Rank.REFUSAL_WHILE_UNMANAGED
-    return Rank.REFUSED_SETUP if _keeps_node_out(refusal, select(Rank.MISSING_NODE)) else Rank.REFUSAL
+    if _keeps_node_out(refusal, _select_findings(findings, Rank.MISSING_NODE)):
+        return Rank.REFUSED_SETUP
+    return Rank.REFUSAL
+
+
+def _select_findings(findings: Sequence[Finding], *ranks: Rank) -> list[Explanation]:
+    """Return the explanations that have one of the ranks, in the order of `ranks`."""
+    return [finding.explanation for rank in ranks for finding in findings if finding.rank is rank]
+
+
+def _is_secondary(command: PastCommand, refusal: Explanation, problem: Explanation) -> bool:
+    """Return whether a problem has another cause than a refused command."""
+    # A resource that is down is an outage too, even if no website depends on it.
+    went_down = problem.is_problem and find_running(command.before).get(problem.primitive)
+    if went_down and not _concerns_cause(refusal, problem):
+        return True
+    return _was_unsettled(command.before, problem)
 
 
 def _ends_outage(refusal: Explanation, world: World) -> bool:
@@ -318,7 +378,9 @@ def _ends_outage(refusal: Explanation, world: World) -> bool:
         response = http_client.probe_website(Simulation(run_trial(world, steps).world))
         return response is not None and response.seen == http_client.OK
 
-    steps = [TrialStep(item.node, item.crm) for remedy in refusal.remedies[:1] for item in remedy.changes if item.crm]
+    if not refusal.remedies:
+        return False
+    steps = [TrialStep(change.node, change.crm) for change in refusal.remedies[0].changes if change.crm]
     return bool(steps) and is_served(steps) and not is_served([])
 
 
@@ -341,9 +403,14 @@ def _was_unsettled(past: World, problem: Explanation) -> bool:
 
 def _keeps_node_out(refusal: Explanation, missing: Sequence[Explanation]) -> bool:
     """Return whether a refusal may be why nodes are missing, as opposed to a result of what keeps them out."""
-    is_obstructed = any(cause.key not in categories.NOT_SET_UP for item in missing for cause in item.causes[:1])
-    topic, node = refusal.fields["topic"], refusal.fields["node"]
+    main_causes = [item.causes[0] for item in missing if item.causes]
+    is_obstructed = any(cause.key not in categories.NOT_SET_UP for cause in main_causes)
+    topic = refusal.fields["topic"]
+    if topic == "unit" and CLUSTER_SERVICES.search(refusal.subject):
+        return not is_obstructed
     if topic in PREPARATIONS:
-        return not (topic == "unit" and is_obstructed and CLUSTER_SERVICES.search(refusal.subject))
-    nodes = {item.subject for item in missing if item.situation in ("missing", "node")}
-    return topic in ("authentication", "setup") and not is_obstructed and (not nodes or node in nodes)
+        return True
+    if topic not in ("authentication", "setup") or is_obstructed:
+        return False
+    missing_nodes = {item.subject for item in missing if item.situation in ("missing", "node")}
+    return not missing_nodes or refusal.fields["node"] in missing_nodes

@@ -46,8 +46,9 @@ def verify_plan(explanation: Explanation, context: Context) -> Explanation:
     fields = {"subject": explanation.subject, "nodes": missed}
     action = Statement(ACTUAL_STATE, f"plan.{plan}", fields).describe(lang)
     obstacle = next(_describe_obstacles(explanation.primitive, context, trial), "")
-    causes = (cause.describe(lang) for cause in explanation.causes[:1])
-    reason = explanation.fields.get("reason") or next(causes, "")
+    reason = explanation.fields.get("reason")
+    if not reason and explanation.causes:
+        reason = explanation.causes[0].describe(lang)
     situation = "stalled" if obstacle else "stalled.unknown"
     stalled = replace(explanation, situation=situation, fields={"action": action, "obstacle": obstacle})
     motive = Statement(ACTUAL_STATE, "plan.reason", {"reason": reason}) if reason else None
@@ -57,6 +58,7 @@ def verify_plan(explanation: Explanation, context: Context) -> Explanation:
 
 
 def _has_happened(plan: str, name: str, node: str, trial: Trial) -> bool:
+    """Return whether a trial has carried out the planned action for a primitive on a node."""
     operations = _OPERATIONS.get(plan, (plan,))
     if any(result.operation in operations and not result.failed for result in trial.list_results(name, node)):
         return True
@@ -72,25 +74,35 @@ def _has_happened(plan: str, name: str, node: str, trial: Trial) -> bool:
 def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[str]:
     """Describe what fails or cannot run among the actions of a primitive and those that they wait for."""
     search, lang = BlockerSearch(context.decision, context.facts), context.lang
-    own = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == name]
-    for action in _list_awaited([action for action in search.decision.actions if action.resource in own]):
+    own_leaves = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == name]
+    own_actions = [action for action in search.decision.actions if action.resource in own_leaves]
+    for action in _list_awaited(own_actions):
         leaf = action.resource
         if not isinstance(leaf, Primitive) or action.node is None or action.task == "monitor":
             continue
-        results = trial.list_results(leaf.configured_id, action.node.name)
-        result = next((result for result in results if result.operation == action.task), None)
-        if result is None:
-            parts = [cause.describe(lang) for cause in search.find_unmanaged_causes(leaf)][:1]
-        elif result.failed:
-            parts = [translate("plan.fails", lang, operation=action.task, resource=leaf.name, node=result.node)]
-        else:
+        obstacle = _describe_obstacle(leaf, action.task, action.node.name, search, trial, lang)
+        if obstacle is None:
             continue
-        if parts and leaf not in own:
-            parts.insert(0, ResourceDependency("waits", name, leaf.name).describe(lang))
-        if parts:
-            yield translate("why.separator", lang).join(parts)
-    for leaf in own[:1]:
-        yield from (cause.describe(lang) for cause in search.find_unmanaged_parent(leaf))
+        if leaf in own_leaves:
+            yield obstacle
+        else:
+            dependency = ResourceDependency("waits", name, leaf.name).describe(lang)
+            yield dependency + translate("why.separator", lang) + obstacle
+    if own_leaves:
+        yield from (cause.describe(lang) for cause in search.find_unmanaged_parent(own_leaves[0]))
+
+
+def _describe_obstacle(
+    leaf: Primitive, task: str, node: str, search: BlockerSearch, trial: Trial, lang: str
+) -> str | None:
+    """Say that an operation failed in a trial, or that it never ran because its resource is unmanaged."""
+    results = trial.list_results(leaf.configured_id, node)
+    result = next((result for result in results if result.operation == task), None)
+    if result is None:
+        return next((cause.describe(lang) for cause in search.find_unmanaged_causes(leaf)), None)
+    if result.failed:
+        return translate("plan.fails", lang, operation=task, resource=leaf.name, node=result.node)
+    return None
 
 
 def _list_awaited(actions: list[Action]) -> list[Action]:

@@ -50,8 +50,9 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
             leaf = schedule(cib, now, explain=True, zone=zone).cluster.resource(resource)
             if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != node:
                 continue
-            if leaf.current_node is None or leaf.current_node.name != node:
-                return frozenset(node.name for node in find_colocation_root(leaf).tied_nodes)
+            was_there = leaf.current_node is not None and leaf.current_node.name == node
+            if not was_there:
+                return frozenset(tied.name for tied in find_colocation_root(leaf).tied_nodes)
     return frozenset()
 
 
@@ -60,9 +61,8 @@ def find_colocation_root(leaf: Primitive) -> Primitive:
     chain = [leaf]
     while True:
         primaries = (item.primary for item in list_this_with(chain[-1]) if item.mandatory and item.score > 0)
-        following = next(
-            (first for primary in primaries if (first := next(primary.leaves(), None)) and first not in chain), None
-        )
+        first_leaves = (next(primary.leaves(), None) for primary in primaries)
+        following = next((first for first in first_leaves if first and first not in chain), None)
         if following is None:
             return chain[-1]
         chain.append(following)
@@ -88,7 +88,8 @@ def find_wait(explanation: Explanation, records: Sequence[EventRecord]) -> State
     """Name the pending operation that delays a planned action, if any."""
     if explanation.situation not in ("starts", "restarts", "moves", "stopping"):
         return None
-    finished, wait = set(), None
+    finished = set()
+    wait = None
     for item in reversed(records):
         if isinstance(item, TransitionRecord):
             is_planned = any(row.resource.partition(":")[0] == explanation.primitive for row in item.actions)
@@ -104,8 +105,10 @@ def find_wait(explanation: Explanation, records: Sequence[EventRecord]) -> State
 def add_restart(explanation: Explanation, context: Context) -> Explanation:
     """Give the reason for a restart if the latest transition has stopped the resource that is about to start."""
     latest = next((record for record in reversed(context.records) if isinstance(record, TransitionRecord)), None)
-    verbs = {row.verb for row in latest.actions if row.resource == explanation.subject} if latest else set()
-    if latest is None or verbs.isdisjoint(("Restart", "Stop")):
+    if latest is None:
+        return explanation
+    verbs = {row.verb for row in latest.actions if row.resource == explanation.subject}
+    if verbs.isdisjoint(("Restart", "Stop")):
         return explanation
     decided = to_epoch(context.world, latest.time)
     then = explain_resource(latest.cib, decided, explanation.subject, lang=context.lang, zone=context.zone)
@@ -126,10 +129,12 @@ def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
     operations = (record for record in context.records if isinstance(record, OperationRecord))
     latest = {record.node: record for record in operations if record.resource.partition(":")[0] == name}
     for node in context.facts.missing_nodes:
-        if node in latest and latest[node].operation == "stop" and latest[node].rc:
-            fencing = _find_last_fencing(context, node)
-            if fencing.get("reason"):
-                yield Statement(ACTUAL_STATE, "actual_state.fenced.instance", {"node": node, **fencing})
+        has_failed_to_stop = node in latest and latest[node].operation == "stop" and latest[node].rc
+        if not has_failed_to_stop:
+            continue
+        fencing = _find_last_fencing(context, node)
+        if fencing.get("reason"):
+            yield Statement(ACTUAL_STATE, "actual_state.fenced.instance", {"node": node, **fencing})
 
 
 def find_past_fencing(context: Context, node: str, *, is_unclean: bool) -> Iterator[Statement]:

@@ -19,12 +19,13 @@ from hasim.explain.cause import Cause, CauseDepth, format_names
 from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation, Reaction, describe_links
-from hasim.explain.live.history import describe_fencing_reason, format_time, to_epoch
+from hasim.explain.live.history import describe_fencing_reason, find_last_placement, format_time, to_epoch
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.i18n import has_message, translate
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import NODE_LOSSES, Episode, Fencing, Outcome
 from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, unpack_cached
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
@@ -94,21 +95,85 @@ def _merge_triggers(triggers: Sequence[Effect]) -> list[Effect]:
     """Merge consecutive triggers that differ only in their nodes, such as the start of the cluster on each."""
     merged: list[Effect] = []
     for trigger in triggers:
-        is_alike = merged and (merged[-1].kind, merged[-1].resources) == (trigger.kind, trigger.resources)
-        is_pair = trigger.kind.startswith(("fault.cut", "fault.heal"))
-        if is_alike and merged[-1].values == trigger.values and not is_pair:
-            merged[-1] = replace(trigger, nodes=tuple(sorted({*merged[-1].nodes, *trigger.nodes})))
+        if merged and _can_merge(merged[-1], trigger):
+            nodes = sorted({*merged[-1].nodes, *trigger.nodes})
+            merged[-1] = replace(trigger, nodes=tuple(nodes))
         else:
             merged.append(trigger)
     return merged
 
 
+def _can_merge(first: Effect, second: Effect) -> bool:
+    if second.kind.startswith(("fault.cut", "fault.heal")):  # Its nodes are the two ends of one link.
+        return False
+    return (first.kind, first.resources, first.values) == (second.kind, second.resources, second.values)
+
+
+def _select_triggers(triggers: Sequence[Effect], about: Sequence[str]) -> list[Effect]:
+    """Return the triggers to name, in their order: preferably those that concern `about`, and then the latest."""
+
+    def rank(trigger: Effect) -> tuple[bool, int]:
+        is_relevant = any(name in about for name in (*trigger.resources, *trigger.nodes))
+        return is_relevant, trigger.time
+
+    best = sorted(triggers, key=rank)[-MAX_TRIGGERS:]
+    return [trigger for trigger in triggers if trigger in best]
+
+
+def _find_previous_hosts(episode: Episode, outcome: Outcome) -> list[str]:
+    """Return the other nodes on which a resource ran before an outcome."""
+    hosts = [outcome.origin] if outcome.origin else find_running(episode.before).get(outcome.resource, [])
+    return [node for node in hosts if node != outcome.node]
+
+
+def _find_main_cause(placement: Explanation, hosts: Sequence[str]) -> Cause | None:
+    """Return the cause that best explains a placement. Why a resource left `hosts` comes before where it went."""
+    causes = [cause for cause in placement.causes if cause.key not in _PAST_FAILURES | _NODE_STATES]
+    for cause in causes:
+        if any(node in hosts for node in cause.nodes):
+            return cause
+    return causes[0] if causes else None
+
+
+def _find_last_failed_start(episode: Episode, outcome: Outcome) -> str:
+    """Return the node on which a resource last failed to start before an outcome, or ""."""
+    for record in reversed(episode.select(records.OperationRecord)):
+        is_earlier_start = record.operation == "start" and record.time < outcome.time
+        if is_earlier_start and record.resource == outcome.resource and record.failed:
+            return record.node
+    return ""
+
+
+def _name_quorum_rule(ring: CorosyncState, policy: str) -> str:
+    """Return the message key of the rule that gives a partition quorum, or of what happens without it."""
+    is_tie = 2 * ring.total == ring.expected and ring.conf.auto_tie_breaker
+    if ring.quorate:
+        if ring.two_node and ring.total == 1:
+            return "two_node"
+        if is_tie:
+            return "tie_won"
+        return "device" if ring.has_device_vote else "majority"
+    if policy in ("ignore", "freeze"):
+        return policy
+    if ring.waiting:
+        return "waiting"
+    return "tie_lost" if is_tie else "minority"
+
+
 def describe_triggers(triggers: Sequence[Effect], lang: str) -> str:
     """Return the last triggers as a statement that can stand alone, such as in a table, or "" if there are none."""
-    texts = list(dict.fromkeys(describe_trigger(each, lang) for each in _merge_triggers(triggers)))[-MAX_TRIGGERS:]
-    if len(texts) > 1:
-        texts = [translate("reaction.both", lang, first=texts[0], second=texts[1])]
-    return translate("reaction.trigger", lang, trigger=texts[0]) if texts else ""
+    distinct = dict.fromkeys(describe_trigger(each, lang) for each in _merge_triggers(triggers))
+    texts = list(distinct)[-MAX_TRIGGERS:]
+    if not texts:
+        return ""
+    return translate("reaction.trigger", lang, trigger=_join_triggers(texts, lang))
+
+
+def _join_triggers(texts: Sequence[str], lang: str) -> str:
+    """Join the clauses of one or two triggers."""
+    if len(texts) == 1:
+        return texts[0]
+    return translate("reaction.both", lang, first=texts[0], second=texts[1])
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,44 +186,61 @@ class ReactionExplainer:
 
     def explain_placement(self, present: Explanation) -> Reaction | None:
         """Explain how a running resource came to be where it is."""
-        name = present.primitive
-        running = find_running(self.world).get(name, [])
-        last = self._find_last_reaction()
-        changes = [outcome for outcome in last.outcomes if outcome.resource == name] if last else []
-        if last and changes and changes[-1].kind == "stopped" and self._is_clone(changes[-1]):
-            causes = [cause for cause in present.causes if changes[-1].node in cause.nodes] or present.causes
-            if changes[-1].node in set(find_running(last.before).get(name, ())) - set(running):
-                return self._tell_outcome(last, changes[-1], [self._describe_cause(cause) for cause in causes[:1]])
-        placements = [
-            (episode, outcome)
-            for episode in self.episodes
-            for outcome in episode.outcomes
-            if outcome.resource == name and outcome.kind not in ("stopped", "demoted")
-        ]
-        if not placements or placements[-1][1].node not in running:
+        running = find_running(self.world).get(present.primitive, [])
+        if reaction := self._explain_lost_instance(present, running):
+            return reaction
+        if (placement := self._find_placement(present.primitive, running)) is None:
             return None
-        episode, outcome = placements[-1]
-        # That an instance of a clone was restarted needs explaining more than that another one started.
-        restarts = [each for each in changes if each.kind == "restarted" and each.node in running]
-        if episode is last and restarts and self._is_clone(outcome) and outcome.kind == "started":
-            outcome = restarts[-1]
-        if self._is_clone(outcome):
-            if episode is not last:
-                return None  # The instances were placed at different times.
-        elif len(running) > 1:
+        episode, outcome = placement
+        is_clone = self._is_clone(outcome)
+        if is_clone and episode is not self._find_last_reaction():
+            return None  # The instances were placed at different times.
+        if not is_clone and len(running) > 1:
             return self._explain_duplicate(episode, outcome, running)
         if present.actual_state or present.hidden_cause or present.symptom:
             return None  # The cluster's reasons matter less than what it does not know.
         # The scheduler places a new resource before its probes show where it cannot run.
         was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
-        if (episode is self.episodes[-1] and not was_premature) or self._is_clone(outcome):
+        if is_clone or (episode is self.episodes[-1] and not was_premature):
             return self.explain_outcome(episode, outcome)
         # The reason of that time may be gone, so the present one follows.
-        clauses = self.list_reasons_to_stay(present)
-        if not clauses:
-            return self._tell_outcome(episode, outcome, [])
-        stays = self._say("stays", reason=self._join(clauses))
-        return self._tell_outcome(episode, outcome, [Clause(stays, clauses[0].setting)])
+        return self._tell_outcome(episode, outcome, self._describe_stay(present))
+
+    def _explain_lost_instance(self, present: Explanation, running: Sequence[str]) -> Reaction | None:
+        """Explain why an instance of a clone was stopped, if that is its latest outcome in the last reaction."""
+        name = present.primitive
+        if (episode := self._find_last_reaction()) is None:
+            return None
+        outcome = next((each for each in reversed(episode.outcomes) if each.resource == name), None)
+        if outcome is None or outcome.kind != "stopped" or not self._is_clone(outcome):
+            return None
+        was_running = outcome.node in find_running(episode.before).get(name, ())
+        if not was_running or outcome.node in running:
+            return None
+        causes = [cause for cause in present.causes if outcome.node in cause.nodes] or present.causes
+        return self._tell_outcome(episode, outcome, [self._describe_cause(cause) for cause in causes[:1]])
+
+    def _find_placement(self, name: str, running: Sequence[str]) -> tuple[Episode, Outcome] | None:
+        """Return the outcome that last placed a primitive and its episode, if the primitive still runs there."""
+        for episode in reversed(self.episodes):
+            outcome = find_last_placement(episode.outcomes, name)
+            if outcome is None:
+                continue
+            if outcome.node not in running:
+                return None
+            if outcome.kind == "started" and episode is self._find_last_reaction() and self._is_clone(outcome):
+                # That an instance of a clone was restarted needs explaining more than that another one started.
+                restarts = [each for each in episode.outcomes if each.kind == "restarted" and each.node in running]
+                return episode, find_last_placement(restarts, name) or outcome
+            return episode, outcome
+        return None
+
+    def _describe_stay(self, present: Explanation) -> list[Clause]:
+        """Return the reasons why a resource stays on its node as one clause, or no clause if there are none."""
+        reasons = self.list_reasons_to_stay(present)
+        if not reasons:
+            return []
+        return [Clause(self._say("stays", reason=self._join(reasons)), reasons[0].setting)]
 
     def explain_outcome(self, episode: Episode, outcome: Outcome) -> Reaction:
         """Explain an outcome with the reason that the scheduler had for it."""
@@ -187,14 +269,20 @@ class ReactionExplainer:
             return None
         event = self._say("event.fenced", node=node, when=format_time(self.world, fencing.time))
         triggers = [trigger for trigger in episode.triggers if trigger.time <= fencing.request.time]
-        clause = self._describe_race(episode, fencing)
+        return self.tell(event, triggers, self._list_fencing_deciders(episode, fencing, triggers), about=(node,))
+
+    def _list_fencing_deciders(self, episode: Episode, fencing: Fencing, triggers: Sequence[Effect]) -> list[Clause]:
+        """Say who or what had a node fenced, if that is known."""
+        node = fencing.node
         if any(trigger.kind == "fence_requested" for trigger in triggers):
-            clause = Clause(self._say("fenced.requested"))
-        elif any(reset.node == node for reset in episode.select(records.WatchdogRecord)):
-            clause = Clause(self._say("takeover.watchdog", node=node))
-        elif clause is None and (reason := describe_fencing_reason(fencing, self.world, self.lang)):
-            clause = Clause(self._say("fenced.reason", node=node, reason=reason), self._name_setting(fencing))
-        return self.tell(event, triggers, [clause] if clause else [], about=(node,))
+            return [Clause(self._say("fenced.requested"))]
+        if any(reset.node == node for reset in episode.select(records.WatchdogRecord)):
+            return [Clause(self._say("takeover.watchdog", node=node))]
+        if race := self._describe_race(episode, fencing):
+            return [race]
+        if reason := describe_fencing_reason(fencing, self.world, self.lang):
+            return [Clause(self._say("fenced.reason", node=node, reason=reason), self._name_setting(fencing))]
+        return []
 
     def explain_membership(self, event: str, node: str, kinds: tuple[str, ...]) -> Reaction:
         """Explain the last change of a node's membership or quorum by the triggers with these prefixes."""
@@ -205,10 +293,12 @@ class ReactionExplainer:
                 earlier = (trigger for trigger in episode.triggers if trigger.time <= changes[-1])
                 triggers = [trigger for trigger in earlier if trigger.kind.startswith(kinds)]
                 break
-        clauses, ring = self.describe_quorum(node), self.world.stacks[node].corosync
+        clauses = self.describe_quorum(node)
+        ring = self.world.stacks[node].corosync
         if ring is not None and not ring.quorate:
             mistakes = [cause for other in self.world.nodes for cause in diagnose_link(self.world, node, other)]
-            clauses = [*map(self._describe_cause, mistakes[:1]), *clauses]
+            if mistakes:
+                clauses.insert(0, self._describe_cause(mistakes[0]))
         return self.tell(event, triggers, clauses, about=(node,))
 
     def _find_last_reaction(self) -> Episode | None:
@@ -230,16 +320,14 @@ class ReactionExplainer:
         Without `is_cause`, even a single trigger is only said to have come before the event.
         """
         merged = _merge_triggers(triggers)
-        ranked = sorted(merged, key=lambda each: (not {*each.resources, *each.nodes}.isdisjoint(about), each.time))
-        named = [trigger for trigger in merged if trigger in ranked[-MAX_TRIGGERS:]]
+        named = _select_triggers(merged, about)
         texts = [describe_trigger(trigger, self.lang) for trigger in named]
         if not texts:
             first = self._say("without_trigger", event=event)
         elif is_cause and len(merged) == 1 and merged[0].kind != "command":
             first = self._say("because", event=event, trigger=texts[0])
         else:  # Which of them was necessary is not known, so only the order is stated.
-            both = self._say("both", first=texts[0], second=texts[1]) if texts[1:] else texts[0]
-            first = self._say("after", event=event, trigger=both)
+            first = self._say("after", event=event, trigger=_join_triggers(texts, self.lang))
         clauses = clauses[:MAX_CLAUSES]
         settings = [clause.setting for clause in clauses if clause.setting]
         if any(trigger.kind == "expired" for trigger in named):
@@ -267,7 +355,8 @@ class ReactionExplainer:
 
     def _capitalize(self, text: str) -> str:
         """Capitalize the first word, unless it is the name of a node, resource, or option."""
-        word, cib = text.partition(" ")[0].rstrip(","), get_current_cib(self.world)
+        word = text.partition(" ")[0].rstrip(",")
+        cib = get_current_cib(self.world)
         is_name = word in self.world.machines or (cib is not None and cib.by_id(word) is not None)
         if is_name or not word.isalpha() or self.lang == "ja":
             return text
@@ -311,47 +400,64 @@ class ReactionExplainer:
         return any(leaf.in_clone or leaf.bundle for leaf in leaves)
 
     def _list_deciders(self, episode: Episode, outcome: Outcome) -> list[Clause]:
-        name, decision = outcome.resource, outcome.decision
+        """Return what decided an outcome: an event of the episode or, failing that, the scheduler's reason."""
         if outcome.kind == "restarted" and (recovery := self._describe_recovery(episode, outcome)):
             return [recovery]
         if outcome.kind in ("started", "moved") and (obstacle := self._describe_former_obstacle(episode, outcome)):
             return [obstacle]
         if outcome.kind == "started" and self._is_clone(outcome):
-            return [Clause(self._say("clone", resource=name))]
-        hosts = [outcome.origin] if outcome.origin else find_running(episode.before).get(name, [])
-        hosts = [node for node in hosts if node != outcome.node]
+            return [Clause(self._say("clone", resource=outcome.resource))]
+        hosts = _find_previous_hosts(episode, outcome)
         for fencing in episode.fencings:
-            if fencing.node in hosts and decision.time <= fencing.time <= outcome.time:
+            if fencing.node in hosts and outcome.decision.time <= fencing.time <= outcome.time:
                 return [self._describe_takeover(episode, fencing)]
         if outcome.kind == "promoted":
             return [Clause(self._say("promotion", node=outcome.node))]
-        now, zone = to_epoch(self.world, decision.time), get_timezone(self.world.timezone)
-        then = explain_resource(decision.cib, now, name, lang=self.lang, zone=zone)
+        now, zone = to_epoch(self.world, outcome.decision.time), get_timezone(self.world.timezone)
+        then = explain_resource(outcome.decision.cib, now, outcome.resource, lang=self.lang, zone=zone)
         if then.situation.startswith("restarts"):
             return [Clause(then.fields["reason"])]
         if then.is_problem or outcome.kind == "restarted":
             return []
-        causes = [cause for cause in then.causes if cause.key not in _PAST_FAILURES | _NODE_STATES]
-        causes.sort(key=lambda cause: set(hosts).isdisjoint(cause.nodes))  # Why it left comes before where it went.
-        if causes and not is_current(causes[0], self.world):
+        return self._list_placement_deciders(episode, outcome, then, hosts)
+
+    def _list_placement_deciders(
+        self, episode: Episode, outcome: Outcome, then: Explanation, hosts: Sequence[str]
+    ) -> list[Clause]:
+        """Say why a resource went to its node. `then` explains that decision, and `hosts` are its previous nodes."""
+        cause = _find_main_cause(then, hosts)
+        if cause and not is_current(cause, self.world):
             return []
-        choice = [self._describe_cause(cause) for cause in causes[:1]]
-        starts = [each for each in episode.select(records.OperationRecord) if each.operation == "start"]
-        tried = [each.node for each in starts if each.failed and each.resource == name and each.time < outcome.time]
-        if tried and tried[-1] != outcome.node and then.cause_keys.isdisjoint(categories.CANNOT_START):
-            choice = [Clause(self._say("tried", resource=name, node=tried[-1]))]
-        if lost := [node for node in hosts if is_outside_partition(decision.cib, node)]:
-            return self._list_takeover_deciders(outcome, lost[0], choice)
-        is_quorum_news = any(trigger.kind == "quorum.gained" for trigger in episode.triggers)
-        if is_quorum_news or not self._unpack(decision).quorate:
+        choice = self._describe_choice(episode, outcome, then, cause)
+        for host in hosts:
+            if is_outside_partition(outcome.decision.cib, host):
+                return self._list_takeover_deciders(outcome, host, choice)
+        has_gained_quorum = any(trigger.kind == "quorum.gained" for trigger in episode.triggers)
+        if has_gained_quorum or not self._unpack(outcome.decision).quorate:
             return self.describe_quorum(outcome.node)
         if not choice and then.cause_keys & _NODE_STATES:
-            told = {node for each in episode.triggers if each.kind.startswith(_DEPARTURES) for node in each.nodes}
-            states = [cause for cause in then.causes if cause.key in _NODE_STATES and told.isdisjoint(cause.nodes)]
-            return [*map(self._describe_cause, states[:1]), Clause(self._say("only_node", node=outcome.node))]
-        if then.situation == "moves" and causes and self._lacked_stickiness(outcome, causes[0]):
+            return self._describe_only_node(episode, outcome, then)
+        if then.situation == "moves" and cause and self._lacked_stickiness(outcome, cause):
             choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
         return choice
+
+    def _describe_choice(
+        self, episode: Episode, outcome: Outcome, then: Explanation, cause: Cause | None
+    ) -> list[Clause]:
+        """Name a failed start on another node that the scheduler's causes omit, or else the main cause."""
+        tried = _find_last_failed_start(episode, outcome)
+        if tried and tried != outcome.node and then.cause_keys.isdisjoint(categories.CANNOT_START):
+            return [Clause(self._say("tried", resource=outcome.resource, node=tried))]
+        return [self._describe_cause(cause)] if cause else []
+
+    def _describe_only_node(self, episode: Episode, outcome: Outcome, then: Explanation) -> list[Clause]:
+        """Say that one node was left, after the state of another one that the triggers do not mention."""
+        only_node = Clause(self._say("only_node", node=outcome.node))
+        departed = {node for each in episode.triggers if each.kind.startswith(_DEPARTURES) for node in each.nodes}
+        for cause in then.causes:
+            if cause.key in _NODE_STATES and departed.isdisjoint(cause.nodes):
+                return [self._describe_cause(cause), only_node]
+        return [only_node]
 
     def _describe_former_obstacle(self, episode: Episode, outcome: Outcome) -> Clause | None:
         """Name the failure or the ban that had kept a resource off its node, if the only trigger has removed one."""
@@ -377,24 +483,25 @@ class ReactionExplainer:
 
     def _describe_recovery(self, episode: Episode, outcome: Outcome) -> Clause | None:
         """Say why a failed resource could restart on its node."""
-        failures, counts = [], []
-        for record in episode.select(records.MonitorFailureRecord):
-            if (record.resource.partition(":")[0], record.node) == (outcome.resource, outcome.node):
-                failures.append(record)
-        for change in episode.select(records.FailCountRecord):
-            if (change.resource.partition(":")[0], change.node) == (outcome.resource, outcome.node):
-                counts += [change.value] if change.cause == "failure" else []
+
+        def is_own(record: records.MonitorFailureRecord | records.FailCountRecord) -> bool:
+            return record.resource.partition(":")[0] == outcome.resource and record.node == outcome.node
+
+        failures = [each for each in episode.select(records.MonitorFailureRecord) if is_own(each)]
+        counts = [each for each in episode.select(records.FailCountRecord) if is_own(each) and each.cause == "failure"]
         leaves = resolve_primitives(self._unpack(outcome.decision), outcome.resource)
         if not (failures and counts and leaves):
             return None
+        fail_count = counts[-1].value
         threshold = leaves[0].migration_threshold or INFINITY
-        if counts[-1] >= threshold:
+        if fail_count >= threshold:
             return None
         key = "recovered" if threshold < INFINITY else "recovered.no_threshold"
-        text = self._say(key, seconds=f"{failures[-1].interval / 1000:g}", failures=counts[-1], limit=threshold)
+        text = self._say(key, seconds=f"{failures[-1].interval / 1000:g}", failures=fail_count, limit=threshold)
         return Clause(text, "migration-threshold")
 
     def _describe_takeover(self, episode: Episode, fencing: Fencing) -> Clause:
+        """Say how the previous node of a resource was fenced."""
         if race := self._describe_race(episode, fencing):
             return race
         if any(reset.node == fencing.node for reset in episode.select(records.WatchdogRecord)):
@@ -421,10 +528,12 @@ class ReactionExplainer:
             return Clause(self._say("fenced.both", **names), "no-quorum-policy")
         if lost is None:
             return None
-        short, long = Counter(dict(won.delays)), Counter(dict(lost.delays))
+        winner_delays, loser_delays = Counter(dict(won.delays)), Counter(dict(lost.delays))
+        waited_longer = loser_delays.total() > winner_delays.total()
         # A delay that ended before the winner's did not hold the loser back.
-        if long.total() > short.total() and lost.time + long.total() > won.time + short.total():
-            option, delay_ms = (long - short).most_common(1)[0]
+        ended_later = lost.time + loser_delays.total() > won.time + winner_delays.total()
+        if waited_longer and ended_later:
+            option, delay_ms = (loser_delays - winner_delays).most_common(1)[0]
             return Clause(self._say("fenced.delayed", **names, option=option, seconds=f"{delay_ms / 1000:g}"), option)
         return Clause(self._say("fenced.race", **names))
 
@@ -440,9 +549,8 @@ class ReactionExplainer:
             if (is_partitioned or not has_majority) and not is_irrelevant:
                 clauses += self.describe_quorum(outcome.node)
         if not choice and not options.fencing_enabled:
-            clauses.append(
-                Clause(self._say("takeover.unfenced", resource=outcome.resource, node=lost), "stonith-enabled")
-            )
+            text = self._say("takeover.unfenced", resource=outcome.resource, node=lost)
+            clauses.append(Clause(text, "stonith-enabled"))
         return clauses + choice
 
     def _explain_duplicate(self, episode: Episode, outcome: Outcome, running: Sequence[str]) -> Reaction | None:
@@ -457,9 +565,8 @@ class ReactionExplainer:
         is_frozen = "corosync" in self.world.stacks[old].frozen  # It still has the members and votes of the past.
         if options.fencing_enabled or ring is None or (outcome.node in ring.members and not is_frozen):
             return None
-        clauses = [
-            Clause(self._say("split_brain", node=old, resource=outcome.resource, nodes=nodes), "stonith-enabled")
-        ]
+        text = self._say("split_brain", node=old, resource=outcome.resource, nodes=nodes)
+        clauses = [Clause(text, "stonith-enabled")]
         if is_frozen or (ring.quorate and options.no_quorum_policy == "ignore"):
             return self._tell_outcome(episode, outcome, clauses)  # Quorum would not have stopped it either way.
         return self._tell_outcome(episode, outcome, [*clauses, *self.describe_quorum(old)])
@@ -470,18 +577,6 @@ class ReactionExplainer:
         if ring is None or not ring.expected or cib is None:
             return []
         policy = unpack_cached(cib, int(self.world.now), self.world.timezone).options.no_quorum_policy
-        is_tie = 2 * ring.total == ring.expected and ring.conf.auto_tie_breaker
-        if ring.quorate and ring.two_node and ring.total == 1:
-            key = "two_node"
-        elif ring.quorate and is_tie:
-            key = "tie_won"
-        elif ring.quorate:
-            key = "device" if ring.has_device_vote else "majority"
-        elif policy in ("ignore", "freeze"):
-            key = policy
-        elif ring.waiting:
-            key = "waiting"
-        else:
-            key = "tie_lost" if is_tie else "minority"
+        key = _name_quorum_rule(ring, policy)
         text = self._say(f"votes.{key}", node=node, total=ring.total, expected=ring.expected, needed=ring.quorum)
         return [Clause(text, "" if ring.quorate else "no-quorum-policy")]

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, lru_cache, partial
-from itertools import product
+from itertools import chain, product
 
 from hasim.core.cib import Cib, write_xml_line
 from hasim.core.cib.secrets import MASK, find_secrets, mask_text, replace_spans
@@ -64,7 +64,13 @@ class _Change:
     """Whether it edits a copy of the CIB."""
 
     def has_flag(self, name: str) -> bool:
+        """Return whether the topic's table sets a flag."""
         return bool(load_toml("changing_commands")[self.topic].get(name))
+
+    @property
+    def defines_resource(self) -> bool:
+        """Whether it gives the whole definition of a primitive."""
+        return "create" in self.verbs or "primitive" in self.verbs
 
 
 def is_changing_command(line: str) -> bool:
@@ -82,41 +88,66 @@ def explain_refusals(
     world: World, commands: Sequence[PastCommand], lang: str
 ) -> Iterator[tuple[PastCommand, Explanation]]:
     """Explain the refused commands that no later command made up for and whose effect is missing, oldest first."""
+    refused, succeeded = _classify_commands(commands, world)
+    for command in refused[-MAX_REFUSALS:]:
+        if _is_in_place(command, world) or _is_redundant_test(command, world):
+            continue
+        working_line, after = _find_working_line(command, world)
+        if after is not None and _edits_cib(command) and _read_cib(after) == _read_cib(world):
+            continue  # It would succeed now, but change nothing.
+        obstacle = None
+        if working_line != command.line:
+            obstacle = next(_find_obstacles(command, world), None)
+        reason = _find_reason(command, obstacle, world)
+        if reason is None and not working_line:
+            reason = _find_missing_step(command, succeeded, world)
+        yield command, add_statements(_build_explanation(command, working_line, obstacle, lang), reason)
+
+
+def _classify_commands(commands: Sequence[PastCommand], world: World) -> tuple[list[PastCommand], list[PastCommand]]:
+    """Return the refused changes that no later command made up for, and the changes that succeeded."""
     pending: dict[tuple[str, str], PastCommand] = {}
     succeeded: list[PastCommand] = []
-    for command in (part for whole in commands for part in _split_command(whole) if _parse_line(part.line)):
+    for command in chain.from_iterable(map(_split_command, commands)):
+        if not is_changing_command(command.line):
+            continue
         if not _was_refused(command):
             pending = {key: past for key, past in pending.items() if not _supersedes(command, past, succeeded, world)}
             succeeded.append(command)
         elif not _is_repetition(command, succeeded):
             pending[command.node, command.line] = command
-    for command in list(pending.values())[-MAX_REFUSALS:]:
-        if _is_in_place(command, world) or _is_redundant_test(command, world):
-            continue
-        line, after = _find_working_line(command, world)
-        if after is not None and _edits_cib(command) and _read_cib(after) == _read_cib(world):
-            continue
-        shown = mask_text(command.line)
-        is_risky = shown != command.line or any(change.has_flag("is_risky") for change in _parse_line(command.line))
-        error = _summarize_error(_mask_output(command), lang)
-        fields = {"node": command.node, "error": error, "topic": _parse_line(command.line)[0].topic}
-        obstacle = None if line == command.line else next(_find_obstacles(command, world), None)
-        remedies = partial(_list_remedies, command, "" if is_risky else line, obstacle, lang)
-        reason = _find_missing_copy(command) or _find_missing_key(command, world) or _find_manager(command, world)
-        if group := _find_incomplete_group(command, world):
-            reason = Statement(ACTUAL_STATE, "actual_state.missing-member", {"group": group})
-        elif obstacle:
-            reason = Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": obstacle})
-        reason = reason or (None if line else _find_missing_step(command, succeeded, world))
-        yield command, add_statements(Explanation(shown, "refused", fields, lang=lang, find_remedies=remedies), reason)
+    return list(pending.values()), succeeded
+
+
+def _build_explanation(command: PastCommand, working_line: str, obstacle: Cause | None, lang: str) -> Explanation:
+    """Return the explanation of a refusal. It suggests `working_line` unless that is risky or contains a secret."""
+    parsed = _parse_line(command.line)
+    masked_line = mask_text(command.line)
+    has_secret = masked_line != command.line
+    is_risky = any(change.has_flag("is_risky") for change in parsed)
+    suggestion = "" if has_secret or is_risky else working_line
+    error = _summarize_error(_mask_output(command), lang)
+    fields = {"node": command.node, "error": error, "topic": parsed[0].topic}
+    find_remedies = partial(_list_remedies, command, suggestion, obstacle, lang)
+    return Explanation(masked_line, "refused", fields, lang=lang, find_remedies=find_remedies)
+
+
+def _find_reason(command: PastCommand, obstacle: Cause | None, world: World) -> Statement | None:
+    """Return the most telling fact about why a command was refused, if any."""
+    if group := _find_incomplete_group(command, world):
+        return Statement(ACTUAL_STATE, "actual_state.missing-member", {"group": group})
+    if obstacle:
+        return Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": obstacle})
+    return _find_missing_copy(command) or _find_missing_key(command, world) or _find_manager(command, world)
 
 
 def _split_command(whole: PastCommand) -> Iterator[PastCommand]:
     """Yield the commands of a line, each with its own result. The status of a line is only that of its last command."""
     chains = split_line(whole.line)
-    lines = [line for chain in chains for line in chain]
+    lines = list(chain.from_iterable(chains))
     is_success = not whole.result.exit and not whole.result.stderr
-    if len(lines) < 2 or whole.result.exit == INTERRUPTED or (is_success and is_changing_command(whole.line)):
+    cannot_split = len(lines) < 2 or whole.result.exit == INTERRUPTED
+    if cannot_split or (is_success and is_changing_command(whole.line)):
         yield whole
     elif is_success:
         yield from (replace(whole, line=line) for line in lines)
@@ -125,16 +156,19 @@ def _split_command(whole: PastCommand) -> Iterator[PastCommand]:
 
 
 def _replay_chains(whole: PastCommand, chains: Sequence[Sequence[str]]) -> Iterator[PastCommand]:
+    """Run the commands of a line again, one at a time, and yield each with its result."""
     world = whole.before
-    for chain in chains:
-        for index, line in enumerate(chain):
+    for lines in chains:
+        for index, line in enumerate(lines):
             sim = Simulation(world)
-            part = PastCommand(whole.node, line, run_line(sim, whole.node, line), world)
+            result = run_line(sim, whole.node, line)
+            part = PastCommand(whole.node, line, result, before=world)
             world = sim.freeze()
-            if part.result.stderr not in whole.result.stderr:  # The replay lacks the user's replies to prompts.
+            if result.stderr not in whole.result.stderr:  # The replay lacks the user's replies to prompts.
                 return
-            if part.result.exit:  # The changes after && were skipped, so they are missing too.
-                yield replace(part, line=" && ".join([line, *filter(is_changing_command, chain[index + 1 :])]))
+            if result.exit:  # The changes after && were skipped, so they are missing too.
+                skipped = filter(is_changing_command, lines[index + 1 :])
+                yield replace(part, line=" && ".join([line, *skipped]))
                 break
             yield part
 
@@ -152,18 +186,26 @@ def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
         if _START_FAILURE.search(command.result.stderr) or change.topic == "cluster-services":
             yield from (cause for cause in diagnose_node(world, command.node) if cause.key not in categories.OFFLINE)
     elif change.topic == "authentication" or "scp" in change.verbs:
-        # A host that is given with its address needs no entry.
-        named = set() if "addr=" in command.line else {word.partition(":")[0] for word in change.operands}
-        yield from diagnose_hosts(world, command.node, [node for node in world.nodes if node in named])
-        for peer in (node for node in world.nodes if f"communicate with {node}" in command.result.stderr):
-            yield from diagnose_peer_pcsd(world, command.node, peer)
+        yield from diagnose_hosts(world, command.node, _list_nodes_to_resolve(command, world))
+        for peer in world.nodes:
+            if f"communicate with {peer}" in command.result.stderr:
+                yield from diagnose_peer_pcsd(world, command.node, peer)
+
+
+def _list_nodes_to_resolve(command: PastCommand, world: World) -> list[str]:
+    """Return the nodes whose names a command has to resolve, as in ``node2`` or ``node2:/etc/hosts``."""
+    if "addr=" in command.line:  # A host that is given with its address needs no entry.
+        return []
+    hosts = {word.partition(":")[0] for word in _parse_line(command.line)[0].operands}
+    return [node for node in world.nodes if node in hosts]
 
 
 def _find_incomplete_group(command: PastCommand, world: World) -> str:
     """Return the group that crmsh created without an unknown member, if that member is still missing."""
-    viewpoint = None if command.result.exit else find_viewpoint(world)
+    if command.result.exit or (viewpoint := find_viewpoint(world)) is None:
+        return ""
     for name, missing in _MISSING_MEMBER.findall(command.result.stderr):
-        group = viewpoint.cib.by_id(name) if viewpoint else None
+        group = viewpoint.cib.by_id(name)
         if group is not None and not any(is_within_one_edit(missing, item.id) for item in group.all("primitive")):
             return str(name)
     return ""
@@ -185,7 +227,8 @@ def _find_manager(command: PastCommand, world: World) -> Statement | None:
     units = {name.removesuffix(".service") for name in change.operands}
     for leaf in unpack_cached(viewpoint.cib, int(world.now), world.timezone).leaves():
         is_here = any(node.name == command.node for node in leaf.active_on)
-        if is_here and leaf.managed and units & {leaf.type, *AGENT_UNITS.get(leaf.type, ())}:
+        own_units = {leaf.type, *AGENT_UNITS.get(leaf.type, ())}
+        if is_here and leaf.managed and units & own_units:
             return Statement(ACTUAL_STATE, "actual_state.managed", {"resource": leaf.name, "node": command.node})
     return None
 
@@ -195,9 +238,10 @@ def _is_redundant_test(command: PastCommand, world: World) -> bool:
     change, viewpoint = _parse_line(command.line)[0], find_viewpoint(world)
     if not change.has_flag("is_test"):
         return False
-    failures = unpack_cached(viewpoint.cib, int(world.now), world.timezone).failures if viewpoint else ()
-    if any(item.node.name == command.node and item.resource.configured_id in change.operands for item in failures):
-        return True
+    if viewpoint is not None:
+        for failure in unpack_cached(viewpoint.cib, int(world.now), world.timezone).failures:
+            if failure.node.name == command.node and failure.resource.configured_id in change.operands:
+                return True
     result = run_line(Simulation(world), command.node, command.line)
     return (result.exit, result.stderr) != (command.result.exit, command.result.stderr)
 
@@ -205,23 +249,22 @@ def _is_redundant_test(command: PastCommand, world: World) -> bool:
 def _find_missing_copy(command: PastCommand) -> Statement | None:
     """Say so if a command was meant to edit a copy of the CIB that did not exist."""
     found = re.match(r"(?:CIB_file=|pcs -f )([\w./-]+)", command.line)
-    if found is None or _succeeds(Simulation(command.before), command.node, f"test -f {found[1]}"):
+    if found is None:
         return None
-    save = f"pcs cluster cib {found[1]}" if command.line.startswith("pcs") else f"cibadmin --query > {found[1]}"
-    fields = {"command": save, "node": command.node, "file": found[1]}
+    path = found[1]
+    if _succeeds(Simulation(command.before), command.node, f"test -f {path}"):
+        return None
+    save = f"pcs cluster cib {path}" if command.line.startswith("pcs") else f"cibadmin --query > {path}"
+    fields = {"command": save, "node": command.node, "file": path}
     return Statement(ACTUAL_STATE, "actual_state.missing-copy", fields)
 
 
 def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], world: World) -> Statement | None:
     """Name a command that one node lacks, if the refused command succeeds after it on a copy of the world."""
     done = {(past.node, past.line) for past in succeeded}
-    steps = [
-        (past, node)
-        for past in succeeded
-        for node in world.nodes
-        if _parse_line(past.line)[0].topic in PREPARATIONS and (node, past.line) not in done
-    ]
-    for past, node in steps[-MAX_TRIALS:]:
+    preparations = [past for past in succeeded if _parse_line(past.line)[0].topic in PREPARATIONS]
+    omitted = [(past, node) for past, node in product(preparations, world.nodes) if (node, past.line) not in done]
+    for past, node in omitted[-MAX_TRIALS:]:
         sim = Simulation(world)
         if _succeeds(sim, node, past.line) and _succeeds(sim, command.node, command.line):
             fields = {"command": mask_text(past.line), "node": node, "peer": past.node}
@@ -230,24 +273,31 @@ def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], w
 
 
 def _succeeds(sim: Simulation, node: str, line: str) -> bool:
-    # A pipeline has the exit status of its last command, which hides a failure of the others.
+    """Run a command line in a simulation, and return whether it was accepted."""
     before = _read_cib(sim)
+    # A pipeline has the exit status of its last command, which hides a failure of the others.
     result = run_line(sim, node, f"set -o pipefail; {line}")
+    if result.exit:
+        return False
     # crmsh rejects some changes with an error message and exit status 0.
-    return not result.exit and not ("ERROR:" in result.stderr and _read_cib(sim) == before)
+    return "ERROR:" not in result.stderr or _read_cib(sim) != before
 
 
 def _list_remedies(command: PastCommand, line: str, obstacle: Cause | None, lang: str) -> list[Remedy]:
-    if obstacle and not line:
+    """Return the remedy that runs `line` or, if that is empty, the remedies for the obstacle."""
+    if line:
+        key = "repair.retry" if line == command.line else "repair.respell"
+        change = changes.advise(key, {"node": command.node}, lambda cib: cib, line)
+        return [Remedy((change,), risk=changes.assess_command_risk(line), lang=lang)]
+    if obstacle:
         return [Remedy((change,), lang=lang) for change in obstacle.remedies]
-    key = "repair.retry" if line == command.line else "repair.respell"
-    change = changes.advise(key, {"node": command.node}, lambda cib: cib, line)
-    return [Remedy((change,), risk=changes.assess_command_risk(line), lang=lang)] if line else []
+    return []
 
 
 def _mask_output(command: PastCommand) -> str:
     """Return the error output without the secrets of the command line. Other text only looks like a secret."""
-    secrets, text = {command.line[start:end] for start, end in find_secrets(command.line)}, command.result.stderr
+    secrets = {command.line[start:end] for start, end in find_secrets(command.line)}
+    text = command.result.stderr
     return replace_spans(text, find_secrets(text), lambda found: MASK if found in secrets else found)
 
 
@@ -256,95 +306,130 @@ def _summarize_error(stderr: str, lang: str) -> str:
     text = re.sub(r"\x1b\[[\d;]*m", "", translate_notices(stderr, lang))  # crmsh colors its errors.
     lines = [" ".join(line.split()) for line in text.splitlines() if line.strip()]
     errors = [line for line in lines if _ERROR.search(line) and "Errors have occurred" not in line]
-    errors = [line for line in errors if not line.lower().startswith("warning")] or errors
-    is_usage = lines[0].startswith("Usage")
-    shown = lines[:1] if is_usage or not errors else list(dict.fromkeys(errors))[:2]
-    return truncate("; ".join(line.rstrip(".。") for line in shown), MAX_ERROR_LENGTH).replace("…", " […]")
+    if lines[0].startswith("Usage") or not errors:
+        shown = lines[:1]
+    else:
+        serious = [line for line in errors if not line.lower().startswith("warning")]
+        shown = list(dict.fromkeys(serious or errors))[:2]
+    summary = "; ".join(line.rstrip(".。") for line in shown)
+    return truncate(summary, MAX_ERROR_LENGTH).replace("…", " […]")
 
 
 def _was_refused(command: PastCommand) -> bool:
+    """Return whether a command failed with an error message, even if its exit status hides that."""
     result = command.result
     if not result.stderr.strip() or result.exit == INTERRUPTED:
         return False
-    if result.exit or not ("|" in command.line or "ERROR:" in result.stderr):
-        return bool(result.exit)
-    if _MISSING_MEMBER.search(result.stderr):
+    if result.exit or _MISSING_MEMBER.search(result.stderr):
         return True
-    return not _succeeds(Simulation(command.before), command.node, command.line)
+    may_hide_failure = "|" in command.line or "ERROR:" in result.stderr
+    return may_hide_failure and not _succeeds(Simulation(command.before), command.node, command.line)
 
 
 def _is_repetition(command: PastCommand, succeeded: Sequence[PastCommand]) -> bool:
     """Return whether the last successful command on the same topic was the same command."""
     change = _parse_line(command.line)[0]
     for past in reversed(succeeded):
-        if _parse_line(past.line)[0].topic == change.topic and (past.node == command.node or not _is_local(change)):
+        if _is_local(change) and past.node != command.node:
+            continue
+        if _parse_line(past.line)[0].topic == change.topic:
             return past.line.split() == command.line.split()
     return False
 
 
 def _is_local(change: _Change) -> bool:
+    """Return whether a change affects only the node on which it is made."""
     return change.has_flag("is_local") or change.edits_file
 
 
 def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[PastCommand], world: World) -> bool:
     """Return whether a successful command corrects, replaces, or reverses a refused one."""
-    names, is_next = _list_names(world), not succeeded or succeeded[-1].before.time <= refused.before.time
+    names = _list_names(world)
+    is_next_success = not succeeded or succeeded[-1].before.time <= refused.before.time
     for new, old in product(_parse_line(command.line), _parse_line(refused.line)):
-        is_deleted = new.topic == "deletion" and old.operands[:1] and old.operands[0] in new.operands
-        is_same = (new.topic, new.edits_file) == (old.topic, old.edits_file)
-        if not (is_same or is_deleted) or (_is_local(old) and command.node != refused.node):
+        if _is_local(old) and command.node != refused.node:
             continue
-        if (
-            is_deleted
-            or command.line == refused.line
-            or old.topic == "signal"
-            or (not old.operands and not new.operands)
-        ):
+        if _deletes_subject(new, old):
             return True
-        shared = [
-            any(word == other or (word not in names and _is_typo(word, other)) for other in new.operands)
-            for word in old.operands
-        ]
-        is_edit = "set" in old.verbs or ("update" in old.verbs and "=" in refused.line)
-        if old.topic == "resource" and is_edit and {"create", "primitive"} & {*new.verbs}:
-            # The edit came too early, so the new definition must include it.
-            wanted, given = (set(re.findall(r"[\w./-]+", past.line)[3:]) for past in (refused, command))
-            if wanted - {"set"} <= given:
-                return True
-        elif old.topic == "resource":
-            settings = [
-                is_shared for word, is_shared in zip(old.operands, shared, strict=True) if word not in _KEYWORDS
-            ]
-            is_whole = len(settings) < 2 or any({"create", "primitive"} & {*item.verbs} for item in (old, new))
-            if all(shared[:1]) and (is_whole or any(settings[1:])):
-                return True
-        elif old.has_flag("creates"):
-            if sum(shared) > len(shared) * 2 / 3:
-                return True
-        elif all(shared if old.topic == "unit" else shared[:1]) and (new.operands or old.topic != "firewall"):
+        if (new.topic, new.edits_file) != (old.topic, old.edits_file):
+            continue
+        if _makes_same_change(new, old, command.line, refused.line, names):
             return True
-        elif old.verbs == new.verbs and is_next and old.topic in ("package", "unit"):
+        if is_next_success and old.topic in ("package", "unit") and old.verbs == new.verbs:
             return True  # The next attempt may use an entirely different name, such as httpd after apache.
     return False
 
 
+def _deletes_subject(new: _Change, old: _Change) -> bool:
+    """Return whether a change deletes the first operand of an earlier one."""
+    return new.topic == "deletion" and bool(old.operands) and old.operands[0] in new.operands
+
+
+def _makes_same_change(new: _Change, old: _Change, new_line: str, old_line: str, names: Collection[str]) -> bool:
+    """Return whether a change stands in for an earlier one on the same topic. `names` are the existing names."""
+    has_operands = bool(old.operands or new.operands)
+    if new_line == old_line or old.topic == "signal" or not has_operands:
+        return True
+    was_edit = "set" in old.verbs or ("update" in old.verbs and "=" in old_line)
+    if old.topic == "resource" and was_edit and new.defines_resource:
+        # The edit came too early, so the new definition must include it.
+        return _read_arguments(old_line) - {"set"} <= _read_arguments(new_line)
+    return _has_same_target(new, old, names)
+
+
+def _read_arguments(line: str) -> set[str]:
+    """Return the names and values after the three words of a command such as ``pcs resource update``."""
+    return set(re.findall(r"[\w./-]+", line)[3:])
+
+
+def _has_same_target(new: _Change, old: _Change, names: Collection[str]) -> bool:
+    """Return whether a change repeats enough operands of an earlier one to be about the same thing."""
+    repeated = [word for word in old.operands if _is_among(word, new.operands, names)]
+    has_same_subject = not old.operands or old.operands[0] in repeated
+    if old.topic == "resource":
+        # The first word is the resource. An edit only replaces another one if they share a setting.
+        settings = [word for word in old.operands if word not in _KEYWORDS][1:]
+        if not settings or old.defines_resource or new.defines_resource:
+            return has_same_subject
+        return has_same_subject and not set(settings).isdisjoint(repeated)
+    if old.has_flag("creates"):  # The first operand may be a new name, so most of the operands decide.
+        return len(repeated) > len(old.operands) * 2 / 3
+    if old.topic == "unit":
+        return len(repeated) == len(old.operands)
+    return has_same_subject
+
+
+def _is_among(word: str, operands: Sequence[str], names: Collection[str]) -> bool:
+    """Return whether a word is one of the operands or a misspelling of one. An existing name is not misspelled."""
+    if word in operands:
+        return True
+    return word not in names and any(_is_typo(word, operand) for operand in operands)
+
+
 def _is_in_place(command: PastCommand, world: World) -> bool:
-    """Return whether the cluster is already in the state that a command asked for."""
-    change, viewpoint = _parse_line(command.line)[0], find_viewpoint(world)
-    machine = world.machines[command.node]
+    """Return whether the machine or the cluster is already in the state that a command asked for."""
+    change = _parse_line(command.line)[0]
     if change.topic == "unit" and change.verbs[-1] in ("start", "stop") and change.operands:
-        units = (name if "." in name else f"{name}.service" for name in change.operands)
-        if "not " not in command.result.stderr:  # An unknown unit is inactive too.
-            return all(machine.is_active(unit) == (change.verbs[-1] == "start") for unit in units)
+        is_unknown = "not " in command.result.stderr
+        if not is_unknown:  # An unknown unit is inactive too.
+            machine = world.machines[command.node]
+            should_be_active = change.verbs[-1] == "start"
+            units = (name if "." in name else f"{name}.service" for name in change.operands)
+            return all(machine.is_active(unit) == should_be_active for unit in units)
     if change.topic == "signal" and command.before.stacks[command.node].launcher is None:
         return True  # The cluster ran no process on that node.
+    return _is_in_cluster(command, change, world)
+
+
+def _is_in_cluster(command: PastCommand, change: _Change, world: World) -> bool:
+    """Return whether the running cluster already has the members or the configuration that a command asked for."""
+    viewpoint = find_viewpoint(world)
     if viewpoint is None or change.edits_file:
         return False
     if change.topic == "group" and not command.result.exit and _MISSING_MEMBER.search(command.result.stderr):
         return not _find_incomplete_group(command, world)
-    if change.topic == "cluster-services" and change.verbs[-1] == "start":
-        return set(world.nodes) <= set(viewpoint.members)
-    if change.topic in ("setup", "authentication"):
+    starts_cluster = change.topic == "cluster-services" and change.verbs[-1] == "start"
+    if starts_cluster or change.topic in ("setup", "authentication"):
         return set(world.nodes) <= set(viewpoint.members)
     if change.topic == "deletion":
         return not mentions_any(command.line, _list_names(world))
@@ -355,19 +440,26 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
 
 def _matches_element(line: str, change: _Change, cib: Cib) -> bool:
     """Return whether the element that a command defines exists and has all of the command's names and values."""
-    if (element := cib.by_id(change.operands[0])) is None or not re.search(r"\b(create|configure)\b", line):
+    name = change.operands[0]
+    element = cib.by_id(name)
+    if element is None or not re.search(r"\b(create|configure)\b", line):
         return False
-    known = {*re.findall(r"[\w./-]+", write_xml_line(element).lower()), "params", "op", "meta", "inf", "-inf"}
-    tail = line.partition(f" {change.operands[0]} ")[2].partition(" --")[0]
-    return bool(tail) and set(re.findall(r"[\w./-]+", tail.lower())) <= known
+    _, _, after_name = line.partition(f" {name} ")
+    definition, _, _ = after_name.partition(" --")
+    wanted = set(re.findall(r"[\w./-]+", definition.lower())) - {"params", "op", "meta", "inf", "-inf"}
+    present = set(re.findall(r"[\w./-]+", write_xml_line(element).lower()))
+    return bool(definition) and wanted <= present
 
 
 def _find_working_line(command: PastCommand, world: World) -> tuple[str, World | None]:
     """Try a command on a copy of the world, as typed and then with one word corrected. Return what succeeds."""
-    vocabulary = _list_names(world) | {word for _, pattern in _list_patterns() for words in pattern for word in words}
+    vocabulary = _list_names(world) | _list_pattern_words()
     lines = [command.line]
     for match in re.finditer(r"[A-Za-z][\w-]+", command.line):
-        similar = [] if match[0] in vocabulary else [word for word in vocabulary if _is_typo(match[0], word)]
+        typed = match.group()
+        if typed in vocabulary:
+            continue
+        similar = [word for word in vocabulary if _is_typo(typed, word)]
         if len(similar) == 1:
             lines.append(command.line[: match.start()] + similar[0] + command.line[match.end() :])
     for line in lines[:MAX_TRIALS]:
@@ -378,11 +470,13 @@ def _find_working_line(command: PastCommand, world: World) -> tuple[str, World |
 
 
 def _edits_cib(command: PastCommand) -> bool:
+    """Return whether a command line only changes the configuration in the live CIB."""
     topics = ("resource", "group", "constraint", "setting", "target-role", "management", "placement", "standby")
     return all(change.topic in topics and not change.edits_file for change in _parse_line(command.line))
 
 
 def _read_cib(world: World | Simulation) -> list[str]:
+    """Return the configuration of each node that has a CIB, as XML."""
     return [write_xml_line(stack.cib.configuration) for stack in world.stacks.values() if stack.cib is not None]
 
 
@@ -403,10 +497,20 @@ def _is_typo(typed: str, word: str) -> bool:
 @cache
 def _list_patterns() -> list[tuple[str, list[list[str]]]]:
     """Return the topic and the alternatives for each word of every pattern, longest pattern first."""
-    topics = load_toml("changing_commands")
-    patterns = [(topic, text.split()) for topic, table in topics.items() for text in table["commands"]]
-    patterns.sort(key=lambda item: -len(item[1]))
-    return [(topic, [word.split("|") for word in words]) for topic, words in patterns]
+    patterns = []
+    for topic, table in load_toml("changing_commands").items():
+        for text in table["commands"]:
+            patterns.append((topic, [word.split("|") for word in text.split()]))
+    return sorted(patterns, key=lambda item: -len(item[1]))
+
+
+@cache
+def _list_pattern_words() -> frozenset[str]:
+    """Return every word that occurs in a pattern."""
+    words: set[str] = set()
+    for _, pattern in _list_patterns():
+        words.update(*pattern)
+    return frozenset(words)
 
 
 @lru_cache(maxsize=1024)
@@ -422,30 +526,54 @@ def _parse_line(line: str) -> tuple[_Change, ...]:
 
 
 def _parse_command(words: Sequence[str]) -> _Change | None:
+    """Return the change that a simple command is meant to make, or None if it matches no pattern."""
     edits_file = words[0].startswith("CIB_file=") or list(words[:2]) == ["pcs", "-f"]
     while words and (words[0] == "sudo" or "=" in words[0]):
         words = words[1:]
     if "--help" in words:
         return None
-    if redirects := [at for at, word in enumerate(words) if word in (">", ">>")]:
-        change = _parse_command(words[: redirects[0]]) if redirects[0] else None
-        words = [words[0], *words[redirects[0] :]]
-        if change is not None:
+    redirect = next((index for index, word in enumerate(words) if word in (">", ">>")), None)
+    if redirect is not None:
+        if redirect > 0 and (change := _parse_command(words[:redirect])):
             return change
-    verbs = {word for _, pattern in _list_patterns() for words in pattern for word in words}
-    kept: list[str] = []
-    for previous, word in zip(("", *words), words, strict=False):
+        words = [words[0], *words[redirect:]]  # Only the redirection can change something, as in "echo > FILE".
+    return _match_patterns(_drop_options(words), edits_file=edits_file)
+
+
+def _drop_options(words: Sequence[str]) -> list[str]:
+    """Return the words without options, except for those in patterns. Of ``name=value``, only the name is kept."""
+    kept = []
+    previous = ""
+    for word in words:
         name, _, value = word.partition("=")
-        if name in verbs and name.startswith("-"):
-            kept += filter(None, (name, value))
-        elif not word.startswith("-") and previous not in _OPTIONS_WITH_VALUE:
+        if not word.startswith("-"):
+            if previous not in _OPTIONS_WITH_VALUE:
+                kept.append(name)
+        elif name in _list_pattern_words():  # It acts as a verb, and its value as an operand.
             kept.append(name)
-    for tolerance, (topic, pattern) in product((0, 1), _list_patterns()):
-        pairs = list(zip(kept, pattern, strict=False))
-        wrong = [(word, choices) for word, choices in pairs if word not in choices and choices != ["*"]]
-        is_close = all(any(_is_typo(word, choice) for choice in choices if len(choice) > 2) for word, choices in wrong)
-        if len(pairs) == len(pattern) and len(wrong) == tolerance and is_close:
-            operands = [word for word, choices in pairs if choices == ["*"]] + kept[len(pattern) :]
-            named = [min(choices, key=lambda item: (item != word, not _is_typo(word, item))) for word, choices in pairs]
-            return _Change(topic, tuple(named), tuple(operands), edits_file)
+            if value:
+                kept.append(value)
+        previous = word
+    return kept
+
+
+def _match_patterns(words: Sequence[str], *, edits_file: bool) -> _Change | None:
+    """Return the change of the longest pattern that the words start with, exactly or else with one typo."""
+    for allowed_typos, (topic, pattern) in product((0, 1), _list_patterns()):
+        if len(words) < len(pattern):
+            continue
+        verbs, operands, typos = [], [], 0
+        for word, choices in zip(words, pattern, strict=False):
+            if choices == ["*"]:
+                verbs.append("*")
+                operands.append(word)
+            elif word in choices:
+                verbs.append(word)
+            elif intended := next((choice for choice in choices if _is_typo(word, choice)), None):
+                verbs.append(intended)
+                typos += 1
+            else:
+                break
+        if len(verbs) == len(pattern) and typos == allowed_typos:
+            return _Change(topic, tuple(verbs), (*operands, *words[len(pattern) :]), edits_file)
     return None

@@ -7,16 +7,18 @@ settled, and nothing that worked has stopped. A remedy with a manual step has co
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
-from itertools import chain, groupby, takewhile
+from itertools import chain, takewhile
 
+from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler import schedule
+from hasim.core.scheduler import Decision, schedule
 from hasim.explain import categories
-from hasim.explain.cause import format_names
+from hasim.explain.cause import Cause, format_names
 from hasim.explain.causes.resource import list_single_remedies
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
@@ -83,11 +85,12 @@ class Verifier:
         """Return the remedies that leave a resource running on a node."""
 
         def is_placed(_: Remedy, trial: Trial) -> bool:
-            leaves, running = _list_leaves(trial.world, resource), find_running(trial.world)
-            hosts = {leaf.configured_id: running.get(leaf.configured_id, ()) for leaf in leaves}
-            is_listed = any(node in (host.name for host in leaf.active_on) for leaf in leaves)
-            is_simple = all(leaf.bundle is None and not leaf.is_fence_device for leaf in leaves)
-            return is_listed and (not is_simple or all(node in nodes for nodes in hosts.values()))
+            leaves = _list_leaves(trial.world, resource)
+            is_reported = any(host.name == node for leaf in leaves for host in leaf.active_on)
+            if any(leaf.bundle is not None or leaf.is_fence_device for leaf in leaves):
+                return is_reported
+            running = find_running(trial.world)
+            return is_reported and all(node in running.get(leaf.configured_id, ()) for leaf in leaves)
 
         return self._filter(self._prepare(remedies), is_placed, resource)
 
@@ -112,25 +115,45 @@ class Verifier:
     def _update_faults(self, explanation: Explanation) -> Explanation:
         """Replace the error of a past failure with the one that occurs now, and name the nodes that work again."""
         causes = [cause for cause in explanation.causes if cause.key != "missing-constraint"]
-        is_telling = explanation.is_problem or bool(explanation.agent_error)
-        is_telling = is_telling or any(cause.key in categories.CANNOT_START for cause in causes)
-        cleanups = [change for cause in causes for change in cause.remedies if change.key in _CLEANUPS]
-        if explanation.mistake or not is_telling:
+        cannot_start = any(cause.key in categories.CANNOT_START for cause in causes)
+        if explanation.mistake or not (explanation.is_problem or explanation.agent_error or cannot_start):
             return explanation
-        tested = [(change.fields, retest) for change in cleanups[:MAX_RETESTS] if (retest := self._retest(change))]
-        is_all_tested = len(tested) == len(cleanups) > 0
-        statements = [] if is_all_tested else select_statements(explanation, AGENT_ERROR)
-        for fields, retest in reversed(tested):
+        cleanups = [change for cause in causes for change in _list_cleanups(cause)]
+        errors = self._state_current_errors(explanation, cleanups)
+        recoveries = self._state_recoveries(cleanups)
+        lasting = None
+        if recoveries and explanation.is_problem and not explanation.actual_state:
+            lasting = next((cause for cause in causes if not _list_cleanups(cause)), None)
+        return add_statements(replace(explanation, lasting_cause=lasting), *errors, *recoveries, replacing=AGENT_ERROR)
+
+    def _state_current_errors(self, explanation: Explanation, cleanups: Sequence[RemedyChange]) -> list[Statement]:
+        """State the first error that a retest shows. Without one, the recorded errors stay unless all were tested."""
+        tested = 0
+        for cleanup in cleanups[:MAX_RETESTS]:
+            if (retest := self._retest(cleanup)) is None:
+                continue
             if retest.error:
-                names = {"resource": fields["resource"], "node": fields["node"], "text": retest.error.text}
-                statements = [Statement(AGENT_ERROR, f"hidden_cause.{retest.error.kind}", names)]
-        working = sorted({(fields["resource"], fields["node"]) for fields, retest in tested if not retest.repair})
-        for resource, pairs in groupby(working, lambda pair: pair[0]):
-            names = {"resource": resource, "nodes": format_names([node for _, node in pairs], self._lang)}
-            statements.append(Statement(ACTUAL_STATE, "actual_state.only-cleanup", names))
-        others = (cause for cause in causes if not any(change.key in _CLEANUPS for change in cause.remedies))
-        lasting = next(others, None) if working and explanation.is_problem and not explanation.actual_state else None
-        return add_statements(replace(explanation, lasting_cause=lasting), *statements, replacing=AGENT_ERROR)
+                names = {name: cleanup.fields[name] for name in ("resource", "node")}
+                return [
+                    Statement(AGENT_ERROR, f"hidden_cause.{retest.error.kind}", names | {"text": retest.error.text})
+                ]
+            tested += 1
+        if cleanups and tested == len(cleanups):
+            return []
+        return select_statements(explanation, AGENT_ERROR)
+
+    def _state_recoveries(self, cleanups: Sequence[RemedyChange]) -> list[Statement]:
+        """State for each resource the nodes on which it works again after a mere cleanup."""
+        working: dict[str, set[str]] = defaultdict(set)
+        for cleanup in cleanups[:MAX_RETESTS]:
+            retest = self._retest(cleanup)
+            if retest and not retest.repair:
+                working[cleanup.fields["resource"]].add(cleanup.fields["node"])
+        statements = []
+        for resource in sorted(working):
+            fields = {"resource": resource, "nodes": format_names(sorted(working[resource]), self._lang)}
+            statements.append(Statement(ACTUAL_STATE, "actual_state.only-cleanup", fields))
+        return statements
 
     def _add_masked_fault(self, explanation: Explanation) -> Explanation:
         """Start with the error of a resource whose failure was cleared while the cluster may not start it."""
@@ -148,43 +171,60 @@ class Verifier:
 
     def _prepare(self, remedies: Iterable[Remedy]) -> list[Remedy]:
         """Decide between a cleanup and a repair, and join the steps that several nodes need alike."""
-        prepared: dict[object, Remedy] = {}
+        prepared: dict[Hashable, Remedy] = {}
+        key: Hashable
         for remedy in remedies:
-            if not (steps := list(dict.fromkeys(chain.from_iterable(map(self._convert, remedy.changes))))):
+            converted = chain.from_iterable(map(self._convert, remedy.changes))
+            steps = tuple(dict.fromkeys(converted))
+            if not steps:
                 continue
-            if repairs := [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]:
-                steps = [repairs[0], *(step for step in steps if not step.key.startswith(_CLEANUPS))]
-            first, key = steps[0], tuple(steps)
-            is_shared = first.key.startswith("join.") and bool(first.crm) and first.key != "join.packaged"
-            is_shared |= self._viewpoint is None and first.key in ("start-node", "power-on")
+            repairs = [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]
             if repairs:
-                known = prepared.get(group := _identify_repair(first))
-                alike = (step.fields["node"] for step in repairs if _identify_repair(step) == group)
-                nodes = sorted({*alike, *(known.changes[0].fields["all"].split() if known else ())})
-                fields = {**first.fields, "all": " ".join(nodes), "nodes": format_names(nodes, self._lang)}
-                prepared[group] = replace(remedy, changes=(replace(first, fields=fields), *steps[1:]))
-            elif is_shared and len(steps) == 1:
-                known = prepared.get(name := first.key if first.key.startswith("join.") else "start")
-                earlier = [item for item in known.changes if item.fields != first.fields] if known else []
-                is_repeated = first.crm and any((item.node, item.crm) == (first.node, first.crm) for item in earlier)
-                prepared[name] = replace(remedy, changes=tuple(earlier if is_repeated else (*earlier, first)))
+                key = _identify_repair(repairs[0])
+                repair = self._join_repairs(repairs, prepared.get(key))
+                others = [step for step in steps if not step.key.startswith(_CLEANUPS)]
+                prepared[key] = replace(remedy, changes=(repair, *others))
+            elif len(steps) == 1 and (key := self._identify_shared_step(steps[0])):
+                prepared[key] = replace(remedy, changes=_append_step(prepared.get(key), steps[0]))
             else:
-                prepared.setdefault(key, replace(remedy, changes=key))
+                prepared.setdefault(steps, replace(remedy, changes=steps))
+        # Mere cleanups come first.
         return sorted(prepared.values(), key=lambda remedy: any(item.key != "cleanup" for item in remedy.changes))
 
+    def _join_repairs(self, repairs: Sequence[RemedyChange], known: Remedy | None) -> RemedyChange:
+        """Return the first manual repair, worded for all nodes that need it, including those of a known remedy."""
+        first = repairs[0]
+        nodes = {step.fields["node"] for step in repairs if _identify_repair(step) == _identify_repair(first)}
+        if known:
+            nodes.update(known.changes[0].fields["all"].split())
+        names = sorted(nodes)
+        return replace(first, fields={**first.fields, "all": " ".join(names), "nodes": format_names(names, self._lang)})
+
+    def _identify_shared_step(self, step: RemedyChange) -> str:
+        """Return a key that is equal for the steps that several nodes take in one remedy, or "" for other steps."""
+        if step.key.startswith("join.") and step.crm and step.key != "join.packaged":
+            return step.key
+        if self._viewpoint is None and step.key in ("start-node", "power-on"):
+            return "start"
+        return ""
+
     def _convert(self, change: RemedyChange) -> tuple[RemedyChange, ...]:
+        """Return the steps that a change stands for, given what only the machines show."""
         if retest := self._retest(change):
             return convert_cleanup(change, retest)
         if change.key == "start-node" and change.node in self._world.nodes:
             if not self._world.machines[change.node].on:
                 return (changes.power_on(change.node),)
-            if (launcher := self._world.stacks[change.node].launcher) is not None and not launcher.stopping:
-                return ()
+            launcher = self._world.stacks[change.node].launcher
+            if launcher is not None and not launcher.stopping:
+                return ()  # Pacemaker has already been started.
         if change.key == "reconnect" and (unknown := self._list_unknown_hosts(change.fields["hosts"])):
             return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
         if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
             return (replace(change, key="reconnect.firewall"),)
-        return (_remove_commands(change),) if _PLACEHOLDER.search(change.crm) else (change,)
+        if _PLACEHOLDER.search(change.crm):  # The user has to fill in a value.
+            return (_remove_commands(change),)
+        return (change,)
 
     def _list_unknown_hosts(self, names: str) -> list[str]:
         """Return those of the hosts that do not exist, as opposed to being unreachable."""
@@ -202,48 +242,63 @@ class Verifier:
     def _select(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
         candidates, name = self._prepare(explanation.remedies), explanation.primitive
-        is_solved = partial(self._is_solved, explanation)
         if explanation.symptom and self._viewpoint:
             found = self._filter(candidates, _is_served, name)
             if all(item.is_manual or item.changes[0].key == "confirm-off" for item in found):
-                sources = (*explanation.causes, *(cause for item in others for cause in item.causes))
-                borrowed = list_single_remedies(sources, self._viewpoint.cib, self._lang)
-                borrowed = [item for item in self._prepare(borrowed) if _is_promising(item, explanation)]
+                borrowed = self._borrow(explanation, others, self._viewpoint.cib)
                 found = [*self._filter(borrowed, _is_served, name), *found]
-            if found := found or self._extend(explanation, candidates, _is_served):
+            if not found:
+                found = self._extend(explanation, candidates, _is_served)
+            if found or not explanation.is_problem:
                 return found
-            if not explanation.is_problem:
-                return []
+        is_solved = partial(self._is_solved, explanation)
         return self._filter(candidates, is_solved, name) or self._extend(explanation, candidates, is_solved)
+
+    def _borrow(self, explanation: Explanation, others: Sequence[Explanation], cib: Cib) -> list[Remedy]:
+        """Return further remedies to try for an outage, taken from the causes of all explanations."""
+        causes = [cause for item in (explanation, *others) for cause in item.causes]
+        remedies = self._prepare(list_single_remedies(causes, cib, self._lang))
+        return [remedy for remedy in remedies if _is_promising(remedy, explanation)]
 
     def _extend(self, explanation: Explanation, candidates: Sequence[Remedy], goal: Goal) -> list[Remedy]:
         """Continue the first remedy that only uncovers another problem with the remedy for that problem."""
-        for remedy in candidates[:2] if self._follow_ups else ():
-            for tried, trial in self._try_tools(remedy, lambda *_: True):
-                records = [*self._records, *trial.world.records]
-                after = self._explain_again(explanation, trial, is_outage=goal is _is_served)
-                if after is None or _list_causes(explanation) <= _list_causes(after) or self._does_harm(trial):
-                    break
-                verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
-                for rest in verifier.verify(after).remedies[:1]:
-                    whole = replace(tried, changes=(*tried.changes, *rest.changes), risk=tried.risk or rest.risk)
-                    if found := self._filter([whole], goal, explanation.primitive):
-                        return found
-                break
+        if not self._follow_ups:
+            return []
+        for remedy in candidates[:2]:
+            if (attempt := self._try_tools(remedy, _accept_any)) is None:
+                continue
+            tried, trial = attempt
+            after = self._explain_again(explanation, trial, is_outage=goal is _is_served)
+            if after is None or _list_causes(explanation) <= _list_causes(after) or self._does_harm(trial):
+                continue
+            records = [*self._records, *trial.world.records]
+            verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
+            follow_ups = verifier.verify(after).remedies
+            if not follow_ups:
+                continue
+            rest = follow_ups[0]
+            whole = replace(tried, changes=(*tried.changes, *rest.changes), risk=tried.risk or rest.risk)
+            if found := self._filter([whole], goal, explanation.primitive):
+                return found
         return []
 
     # -- trials --
 
     def _filter(self, remedies: Iterable[Remedy], goal: Goal, resource: str) -> list[Remedy]:
         """Return the manual remedies, and those that reach the goal, with their side effects."""
+
+        def is_safe_success(remedy: Remedy, trial: Trial) -> bool:
+            return goal(remedy, trial) and not self._does_harm(trial)
+
         kept: list[Remedy] = []
         for remedy in remedies:
             if remedy.changes[0].key == "timeout" and any(item.changes[0].key == "timeout" for item in kept):
                 continue  # A shorter timeout was enough.
             if remedy.is_manual:
                 kept.append(self._try_until_manual(remedy))
-            for tried, trial in self._try_tools(remedy, lambda *both: goal(*both) and not self._does_harm(both[1])):
-                before, after = (_read_placement(world) for world in (self._baseline, trial.world))
+            elif attempt := self._try_tools(remedy, is_safe_success):
+                tried, trial = attempt
+                before, after = _read_placement(self._baseline), _read_placement(trial.world)
                 own = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
                 kept.append(replace(tried, effects=tuple(find_side_effects(before, after, own))))
         return kept
@@ -251,28 +306,43 @@ class Verifier:
     def _try_until_manual(self, remedy: Remedy) -> Remedy:
         """Return a remedy without the commands from its first manual step on, or without any if earlier ones fail."""
         head = tuple(takewhile(lambda change: not change.is_manual, remedy.changes))
-        trials = self._try_tools(replace(remedy, changes=head), lambda *_: True) if head else ()
-        tried = next((item.changes for item, _ in trials), ())
-        return replace(remedy, changes=(*tried, *map(_remove_commands, remedy.changes[len(tried) :])), effects=())
+        verified: tuple[RemedyChange, ...] = ()
+        if head and (attempt := self._try_tools(replace(remedy, changes=head), _accept_any)):
+            tried, _ = attempt
+            verified = tried.changes
+        rest = map(_remove_commands, remedy.changes[len(verified) :])
+        return replace(remedy, changes=(*verified, *rest), effects=())
 
-    def _try_tools(self, remedy: Remedy, goal: Goal) -> Iterator[tuple[Remedy, Trial]]:
-        """Yield a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another."""
-        working: dict[str, tuple[list[str], Trial]] = {}
-        for tool in () if remedy.is_manual else ("crm", "pcs", "low"):
-            if tool != "low" or not working:
-                lines = [getattr(change, tool) or change.low for change in remedy.changes]
-                trial = self._run(tuple(chain.from_iterable(map(self._list_steps, remedy.changes, lines))))
-                if trial.has_succeeded and self._is_as_described(remedy, trial) and goal(remedy, trial):
-                    working[tool] = lines, trial
-        for best in list(working.values())[:1]:
-            (crm_lines, trial), (pcs_lines, _) = working.get("crm", best), working.get("pcs", best)
-            steps = (
-                replace(change, node=self._place(change), crm=crm, pcs=pcs)
-                for change, crm, pcs in zip(remedy.changes, crm_lines, pcs_lines, strict=True)
-            )
-            yield replace(remedy, changes=tuple(steps)), trial
+    def _try_tools(self, remedy: Remedy, goal: Goal) -> tuple[Remedy, Trial] | None:
+        """Return a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another."""
+        if remedy.is_manual:
+            return None
+        with_crm = self._try_tool(remedy, "crm", goal)
+        with_pcs = self._try_tool(remedy, "pcs", goal)
+        best = with_crm or with_pcs or self._try_tool(remedy, "low", goal)
+        if best is None:
+            return None
+        crm_lines, trial = best
+        pcs_lines, _ = with_pcs or best
+        steps = (
+            replace(change, node=self._place(change), crm=crm, pcs=pcs)
+            for change, crm, pcs in zip(remedy.changes, crm_lines, pcs_lines, strict=True)
+        )
+        return replace(remedy, changes=tuple(steps)), trial
+
+    def _try_tool(self, remedy: Remedy, tool: str, goal: Goal) -> tuple[list[str], Trial] | None:
+        """Return one tool's command lines for a remedy and their trial, if they reach the goal."""
+        lines = [getattr(change, tool) or change.low for change in remedy.changes]
+        steps: list[TrialStep] = []
+        for change, line in zip(remedy.changes, lines, strict=True):
+            steps += self._list_steps(change, line)
+        trial = self._run(tuple(steps))
+        if trial.has_succeeded and self._is_as_described(remedy, trial) and goal(remedy, trial):
+            return lines, trial
+        return None
 
     def _is_as_described(self, remedy: Remedy, trial: Trial) -> bool:
+        """Return whether a trial has left the location constraints that a remedy describes."""
         before, after = self._viewpoint, find_viewpoint(trial.world)
         if before is None or after is None or after.is_partitioned:  # Another partition has not seen the commands.
             return True
@@ -288,7 +358,8 @@ class Verifier:
 
     def _list_steps(self, change: RemedyChange, line: str) -> list[TrialStep]:
         if change.key == "power-on":
-            return [TrialStep(node := change.fields["node"], ""), TrialStep(node, "systemctl start pacemaker")]
+            node = change.fields["node"]
+            return [TrialStep(node, ""), TrialStep(node, "systemctl start pacemaker")]
         return [TrialStep(self._place(change), line)]
 
     def _run(self, steps: tuple[TrialStep, ...]) -> Trial:
@@ -303,33 +374,35 @@ class Verifier:
 
     def _does_harm(self, trial: Trial) -> bool:
         """Return whether a trial stops the website or an enabled resource, or makes a resource run twice."""
-        running = find_running(trial.world)
-        stopped = (name for name, nodes in find_running(self._baseline).items() if nodes and not running.get(name))
-        leaves = (leaf for name in stopped for leaf in _list_leaves(self._baseline, name))
-        if any(leaf.target_role is not Role.STOPPED and not self._is_leaving(leaf) for leaf in leaves):
-            return True
-        before = find_running(self._baseline)
-        spread = (name for name, nodes in running.items() if len(nodes) > max(1, len(before.get(name, ()))))
-        if any(
-            not (leaf.in_clone or leaf.bundle or leaf.is_fence_device)
-            for name in spread
-            for leaf in _list_leaves(trial.world, name)
-        ):
-            return True
+        before, after = find_running(self._baseline), find_running(trial.world)
+        for name, nodes in before.items():
+            if nodes and not after.get(name) and self._is_meant_to_run(name):
+                return True
+        for name, nodes in after.items():
+            has_spread = len(nodes) > max(1, len(before.get(name, ())))
+            if has_spread and _must_run_once(trial.world, name):
+                return True
         return _has_website(self._baseline) and not _has_website(trial.world)
+
+    def _is_meant_to_run(self, name: str) -> bool:
+        """Return whether a resource is enabled, and the scheduler does not want to stop it anyway."""
+        leaves = _list_leaves(self._baseline, name)
+        return any(leaf.target_role is not Role.STOPPED and not self._is_leaving(leaf) for leaf in leaves)
 
     def _is_leaving(self, leaf: Primitive) -> bool:
         """Return whether the scheduler already wants to stop a resource, which something prevents."""
-        view, world = find_viewpoint(self._baseline), self._baseline
-        rows = schedule(view.cib, int(world.now), zone=get_timezone(world.timezone)).summary.resources if view else ()
-        return any(row.resource == leaf.id and row.verb == "Stop" for row in rows)
+        if (decision := _run_scheduler(self._baseline)) is None:
+            return False
+        return any(row.resource == leaf.id and row.verb == "Stop" for row in decision.summary.resources)
 
     # -- goals --
 
     def _explain_again(self, explanation: Explanation, trial: Trial, *, is_outage: bool = False) -> Explanation | None:
         """Explain the same subject, or the outage, after a trial. Return None if it no longer exists."""
-        world, lang, name = trial.world, self._lang, explanation.primitive or explanation.subject
-        records, viewpoint = [*self._records, *world.records], find_viewpoint(world)
+        world, lang = trial.world, self._lang
+        name = explanation.primitive or explanation.subject
+        records = [*self._records, *world.records]
+        viewpoint = find_viewpoint(world)
         if viewpoint is None:
             return explain_stopped_cluster(world, name, lang)
         if is_outage:
@@ -339,30 +412,56 @@ class Verifier:
 
     def _is_solved(self, explanation: Explanation, remedy: Remedy, trial: Trial) -> bool:
         """Return whether a resource works again or, for other findings, whether what the remedy addresses is gone."""
-        names = {(change.key, change.fields.get("node")) for change in remedy.changes}
-        addressed = {
-            (cause.key, change.fields.get("node", ""))
-            for cause in explanation.causes
-            for change in cause.remedies
-            if (change.key, change.fields.get("node")) in names
-        }
+        addressed = _list_addressed_causes(explanation, remedy)
         after = self._explain_again(explanation, trial)
         remaining = _list_causes(after) if after else set()
         if explanation.situation.startswith(_NODE_SITUATIONS):
-            started = [change.fields["node"] for change in remedy.changes if change.key in ("start-node", "power-on")]
-            view = find_viewpoint(trial.world)
-            has_joined = all(view and node in view.members and trial.world.stacks[node].launcher for node in started)
-            return has_joined and remaining.isdisjoint(addressed)
+            return _have_nodes_joined(remedy, trial.world) and remaining.isdisjoint(addressed)
         if explanation.primitive and explanation.is_problem:
             if any(key == "ordering-cycle" for key, _ in addressed):  # The goal may be a stop.
                 return all(key != "ordering-cycle" for key, _ in remaining)
-            if explanation.situation == "blocked" and after and after.cause_keys == {"target-role"}:
-                return after.situation == "stopped"  # The stop that was requested has succeeded.
-            return after is not None and _is_working(after, trial)
-        fixes = [(change.key, change.fields) for change in remedy.changes]
-        if any(fix in _list_fixes(trial.world) for fix in fixes):
+            return after is not None and _has_recovered(explanation, after, trial)
+        needed_fixes = _list_fixes(trial.world)
+        if any((change.key, change.fields) in needed_fixes for change in remedy.changes):
             return False
-        return remaining.isdisjoint(addressed) and not (after and explanation.primitive and after.is_problem)
+        has_new_problem = after is not None and explanation.primitive and after.is_problem
+        return remaining.isdisjoint(addressed) and not has_new_problem
+
+
+def _list_addressed_causes(explanation: Explanation, remedy: Remedy) -> set[tuple[str, str]]:
+    """Return the key and the node, or "", of each cause that one of a remedy's changes is meant to remove."""
+    applied = {(change.key, change.fields.get("node")) for change in remedy.changes}
+    addressed = set()
+    for cause in explanation.causes:
+        for change in cause.remedies:
+            if (change.key, change.fields.get("node")) in applied:
+                addressed.add((cause.key, change.fields.get("node", "")))
+    return addressed
+
+
+def _have_nodes_joined(remedy: Remedy, world: World) -> bool:
+    """Return whether every node that a remedy starts is a member and runs Pacemaker."""
+    started = [change.fields["node"] for change in remedy.changes if change.key in ("start-node", "power-on")]
+    view = find_viewpoint(world)
+    return all(view and node in view.members and world.stacks[node].launcher for node in started)
+
+
+def _must_run_once(world: World, name: str) -> bool:
+    return any(not (leaf.in_clone or leaf.bundle or leaf.is_fence_device) for leaf in _list_leaves(world, name))
+
+
+def _list_cleanups(cause: Cause) -> list[RemedyChange]:
+    return [change for change in cause.remedies if change.key in _CLEANUPS]
+
+
+def _append_step(known: Remedy | None, step: RemedyChange) -> tuple[RemedyChange, ...]:
+    """Return the steps of a known remedy followed by another one, without repeating a step or a command."""
+    if known is None:
+        return (step,)
+    earlier = tuple(item for item in known.changes if item.fields != step.fields)
+    if step.crm and any(item.node == step.node and item.crm == step.crm for item in earlier):
+        return earlier
+    return (*earlier, step)
 
 
 def _remove_commands(change: RemedyChange) -> RemedyChange:
@@ -382,9 +481,16 @@ def _is_promising(remedy: Remedy, explanation: Explanation) -> bool:
     return is_new and not remedy.is_manual and (is_undoing or (is_own and not explanation.is_problem))
 
 
-def _is_working(explanation: Explanation, trial: Trial) -> bool:
-    failures = [item for item in trial.list_failures(explanation.primitive) if item.interval]
-    return explanation.situation == "running" and len(failures) < 2
+def _has_recovered(before: Explanation, after: Explanation, trial: Trial) -> bool:
+    """Return whether a resource that had a problem has reached its intended state and does not keep failing."""
+    if before.situation == "blocked" and after.cause_keys == {"target-role"}:
+        return after.situation == "stopped"  # The stop that was requested has succeeded.
+    failed_monitors = [item for item in trial.list_failures(after.primitive) if item.interval]
+    return after.situation == "running" and len(failed_monitors) < 2
+
+
+def _accept_any(_remedy: Remedy, _trial: Trial) -> bool:
+    return True
 
 
 def _is_served(_: Remedy, trial: Trial) -> bool:
@@ -397,7 +503,10 @@ def _has_website(world: World) -> bool:
 
 
 def _list_causes(explanation: Explanation) -> set[tuple[str, str]]:
-    return {(cause.key, node) for cause in explanation.causes for node in (*cause.nodes, "")} or {("", "")}
+    """Return the key of each cause, paired with each of its nodes and with "". No cause at all counts as one."""
+    if not explanation.causes:
+        return {("", "")}
+    return {(cause.key, node) for cause in explanation.causes for node in (*cause.nodes, "")}
 
 
 def _list_leaves(world: World, resource: str) -> list[Primitive]:
@@ -407,9 +516,16 @@ def _list_leaves(world: World, resource: str) -> list[Primitive]:
 
 def _list_fixes(world: World) -> list[tuple[str, object]]:
     """Return the corrections that the configuration still needs."""
-    view = find_viewpoint(world)
-    errors = find_config_errors(schedule(view.cib, int(world.now), zone=get_timezone(world.timezone))) if view else ()
-    return [(error.fix.key, error.fix.fields) for error in errors if error.fix]
+    if (decision := _run_scheduler(world)) is None:
+        return []
+    return [(error.fix.key, error.fix.fields) for error in find_config_errors(decision) if error.fix]
+
+
+def _run_scheduler(world: World) -> Decision | None:
+    """Return the scheduler's decision for the present CIB, or None if no node runs the cluster."""
+    if (view := find_viewpoint(world)) is None:
+        return None
+    return schedule(view.cib, int(world.now), zone=get_timezone(world.timezone))
 
 
 def _read_placement(world: World) -> dict[str, tuple[str, ...]]:

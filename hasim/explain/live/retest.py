@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass, replace
 from shlex import quote
 
+from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
@@ -46,49 +47,107 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
     """Clean up a primitive on a copy of the world and send it to a node. Return None if it does not get to run."""
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     leaf = next((leaf for leaf in cluster.leaves() if leaf.configured_id == resource), None)
-    if leaf is None or (host := cluster.node(node)) is None or not host.online:
+    host = cluster.node(node)
+    if leaf is None or host is None or not host.online:
         return None
-    lines = [f"crm_resource --cleanup --resource {resource} --node {node}"]
-    lines += [f"crm_standby --node {node} --delete"] if host.standby else []
-    failures = (item for item in cluster.failures if item.resource.configured_id == resource and item.node is host)
-    must_stop = any(item.operation.operation == "stop" for item in failures)
-    lines += [] if must_stop else _list_enabling_commands(leaf, host)
-    if leaf.in_clone is None and leaf.bundle is None:
-        others = (other.name for other in cluster.nodes if other is not host and other.online)
-        lines.append(f"crm_resource --clear --resource {leaf.top.id}")
-        lines += (f"crm_resource --ban --resource {leaf.top.id} --node {other}" for other in others)
-    steps = [TrialStep(viewpoint.node, "; ".join(lines))]
-    if must_stop:
-        steps.append(TrialStep(viewpoint.node, f"crm_standby --node {node} --update on"))
+    must_stop = _has_failed_to_stop(leaf, host)
+    steps = _list_retest_steps(leaf, host, viewpoint.node, must_stop=must_stop)
     trial = run_trial(world, steps)
     result = _judge_trial(trial, leaf, node, must_stop=must_stop)
-    decisive = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
-    for failed in decisive[:1] if result and result.error is None else ():
-        if failed.status == TIMED_OUT and (found := _extend_timeout(leaf, failed)):
-            longer, setting = changes.adapt_changes([found[0]], viewpoint.cib)[0], found[1]
-            trial = run_trial(world, [TrialStep(viewpoint.node, longer.low), *steps])
-            remaining = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
-            is_probed = (failed.operation, failed.interval) == ("monitor", 0) and trial.list_results(resource, node)
-            if (is_probed and not remaining) or _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest():
-                return Retest(longer, Observation("timeout", setting) if setting else None)
+    failures = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
+    is_unexplained = result is not None and result.error is None
+    if is_unexplained and failures and failures[0].status == TIMED_OUT:
+        return _retest_with_more_time(world, viewpoint, leaf, failures[0], steps, must_stop=must_stop) or result
     return result
+
+
+def _has_failed_to_stop(leaf: Primitive, host: Node) -> bool:
+    for failure in leaf.cluster.failures:
+        is_own = failure.resource.configured_id == leaf.configured_id and failure.node is host
+        if is_own and failure.operation.operation == "stop":
+            return True
+    return False
+
+
+def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_stop: bool) -> list[TrialStep]:
+    """Return the steps that clean up a primitive, force it onto a node and, if `must_stop`, stop it there."""
+    lines = [f"crm_resource --cleanup --resource {leaf.configured_id} --node {host.name}"]
+    if host.standby:
+        lines.append(f"crm_standby --node {host.name} --delete")
+    if not must_stop:
+        lines += _list_enabling_commands(leaf, host)
+    if leaf.in_clone is None and leaf.bundle is None:
+        lines.append(f"crm_resource --clear --resource {leaf.top.id}")
+        for other in leaf.cluster.nodes:
+            if other is not host and other.online:
+                lines.append(f"crm_resource --ban --resource {leaf.top.id} --node {other.name}")
+    steps = [TrialStep(admin_node, "; ".join(lines))]
+    if must_stop:
+        steps.append(TrialStep(admin_node, f"crm_standby --node {host.name} --update on"))
+    return steps
+
+
+def _retest_with_more_time(
+    world: World,
+    viewpoint: Viewpoint,
+    leaf: Primitive,
+    failed: OperationResultRecord,
+    steps: list[TrialStep],
+    *,
+    must_stop: bool,
+) -> Retest | None:
+    """Repeat a retest with a longer timeout for the operation that timed out. Return None if that does not help."""
+    if (extension := _extend_timeout(leaf, failed)) is None:
+        return None
+    change, setting = extension
+    repair = changes.adapt_changes([change], viewpoint.cib)[0]
+    trial = run_trial(world, [TrialStep(viewpoint.node, repair.low), *steps])
+    resource, node = leaf.configured_id, failed.node
+    was_probe = failed.operation == "monitor" and failed.interval == 0
+    remaining = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
+    has_passed_probe = was_probe and trial.list_results(resource, node) and not remaining
+    if has_passed_probe or _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest():
+        return Retest(repair, Observation("timeout", setting) if setting else None)
+    return None
 
 
 def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[RemedyChange, str] | None:
     """Return a change that gives an operation much more time, and the setting that limits it now, if there is one."""
-    operation = leaf.operation_by_key.get((failed.operation, failed.interval))
-    monitors = [key for key in leaf.operation_by_key if key[0] == "monitor"]
-    if operation is None and failed.operation == "monitor" and monitors:
-        shortest = leaf.operation_by_key[min(monitors)]  # A probe inherits the timeout of the most frequent monitor.
-        operation = shortest if shortest.get("timeout") else None
-    own = operation.get("timeout") if operation is not None else None
-    defaults = (pair for block in leaf.cluster.cib.configuration.all("op_defaults") for pair in block.walk())
-    default = next((pair.get("value") for pair in defaults if pair.get("name") == "timeout"), None)
-    seconds = max(GENEROUS_TIMEOUT_S, 2 * parse_duration(own or default) // 1000)
+    operation = _find_operation(leaf, failed)
+    default = _find_default_timeout(leaf.cluster.cib)
     if operation is not None:
+        own = operation.get("timeout")
         setting = f"op {failed.operation} timeout={own}" if own else ""
-        return changes.extend_timeout(leaf.configured_id, operation, seconds), setting
-    return (changes.extend_default_timeout(seconds), f"op_defaults timeout={default}") if default else None
+        return changes.extend_timeout(leaf.configured_id, operation, _choose_timeout_s(own or default)), setting
+    if default:
+        return changes.extend_default_timeout(_choose_timeout_s(default)), f"op_defaults timeout={default}"
+    return None
+
+
+def _find_operation(leaf: Primitive, failed: OperationResultRecord) -> Element | None:
+    """Return the ``op`` element that sets the timeout of an operation, or that could set it."""
+    operation = leaf.operation_by_key.get((failed.operation, failed.interval))
+    if operation is not None or failed.operation != "monitor":
+        return operation
+    # A probe inherits the timeout of the most frequent monitor.
+    intervals = [interval for task, interval in leaf.operation_by_key if task == "monitor"]
+    if not intervals:
+        return None
+    monitor = leaf.operation_by_key["monitor", min(intervals)]
+    return monitor if monitor.get("timeout") else None
+
+
+def _find_default_timeout(cib: Cib) -> str | None:
+    for block in cib.configuration.all("op_defaults"):
+        for pair in block.walk():
+            if pair.get("name") == "timeout":
+                return pair.get("value")
+    return None
+
+
+def _choose_timeout_s(current: str | None) -> int:
+    """Return a generous timeout in seconds, at least twice the current one."""
+    return max(GENEROUS_TIMEOUT_S, 2 * parse_duration(current) // 1000)
 
 
 def _list_enabling_commands(leaf: Primitive, host: Node) -> list[str]:
@@ -96,10 +155,15 @@ def _list_enabling_commands(leaf: Primitive, host: Node) -> list[str]:
     options = leaf.cluster.options
     properties = {"maintenance-mode": options.maintenance_mode, "stop-all-resources": options.stop_all_resources}
     lines = [f"crm_attribute --name {name} --update false" for name, is_set in properties.items() if is_set]
-    lines += [f"crm_attribute --node {host.name} --name maintenance --update false"] if host.maintenance else []
+    if host.maintenance:
+        lines.append(f"crm_attribute --node {host.name} --name maintenance --update false")
     for resource in iter_lineage(leaf):
-        wanted = {"target-role": "Started"} if Role.parse(resource.meta.get("target-role")) is Role.STOPPED else {}
-        wanted |= {} if resource.managed else {"is-managed": "true", "maintenance": "false"}
+        wanted = {}
+        if Role.parse(resource.meta.get("target-role")) is Role.STOPPED:
+            wanted["target-role"] = "Started"
+        if not resource.managed:
+            wanted["is-managed"] = "true"
+            wanted["maintenance"] = "false"
         command = f"crm_resource --force --meta --resource {resource.configured_id}"
         lines += (f"{command} --set-parameter {name} --parameter-value {value}" for name, value in wanted.items())
     return list(dict.fromkeys(lines))
@@ -108,40 +172,58 @@ def _list_enabling_commands(leaf: Primitive, host: Node) -> list[str]:
 def _list_decisive_failures(trial: Trial, resource: str, node: str, *, must_stop: bool) -> list[OperationResultRecord]:
     """Return the failures that decide a retest. After a failed stop, a probe may only trip over what the stop left."""
     failures = trial.list_failures(resource, node)
-    return [
-        item
-        for item in failures
-        if not (must_stop and (item.operation, item.interval, item.rc, item.status) == _PROBE_ERROR)
-    ]
+    if not must_stop:
+        return failures
+    return [item for item in failures if (item.operation, item.interval, item.rc, item.status) != _PROBE_ERROR]
 
 
 def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -> Retest | None:
-    name, world = leaf.configured_id, trial.world
-    if (failed := next(iter(_list_decisive_failures(trial, name, node, must_stop=must_stop)), None)) is None:
-        done = {
-            item.operation for item in trial.list_results(name, node) if item.interval or item.operation != "monitor"
-        }
-        return Retest() if done & ({"stop"} if must_stop else {"start", "monitor"}) else None
-    logged = read_logged_error(world, leaf, node, failed.operation, failed.reason)
-    error = failed.observation or (Observation("error", logged) if logged else None)
+    """Return what a trial shows about a primitive on a node, or None if the operation in question never ran."""
+    failures = _list_decisive_failures(trial, leaf.configured_id, node, must_stop=must_stop)
+    if failures:
+        return _suggest_repair(trial.world, leaf, node, failures[0])
+    expected = ("stop",) if must_stop else ("start", "monitor")
+    for result in trial.list_results(leaf.configured_id, node):
+        is_probe = result.operation == "monitor" and not result.interval
+        if result.operation in expected and not is_probe:
+            return Retest()
+    return None
+
+
+def _suggest_repair(world: World, leaf: Primitive, node: str, failed: OperationResultRecord) -> Retest:
+    """Return the repair for an operation that has failed again, and the error that its agent saw."""
+
+    def advise(key: str, text: str, command: str = "") -> RemedyChange:
+        fields = {"node": node, "resource": leaf.configured_id, "text": text}
+        return changes.advise(key, fields, lambda cib: cib, command)
+
+    error = failed.observation
+    if error is None and (logged := read_logged_error(world, leaf, node, failed.operation, failed.reason)):
+        error = Observation("error", logged)
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
-    command = ""
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
-        key, text = "install.agent", f"ocf:{leaf.provider}:{leaf.type}"
-    elif "Cannot assign requested address" in text and (provider := _find_address_resource(leaf, text)):
-        key, text, error = "repair.order", provider, Observation("bind", provider)
-    elif failed.operation == "start" and (provider := find_later_storage(leaf, failed.rc)):
-        key, text, error = "repair.order", provider, Observation("storage-order", provider)
-    elif error and error.kind.startswith("status."):
-        key = "repair.testregex" if error.kind == "status.200" else "repair.status"
-    elif error and error.kind == "subnet":
-        key = "repair.subnet"
-    elif error and error.kind == "directory":
-        key, command = "repair.directory", f"mkdir -p {quote(text)}"
-    else:
-        key = "repair.manually" if error or (failed.reason and failed.status != TIMED_OUT) else "repair.unknown"
-    fields = {"node": node, "resource": name, "text": text}
-    return Retest(changes.advise(key, fields, lambda cib: cib, command), error)
+        return Retest(advise("install.agent", f"ocf:{leaf.provider}:{leaf.type}"), error)
+    if "Cannot assign requested address" in text and (address := _find_address_resource(leaf, text)):
+        return Retest(advise("repair.order", address), Observation("bind", address))
+    if failed.operation == "start" and (storage := find_later_storage(leaf, failed.rc)):
+        return Retest(advise("repair.order", storage), Observation("storage-order", storage))
+    if error and error.kind == "directory":
+        return Retest(advise("repair.directory", text, f"mkdir -p {quote(text)}"), error)
+    return Retest(advise(_choose_manual_repair(failed, error), text), error)
+
+
+def _choose_manual_repair(failed: OperationResultRecord, error: Observation | None) -> str:
+    """Return the message key of the advice for a failure that no command repairs."""
+    if error is None:
+        has_reason = failed.reason and failed.status != TIMED_OUT
+        return "repair.manually" if has_reason else "repair.unknown"
+    if error.kind == "status.200":
+        return "repair.testregex"
+    if error.kind.startswith("status."):
+        return "repair.status"
+    if error.kind == "subnet":
+        return "repair.subnet"
+    return "repair.manually"
 
 
 def _find_address_resource(leaf: Primitive, text: str) -> str:

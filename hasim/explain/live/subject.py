@@ -72,6 +72,7 @@ def explain_in_context(context: Context, name: str) -> Explanation:
 
 
 def _explain_node(context: Context, name: str) -> Explanation:
+    """Explain the state of a node, including its last fencing."""
     if context.cluster.node(name) is None:
         absent = Cause("absent", {"peer": context.viewpoint.node}, lambda cib: cib, (name,))
         return Explanation(name, "node", causes=(absent,), lang=context.lang)
@@ -88,6 +89,7 @@ def _explain_decision(context: Context, name: str) -> Explanation:
 
 
 def _explain_resource(context: Context, name: str) -> Explanation:
+    """Explain the scheduler's decision for a resource, and add what the machines and the records show."""
     explanation = _add_actual_nodes(_explain_decision(context, name), context)
     if not explanation.mistake:  # A deciding mistake says more than its effects.
         explanation = _add_operation_facts(explanation, context)
@@ -114,15 +116,20 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
     state = Statement(ACTUAL_STATE, key, {"subject": explanation.subject, "nodes": nodes})
     if situation == "unmanaged" and set(nodes).isdisjoint(explanation.nodes):
         return add_statements(replace(explanation, situation="unmanaged.down"), state if nodes else None)
-    frozen = [node for node, stack in context.world.stacks.items() if "corosync" in stack.frozen]
-    is_split = any(context.facts.missing_nodes.get(node) == "network" or node in frozen for node in nodes)
-    may_fence = context.viewpoint.is_quorate or context.cluster.options.no_quorum_policy == "ignore"
-    if is_split and may_fence and not context.cluster.options.fencing_enabled:
+    if _would_be_fenced(context, nodes):
         state = replace(state, key="actual_state.unfenced")
         explanation = replace(explanation, event_settings=(Setting("stonith-enabled"),))
     if situation == "stopped":
         explanation = replace(explanation, situation="stopped.reported")
     return add_statements(explanation, state)
+
+
+def _would_be_fenced(context: Context, nodes: Sequence[str]) -> bool:
+    """Return whether one of the nodes is cut off, and only escapes fencing because that is disabled."""
+    frozen = [node for node, stack in context.world.stacks.items() if "corosync" in stack.frozen]
+    is_split = any(context.facts.missing_nodes.get(node) == "network" or node in frozen for node in nodes)
+    may_fence = context.viewpoint.is_quorate or context.cluster.options.no_quorum_policy == "ignore"
+    return is_split and may_fence and not context.cluster.options.fencing_enabled
 
 
 def _add_operation_facts(explanation: Explanation, context: Context) -> Explanation:
@@ -191,7 +198,8 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
     causes = merge_causes([*causes, *(cause for node in nodes for cause in diagnose_node(world, node))])
     explanation = Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang)
     explanation = _add_obstacles(explanation, causes)
-    for last in [record for record in records if isinstance(record, TransitionRecord)][-1:]:
+    last = next((record for record in reversed(records) if isinstance(record, TransitionRecord)), None)
+    if last is not None:
         decided, zone = history.to_epoch(world, last.time), get_timezone(world.timezone)
         if reason := explain_fencing(last.cib, decided, last.node, lang, zone=zone):
             fencing = Statement(HIDDEN_CAUSE, "hidden_cause.self-fenced", {"node": last.node, "reason": reason})
@@ -212,47 +220,75 @@ def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoi
 
 def _find_obstacles(context: Context, name: str) -> list[Cause]:
     """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
-    world, viewpoint, cluster = context.world, context.viewpoint, context.cluster
-    causes = [*(cause for cause in diagnose_pcsd(world) if cause.key == "join.pcsd"), *diagnose_packaged(world)]
-    configured = {node.name for node in cluster.nodes if not node.is_remote}
-    for node in [name] if name in world.nodes and name not in viewpoint.members else world.nodes:
-        is_absent = node == name and cluster.node(node) is None and cluster.resource(node) is None
-        if node not in viewpoint.members and (node in configured or is_absent):
-            causes += (item for item in diagnose_node(world, node) if is_absent or item.key not in categories.OFFLINE)
-        elif node in viewpoint.members:
+    world, viewpoint = context.world, context.viewpoint
+    causes = [cause for cause in diagnose_pcsd(world) if cause.key == "join.pcsd"]
+    causes += diagnose_packaged(world)
+    examined = list(world.nodes)
+    if name in world.nodes and name not in viewpoint.members:  # The question is about this node alone.
+        examined = [name]
+    for node in examined:
+        is_member = node in viewpoint.members
+        if is_member:
             causes += diagnose_pacemaker(world, node)
+        else:
+            causes += _diagnose_missing_node(context, node, is_subject=node == name)
         causes += diagnose_link(world, viewpoint.node, node)
-        causes += diagnose_quorum(world, node) if node in viewpoint.members or node == name else ()
+        if is_member or node == name:
+            causes += diagnose_quorum(world, node)
     return merge_causes(causes)
+
+
+def _diagnose_missing_node(context: Context, node: str, *, is_subject: bool) -> list[Cause]:
+    """Return why a machine is not a member. One that the CIB does not know only matters if it is asked about."""
+    cluster = context.cluster
+    if is_subject and cluster.node(node) is None and cluster.resource(node) is None:
+        return list(diagnose_node(context.world, node))
+    if any(configured.name == node and not configured.is_remote for configured in cluster.nodes):
+        return [cause for cause in diagnose_node(context.world, node) if cause.key not in categories.OFFLINE]
+    return []
 
 
 def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Explanation:
     """Extend an explanation with the causes that keep nodes from joining, which come first if they are to blame."""
     if not obstacles:
         return explanation
-    lang, original = explanation.lang, explanation
-    fixes = [Remedy((change,), lang=lang) for cause in obstacles for change in cause.remedies]
-    keys = explanation.cause_keys
-    lacks_node = bool(keys & categories.MISSING_NODE)
-    if explanation.is_problem and (not keys or lacks_node):
-        # A node that has been removed is explained by that fact, not by its missing files.
-        is_removed = keys == {"absent"} and obstacles[0].key in {"join.no-conf", *categories.OFFLINE}
-        causes = [*explanation.causes, *obstacles] if is_removed else [*obstacles, *explanation.causes]
-        if any(cause.key in categories.COROSYNC_FAULT for cause in obstacles):  # The network is not to blame.
-            causes = [cause for cause in causes if cause.key not in ("offline", "offline-network") or cause.nodes[1:]]
-        idle = {node for cause in obstacles if cause.key in categories.PACEMAKER_DOWN for node in cause.nodes}
-        vague = ("pending", "offline", "offline-software")
-        causes = [cause for cause in causes if cause.key not in vague or not idle.issuperset(cause.nodes)]
-        if explanation.situation == "node" and not is_removed:
-            explanation = replace(explanation, situation="missing")
-        explanation = replace(
-            explanation,
-            causes=tuple(causes),
-            find_remedies=lambda: [*fixes, *(item for item in original.remedies if item.changes[0].key != "power-off")],
-        )
+    fixes = [Remedy((change,), lang=explanation.lang) for cause in obstacles for change in cause.remedies]
+    lacks_node = bool(explanation.cause_keys & categories.MISSING_NODE)
+    if explanation.is_problem and (lacks_node or not explanation.cause_keys):
+        result = _blame_obstacles(explanation, obstacles, fixes)
     else:
         role = HIDDEN_CAUSE if lacks_node else ACTUAL_STATE
-        explanation = add_statements(explanation, Statement(role, "actual_state.separate", {"cause": obstacles[0]}))
-        explanation = replace(explanation, find_remedies=lambda: [*original.remedies, *fixes])
-    notes = note_omitted(explanation, (*obstacles, *(explanation.causes if explanation.is_problem else ())))
-    return add_statements(explanation, *notes, first=True)
+        result = add_statements(explanation, Statement(role, "actual_state.separate", {"cause": obstacles[0]}))
+        result = replace(result, find_remedies=lambda: [*explanation.remedies, *fixes])
+    relevant = list(obstacles)
+    if result.is_problem:
+        relevant += result.causes
+    return add_statements(result, *note_omitted(result, relevant), first=True)
+
+
+def _blame_obstacles(explanation: Explanation, obstacles: Sequence[Cause], fixes: Sequence[Remedy]) -> Explanation:
+    """Return an explanation with the obstacles among its causes, and with their fixes as its first remedies."""
+
+    def list_remedies() -> list[Remedy]:
+        others = [remedy for remedy in explanation.remedies if remedy.changes[0].key != "power-off"]
+        return [*fixes, *others]
+
+    situation = explanation.situation
+    is_removed = explanation.cause_keys == {"absent"} and obstacles[0].key in {"join.no-conf", *categories.OFFLINE}
+    if is_removed:  # A node that has been removed is explained by that fact, not by its missing files.
+        causes = [*explanation.causes, *obstacles]
+    else:
+        causes = [*obstacles, *explanation.causes]
+        if situation == "node":
+            situation = "missing"
+    precise = tuple(cause for cause in causes if not _is_superseded(cause, obstacles))
+    return replace(explanation, situation=situation, causes=precise, find_remedies=list_remedies)
+
+
+def _is_superseded(cause: Cause, obstacles: Sequence[Cause]) -> bool:
+    """Return whether a cause only says that nodes are missing, while the obstacles say why."""
+    has_corosync_fault = any(obstacle.key in categories.COROSYNC_FAULT for obstacle in obstacles)
+    if has_corosync_fault and cause.key in ("offline", "offline-network") and len(cause.nodes) <= 1:
+        return True  # The network is not to blame.
+    idle = {node for obstacle in obstacles if obstacle.key in categories.PACEMAKER_DOWN for node in obstacle.nodes}
+    return cause.key in ("pending", "offline", "offline-software") and idle.issuperset(cause.nodes)

@@ -45,7 +45,8 @@ class Trial:
 def is_failure(record: OperationResultRecord) -> bool:
     """Return whether an operation failed. A probe that finds its resource active only has an unexpected result."""
     is_probe = record.operation == "monitor" and not record.interval
-    return record.failed and not (is_probe and not record.status and record.rc in (ocf.OK, ocf.PROMOTED))
+    is_found_active = is_probe and not record.status and record.rc in (ocf.OK, ocf.PROMOTED)
+    return record.failed and not is_found_active
 
 
 class _LimitedSimulation(Simulation):
@@ -53,10 +54,12 @@ class _LimitedSimulation(Simulation):
 
     def __init__(self, world: World) -> None:
         super().__init__(world)
-        self._examined, self._failures = 0, Counter[tuple[str, str]]()
+        self._examined = 0
+        self._failures: Counter[tuple[str, str]] = Counter()
 
     def step(self) -> bool:
-        new, self._examined = self.records[self._examined :], len(self.records)
+        new = self.records[self._examined :]
+        self._examined = len(self.records)
         for record in new:
             if isinstance(record, OperationResultRecord) and is_failure(record):
                 self._failures[record.resource, record.node] += 1
@@ -69,8 +72,8 @@ def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
     """Run steps on a copy of the world until one fails. The cluster settles after each, and once if there are none."""
     sim, steps = _LimitedSimulation(world), list(steps)
     for node, line in steps:
-        while line and node and sim.machines[node].power == "booting" and sim.step():
-            pass
+        if line and node:
+            _wait_for_boot(sim, node)
         if not line:
             apply_fault(sim, "power-on", {"node": node})
         elif run_line(sim, node or _choose_node(sim), line).exit:
@@ -79,6 +82,12 @@ def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
     if not steps:
         _settle(sim)
     return Trial(sim.freeze(), has_succeeded=True)
+
+
+def _wait_for_boot(sim: Simulation, node: str) -> None:
+    while sim.machines[node].power == "booting":
+        if not sim.step():
+            return
 
 
 def _choose_node(sim: Simulation) -> str:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 
+from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
 from hasim.explain.explanation import Explanation, add_statements
@@ -44,8 +45,9 @@ _CHECKS = (
 def find_config_errors(decision: Decision) -> tuple[Mistake, ...]:
     """Return the mistakes in a scheduled cluster that can be found without injecting a fault."""
     errors: dict[str, Mistake] = {}
-    for error in (error for check in _CHECKS for error in check(decision.cluster)):
-        errors.setdefault(error.key, error)
+    for check in _CHECKS:
+        for error in check(decision.cluster):
+            errors.setdefault(error.key, error)
     return tuple(errors.values())
 
 
@@ -56,33 +58,48 @@ def add_mistakes(
 
     A mistake comes first only if its correction changes the scheduler's decision or the primitive shows its symptom.
     """
-    lang = explanation.lang
-    errors = sorted(find_config_errors(decision), key=lambda error: leaf.top.id not in error.related)
+    errors = find_config_errors(decision)
     own = [error for error in errors if leaf.top.id in error.related]
-    symptoms = {Symptom.PLACEMENT} if explanation.situation.startswith("running") else set()
-    failed = (item.operation for item in decision.cluster.failures if item.resource.top is leaf.top)
-    if any(item.operation == "start" or (item.operation == "monitor" and not item.interval_ms) for item in failed):
-        symptoms.add(Symptom.FAILURE)
-    corrections = [(error, error.correction) for error in errors if error.correction][:MAX_CORRECTIONS]
-    deciding = [error for error, correction in corrections if changes_outcome(correction)]
-    deciding += (error for error in own if error.symptom in symptoms)
+    others = [error for error in errors if leaf.top.id not in error.related]
+    symptoms = _list_symptoms(explanation, decision, leaf)
+    deciding = _select_decisive([*own, *others], changes_outcome)
+    deciding += [error for error in own if error.symptom in symptoms]
     # Omit the constraints and failures that the explanation already names.
     named = {name for cause in explanation.causes for name in (*cause.elements, *cause.fields.values())}
     shown = [error for error in own if error.fields.get("element") not in named]
+    headline = deciding[0].to_statement() if deciding else None
     warnings = [error.to_statement(WARNING) for error in shown]
-    cib = decision.cluster.cib
-    first, last = (
-        [
-            replace(item, changes=adapt_changes(item.changes, cib))
-            for error in group
-            for item in error.list_remedies(lang)
-        ]
-        for group in (deciding, shown)
-    )
-    result = add_statements(explanation, deciding[0].to_statement() if deciding else None, *warnings)
+    first_fixes = _list_fixes(deciding, decision.cluster.cib, explanation.lang)
+    last_fixes = _list_fixes(shown, decision.cluster.cib, explanation.lang)
 
     def list_remedies() -> list[Remedy]:
-        remedies = {remedy.changes: remedy for remedy in (*first, *explanation.remedies)}
-        return [*remedies.values(), *dict.fromkeys(remedy for remedy in last if remedy.changes not in remedies)]
+        leading = {remedy.changes: remedy for remedy in (*first_fixes, *explanation.remedies)}
+        trailing = dict.fromkeys(remedy for remedy in last_fixes if remedy.changes not in leading)
+        return [*leading.values(), *trailing]
 
-    return replace(result, find_remedies=list_remedies)
+    return replace(add_statements(explanation, headline, *warnings), find_remedies=list_remedies)
+
+
+def _list_symptoms(explanation: Explanation, decision: Decision, leaf: Primitive) -> set[Symptom]:
+    """Return what a mistake could explain about a primitive: where it runs, or why a start or a probe failed."""
+    symptoms = set()
+    if explanation.situation.startswith("running"):
+        symptoms.add(Symptom.PLACEMENT)
+    for failure in decision.cluster.failures:
+        task = failure.operation.operation
+        is_probe = task == "monitor" and not failure.operation.interval_ms
+        if failure.resource.top is leaf.top and (task == "start" or is_probe):
+            symptoms.add(Symptom.FAILURE)
+    return symptoms
+
+
+def _select_decisive(errors: Iterable[Mistake], changes_outcome: Callable[[CibEdit], bool]) -> list[Mistake]:
+    """Try the first few corrections, and return the mistakes whose correction changes the outcome."""
+    corrections = [(error, error.correction) for error in errors if error.correction]
+    return [error for error, correction in corrections[:MAX_CORRECTIONS] if changes_outcome(correction)]
+
+
+def _list_fixes(errors: Iterable[Mistake], cib: Cib, lang: str) -> list[Remedy]:
+    """Return the remedies of some mistakes, adapted to a CIB."""
+    remedies = (remedy for error in errors for remedy in error.list_remedies(lang))
+    return [replace(remedy, changes=adapt_changes(remedy.changes, cib)) for remedy in remedies]

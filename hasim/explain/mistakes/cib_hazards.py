@@ -47,7 +47,8 @@ MIN_FAILURE_TIMEOUT_SECONDS: Final = 60
 
 def build_hazard(kind: str, name: str = "", node: str = "", other: str = "") -> Mistake:
     """Return a hazard whose message is ``hazard.<kind>``. It may be intended, so it is not a certain error."""
-    key, fields = f"hazard:{kind} {name} {node} {other}", {"name": name, "nodes": node, "other": other}
+    key = f"hazard:{kind} {name} {node} {other}"
+    fields = {"name": name, "nodes": node, "other": other}
     return Mistake(key, name or kind, frozenset(), f"hazard.{kind}", fields, is_certain=False)
 
 
@@ -68,9 +69,12 @@ def read_fence_delays(cluster: WorkingSet) -> dict[str, tuple[int, int]]:
     devices = sorted(read_devices(cluster.cib, cluster.now), key=lambda each: -each.priority)
     delays = {}
     for device, node in product(devices, _list_members(cluster)):
-        if node not in delays and node in (device.hosts or device.aliases or [node]):
-            own, (low, high) = parse_duration(device.parameters.get("delay")), device.get_delay_range(node)
-            delays[node] = low + own, high + own
+        targets = device.hosts or device.aliases
+        can_fence = not targets or node in targets
+        if can_fence and node not in delays:
+            agent_delay = parse_duration(device.parameters.get("delay"))
+            shortest, longest = device.get_delay_range(node)
+            delays[node] = shortest + agent_delay, longest + agent_delay
     return delays
 
 
@@ -107,7 +111,7 @@ def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterato
     options = cluster.options
     # Two nodes without fencing both keep their quorum anyway.
     needs_quorum = options.fencing_enabled or len(_list_members(cluster)) > 2
-    retries_forever = any(not leaf.migration_threshold % INFINITY for leaf in services)
+    retries_forever = any(leaf.migration_threshold % INFINITY == 0 for leaf in services)  # 0 or INFINITY
     settings = {
         "no-quorum-policy": options.no_quorum_policy == "ignore" and needs_quorum,
         "startup-fencing": options.fencing_enabled and not options.startup_fencing,
@@ -128,39 +132,57 @@ def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterato
 
 
 def _list_operations(leaf: Primitive) -> list[tuple[str, int]]:
+    """List the name and the interval in ms of each operation that the cluster runs for a primitive."""
     tasks = ("start", "stop", "promote", "demote") if leaf.top.promotable else ("start", "stop")
-    return [*product(tasks, [0]), *product(["monitor"], list_monitors(leaf))]
+    return [(task, 0) for task in tasks] + [("monitor", interval) for interval in list_monitors(leaf)]
 
 
 def _check_on_fail(leaf: Primitive) -> Iterator[tuple[str, str]]:
     """Yield the kind and the text of each ``on-fail`` that prevents or escalates recovery."""
-    after_stop = OnFail.FENCE if leaf.cluster.options.fencing_enabled else OnFail.BLOCK
     for task, interval in _list_operations(leaf):
         text = read_op_options(leaf, task, interval).get("on-fail")
         if text is None or text == USUAL_ON_FAIL.get(task) or (task == "stop" and leaf.is_fence_device):
             continue
         reaction = get_on_fail(leaf, task, interval)
-        if reaction not in ((after_stop,) if task == "stop" else (OnFail.RESTART, OnFail.DEMOTE)):
-            kinds = STOP_ON_FAIL_KINDS if task == "stop" else ON_FAIL_KINDS
-            if leaf.in_clone and reaction is OnFail.IGNORE:  # It is meant to run on several nodes.
-                kinds = ON_FAIL_KINDS
-            is_replaced = text == "fence" and reaction is not OnFail.FENCE  # Until fencing is enabled
-            yield "option" if is_replaced else kinds.get(reaction, "option"), f"op {task} on-fail={text}"
+        if _is_usual_reaction(leaf, task, reaction):
+            continue
+        if text == "fence" and reaction is not OnFail.FENCE:  # It is replaced until fencing is enabled.
+            kind = "option"
+        elif task != "stop":
+            kind = ON_FAIL_KINDS.get(reaction, "option")
+        elif leaf.in_clone and reaction is OnFail.IGNORE:  # It is meant to run on several nodes.
+            kind = ON_FAIL_KINDS[reaction]
+        else:
+            kind = STOP_ON_FAIL_KINDS.get(reaction, "option")
+        yield kind, f"op {task} on-fail={text}"
+
+
+def _is_usual_reaction(leaf: Primitive, task: str, reaction: OnFail) -> bool:
+    if task != "stop":
+        return reaction in (OnFail.RESTART, OnFail.DEMOTE)
+    default = OnFail.FENCE if leaf.cluster.options.fencing_enabled else OnFail.BLOCK
+    return reaction is default
 
 
 def _check_times(leaf: Primitive) -> Iterator[tuple[str, str]]:
-    if (shortest := min(list_monitors(leaf), default=0) // 1000) > MAX_INTERVAL_SECONDS:
-        yield "delay", f"op monitor interval={shortest}s"
+    """Yield the kind and the text of each interval, start delay, and timeout that is too long or too short."""
+    interval_s = min(list_monitors(leaf), default=0) // 1000
+    if interval_s > MAX_INTERVAL_SECONDS:
+        yield "delay", f"op monitor interval={interval_s}s"
     for task, interval in _list_operations(leaf):
         options = read_op_options(leaf, task, interval)
         if parse_duration(options.get("start-delay")) > MAX_START_DELAY_SECONDS * 1000:
             yield "delay", f"op {task} start-delay={options['start-delay']}"
-        longest = MAX_MONITOR_TIMEOUT_SECONDS if task == "monitor" else MAX_TIMEOUT_SECONDS
-        if (seconds := parse_duration(options.get("timeout")) / 1000) and not MIN_TIMEOUT_SECONDS <= seconds <= longest:
-            yield "delay" if seconds > longest else "short_timeout", f"op {task} timeout={options['timeout']}"
+        timeout_s = parse_duration(options.get("timeout")) / 1000
+        limit_s = MAX_MONITOR_TIMEOUT_SECONDS if task == "monitor" else MAX_TIMEOUT_SECONDS
+        if timeout_s > limit_s:
+            yield "delay", f"op {task} timeout={options['timeout']}"
+        elif timeout_s and timeout_s < MIN_TIMEOUT_SECONDS:
+            yield "short_timeout", f"op {task} timeout={options['timeout']}"
 
 
 def _check_meta(leaf: Primitive) -> Iterator[tuple[str, str]]:
+    """Yield the kind and the text of each unsafe meta attribute."""
     is_connection = leaf.type == "remote"  # Its failures expire so that the cluster tries to reconnect.
     unsafe = {
         "requires": leaf.cluster.options.fencing_enabled and not leaf.needs_fencing,
@@ -169,12 +191,15 @@ def _check_meta(leaf: Primitive) -> Iterator[tuple[str, str]]:
         "failure-timeout": 0 < leaf.failure_timeout < MIN_FAILURE_TIMEOUT_SECONDS and not is_connection,
         "resource-stickiness": leaf.stickiness < 0,
     }
-    yield from ((key, f"{key}={leaf.meta[key]}") for key, is_unsafe in unsafe.items() if is_unsafe and key in leaf.meta)
+    for name, is_unsafe in unsafe.items():
+        if is_unsafe and name in leaf.meta:
+            yield name, f"{name}={leaf.meta[name]}"
     if leaf.requires is Requires.NOTHING and leaf.cluster.options.no_quorum_policy != "ignore":
         yield "no_quorum", "requires=nothing"
 
 
 def _check_agent(leaf: Primitive) -> Iterator[tuple[str, str]]:
+    """Yield the kind and the text of a fence agent for tests, a read-only mount, or an export to every client."""
     parameters = get_parameters(leaf)
     if leaf.is_fence_device and leaf.type in TEST_FENCE_AGENTS:
         yield "test_device", leaf.type

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from itertools import combinations, pairwise, product
 from typing import Final
 
 from hasim.core.cib import INFINITY, Element
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.node import Node
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
@@ -40,22 +42,31 @@ def _find_linked(cluster: WorkingSet, tag: str) -> Components:
     links = []
     for constraint in cluster.cib.constraints.all(tag):
         names = filter(None, map(constraint.get, ("first", "then", "rsc", "with-rsc")))
-        links.append([resource for name in names for resource in resolve(cluster, name)])
-        links[-1] += (member for item in iter_sets(cluster, constraint) for member in list_members(cluster, item))
+        resources = [resource for name in names for resource in resolve(cluster, name)]
+        for resource_set in iter_sets(cluster, constraint):
+            resources += list_members(cluster, resource_set)
+        links.append(resources)
     return _find_components(cluster, links)
 
 
 def _list_kinds(resources: Iterable[Resource]) -> set[str]:
     """Return what the resources provide: "address", "storage" and "program"."""
-    return {
-        "address" if leaf.type in ADDRESS_AGENTS else "storage" if leaf.type in LOCAL_STORAGE_AGENTS else "program"
-        for resource in resources
-        for leaf in resource.leaves()
-        if not (leaf.is_fence_device or leaf.is_remote_connection or leaf.type in MONITORING_AGENTS)
-    }
+    kinds = set()
+    for resource in resources:
+        for leaf in resource.leaves():
+            if leaf.is_fence_device or leaf.is_remote_connection or leaf.type in MONITORING_AGENTS:
+                continue
+            if leaf.type in ADDRESS_AGENTS:
+                kinds.add("address")
+            elif leaf.type in LOCAL_STORAGE_AGENTS:
+                kinds.add("storage")
+            else:
+                kinds.add("program")
+    return kinds
 
 
 def _colocate(cluster: WorkingSet, resource: Resource, other: Resource) -> RemedyChange:
+    """Return the change that keeps a resource with another one, in place of any constraint that keeps them apart."""
     if (apart := _find_anti_colocation(cluster, resource, other)) is not None:
         return changes.replace_colocation(cluster.cib, apart, resource.top.id, other.top.id)
     return changes.add_colocation(cluster.cib, resource.top.id, other.top.id, promoted=other.top.promotable)
@@ -67,12 +78,18 @@ def _is_replicated(resource: Resource) -> bool:
 
 def _is_placement_fixed(first: Resource, second: Resource) -> bool:
     """Return whether location constraints keep two resources always together or always apart."""
-    allowed = []
-    for top in (first.top, second.top):
-        entries = [entry for item in top.walk() for location in item.locations for entry in location.entries]
-        nodes = set(top.cluster.nodes) if top.cluster.options.symmetric else {entry.node for entry in entries}
-        allowed.append(nodes - {entry.node for entry in entries if entry.score <= -INFINITY})
-    return allowed[0].isdisjoint(allowed[1]) or len(allowed[0] | allowed[1]) == 1
+    first_nodes, second_nodes = _list_allowed_nodes(first.top), _list_allowed_nodes(second.top)
+    return first_nodes.isdisjoint(second_nodes) or len(first_nodes | second_nodes) == 1
+
+
+def _list_allowed_nodes(top: Resource) -> set[Node]:
+    """Return the nodes on which the location constraints let a top-level resource run."""
+    locations = [location for item in top.walk() for location in item.locations]
+    entries = [entry for location in locations for entry in location.entries]
+    banned = {entry.node for entry in entries if entry.score <= -INFINITY}
+    if top.cluster.options.symmetric:
+        return set(top.cluster.nodes) - banned
+    return {entry.node for entry in entries} - banned
 
 
 def _find_anti_colocation(cluster: WorkingSet, first: Resource, second: Resource) -> Element | None:
@@ -106,24 +123,34 @@ def check_shared_devices(cluster: WorkingSet) -> Iterator[Mistake]:
     for device, leaves in mounts.items():
         for other, leaf in combinations(leaves, 2):
             if device and leaf.top not in together[other.top] and not _is_placement_fixed(leaf, other):
-                name, fields = leaf.configured_id, {"other": other.configured_id, "device": device}
-                related, symptom = frozenset({leaf.top.id, other.top.id}), _find_separation(leaf, other)
-                yield Mistake(f"resource:{name} device", name, related, "check.error.device", fields, symptom)
+                yield Mistake(
+                    key=f"resource:{leaf.configured_id} device",
+                    subject=leaf.configured_id,
+                    related=frozenset({leaf.top.id, other.top.id}),
+                    message="check.error.device",
+                    fields={"other": other.configured_id, "device": device},
+                    symptom=_find_separation(leaf, other),
+                )
 
 
 def check_drbd_colocation(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each mount of a DRBD device if the DRBD resources appear in no colocation constraint."""
     leaves, linked = list_enabled(cluster), _find_linked(cluster, "rsc_colocation")
     replicas = [leaf.top for leaf in leaves if leaf.type == "drbd" and leaf.top.promotable]
-    for leaf in leaves if replicas and all(len(linked[top]) == 1 for top in replicas) else ():
+    is_colocated = any(len(linked[top]) > 1 for top in replicas)
+    if not replicas or is_colocated:
+        return
+    for leaf in leaves:
         is_mount = leaf.type == "Filesystem" and not isinstance(leaf.top, Clone)
         if is_mount and get_parameters(leaf).get("device", "").startswith("/dev/drbd"):
-            name, related = leaf.configured_id, frozenset({leaf.top.id})
-            key, fix = (
-                f"resource:{name} colocation",
-                _colocate(cluster, leaf, replicas[0]) if len(replicas) == 1 else None,
+            yield Mistake(
+                key=f"resource:{leaf.configured_id} colocation",
+                subject=leaf.configured_id,
+                related=frozenset({leaf.top.id}),
+                message="check.error.drbd",
+                symptom=Symptom.FAILURE,
+                fix=_colocate(cluster, leaf, replicas[0]) if len(replicas) == 1 else None,
             )
-            yield Mistake(key, name, related, "check.error.drbd", {}, Symptom.FAILURE, fix=fix)
 
 
 def check_clone_colocations(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -132,14 +159,21 @@ def check_clone_colocations(cluster: WorkingSet) -> Iterator[Mistake]:
         clone, constraint = item.dependent, cluster.cib.by_id(item.id)
         if not isinstance(clone, Clone) or clone.clone_max <= clone.clone_node_max or constraint is None:
             continue
-        if item.score >= INFINITY and not constraint.get("rsc-role") and not _is_replicated(item.primary):
-            fields = {"clone": clone.id, "other": item.primary.id}
-            can_reverse = constraint.get("with-rsc") and not clone.promotable
-            fix = (
-                changes.replace_colocation(cluster.cib, constraint, item.primary.id, clone.id) if can_reverse else None
-            )
-            key, related = f"constraint:{item.id} {clone.id}=confined", frozenset({clone.id})
-            yield Mistake(key, item.id, related, "check.error.confined", fields, Symptom.PLACEMENT, False, fix=fix)
+        if item.score < INFINITY or constraint.get("rsc-role") or _is_replicated(item.primary):
+            continue
+        reversal = None
+        if constraint.get("with-rsc") and not clone.promotable:
+            reversal = changes.replace_colocation(cluster.cib, constraint, item.primary.id, clone.id)
+        yield Mistake(
+            key=f"constraint:{item.id} {clone.id}=confined",
+            subject=item.id,
+            related=frozenset({clone.id}),
+            message="check.error.confined",
+            fields={"clone": clone.id, "other": item.primary.id},
+            symptom=Symptom.PLACEMENT,
+            is_certain=False,
+            fix=reversal,
+        )
 
 
 def check_orders_and_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -163,48 +197,63 @@ def _check_orders(cluster: WorkingSet) -> Iterator[Mistake]:
             provided, using = _list_kinds(linked[first.top]), _list_kinds(linked[then.top])
             if not _list_kinds([first]) or not _list_kinds([then]) or provided | using == {"address"}:
                 continue
+            error = Mistake(
+                key=f"constraint:{constraint.id} {then.id}=not-colocated",
+                subject=constraint.id,
+                related=frozenset({first.top.id, then.top.id}),
+                message="check.error.order",
+                fields={"first": first.id, "then": then.id},
+            )
             is_local = "address" not in provided
-            is_certain = "program" not in provided or using == {"address"}
-            is_certain |= is_local and _list_kinds([first]) == {"storage"}
-            symptom = _find_separation(first, then)
-            if is_certain or (is_local and symptom):
-                yield Mistake(
-                    f"constraint:{constraint.id} {then.id}=not-colocated",
-                    constraint.id,
-                    frozenset({first.top.id, then.top.id}),
-                    "check.error.order" if is_certain else "check.error.order.possible",
-                    {"first": first.id, "then": then.id},
-                    symptom if is_certain else None,
-                    is_certain,
-                    fix=_colocate(cluster, then, first) if is_certain else None,
-                )
+            is_local_storage = is_local and _list_kinds([first]) == {"storage"}
+            separation = _find_separation(first, then)
+            if "program" not in provided or using == {"address"} or is_local_storage:
+                yield replace(error, symptom=separation, fix=_colocate(cluster, then, first))
+            elif is_local and separation:
+                yield replace(error, message="check.error.order.possible", is_certain=False)
 
 
 def _iter_ordered_pairs(cluster: WorkingSet, constraint: Element) -> Iterator[tuple[Resource, Resource]]:
     """Yield (first, then) if a mandatory ordering starts `then` after `first`, and each is active on one node."""
-    stages = [
-        (resolve(cluster, constraint.get(side) or ""), constraint.get(f"{side}-action")) for side in ("first", "then")
-    ]
+    if read_order_kind(constraint) is not OrderKind.MANDATORY:
+        return
+    for (firsts, first_action), (thens, then_action) in pairwise(_list_stages(cluster, constraint)):
+        if then_action not in (None, "start"):
+            continue
+        for first, then in product(firsts, thens):
+            expected = ("promote",) if _is_replicated(first) else ("start", None)
+            if first_action in expected and not _is_replicated(then):
+                yield first, then
+
+
+def _list_stages(cluster: WorkingSet, constraint: Element) -> list[tuple[list[Resource], str | None]]:
+    """Return the consecutive stages of an ordering, each as the resources that act together and their action."""
+    stages = []
+    for side in ("first", "then"):
+        stages.append((resolve(cluster, constraint.get(side) or ""), constraint.get(f"{side}-action")))
     for element in iter_sets(cluster, constraint):
         members, action = list_members(cluster, element), element.get("action")
-        is_parallel = parse_boolean(element.get("sequential")) is False
-        stages += [(members, action)] if is_parallel else [([member], action) for member in members]
-    for (firsts, action), (thens, then_action) in pairwise(stages):
-        if read_order_kind(constraint) is OrderKind.MANDATORY and then_action in (None, "start"):
-            for first, then in product(firsts, thens):
-                expected = ("promote",) if _is_replicated(first) else ("start", None)
-                if action in expected and not _is_replicated(then):
-                    yield first, then
+        if parse_boolean(element.get("sequential")) is False:
+            stages.append((members, action))
+        else:
+            stages += [([member], action) for member in members]
+    return stages
 
 
 def find_later_storage(leaf: Primitive, rc: int) -> str:
     """Return the storage that a primitive needs but is ordered before, if its absence gives this exit status, or ""."""
     cluster, group = leaf.cluster, leaf.parent
-    pairs = [pair for item in cluster.cib.constraints.all("rsc_order") for pair in _iter_ordered_pairs(cluster, item)]
-    pairs += combinations(group.children, 2) if isinstance(group, Group) and group.ordered else ()
-    later = {other.configured_id for first, then in pairs if leaf in first.leaves() for other in then.leaves()}
-    needed = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())
-    return next((item.on[0].id for item in needed if item.missing.rc == rc and {e.id for e in item.on} <= later), "")
+    pairs: list[tuple[Resource, Resource]] = []
+    for constraint in cluster.cib.constraints.all("rsc_order"):
+        pairs += _iter_ordered_pairs(cluster, constraint)
+    if isinstance(group, Group) and group.ordered:
+        pairs += combinations(group.children, 2)
+    successors = [then for first, then in pairs if leaf in first.leaves()]
+    later = {other.configured_id for successor in successors for other in successor.leaves()}
+    for prerequisite in read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ()):
+        if prerequisite.missing.rc == rc and all(storage.id in later for storage in prerequisite.on):
+            return prerequisite.on[0].id
+    return ""
 
 
 def find_stranded_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -212,24 +261,40 @@ def find_stranded_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
 
     An address is meant for the programs that it is colocated with or, if there are none, for those without an address.
     """
-    together = _find_components(cluster, ((c.dependent, c.primary) for c in cluster.colocations if c.score > 0))
+    links = ((item.dependent, item.primary) for item in cluster.colocations if item.score > 0)
+    together = _find_components(cluster, links)
     programs = [top for top in cluster.resources if "program" in _list_kinds([top]) and not top.removed]
     for top in cluster.resources:
         if "address" not in _list_kinds([top]) or top in programs or _is_replicated(top):
             continue
-        intended = [other for other in programs if other in together[top]]
-        intended = intended or [other for other in programs if "address" not in _list_kinds(together[other])]
-        servers = [other for other in intended if any(is_server(leaf.type) for leaf in other.leaves())]
-        if servers and all(_find_separation(top, other) and not isinstance(other, Bundle) for other in intended):
-            related, fields = frozenset({top.id, servers[0].id}), {"server": servers[0].id}
-            fields["node"] = top.assigned_nodes[0].name
-            key, fix = f"resource:{top.id} stranded", _colocate(cluster, top, servers[0])
-            message = "check.error.stranded"
-            if (apart := _find_anti_colocation(cluster, top, servers[0])) is not None:
-                message, fields["constraint"] = f"{message}.apart", apart.id
-            elif isinstance(top, Group) and isinstance(servers[0], Primitive) and len(together[servers[0]]) == 1:
-                message, fix = f"{message}.group", changes.add_to_group(servers[0].id, top.id)
-            yield Mistake(key, top.id, related, message, fields, Symptom.PLACEMENT, fix=fix)
+        intended = _list_intended_programs(top, programs, together)
+        server = next(filter(_contains_server, intended), None)
+        if server and all(_find_separation(top, other) and not isinstance(other, Bundle) for other in intended):
+            yield _build_stranded_error(cluster, top, server, together)
+
+
+def _list_intended_programs(address: Resource, programs: list[Resource], together: Components) -> list[Resource]:
+    colocated = [program for program in programs if program in together[address]]
+    return colocated or [program for program in programs if "address" not in _list_kinds(together[program])]
+
+
+def _contains_server(resource: Resource) -> bool:
+    return any(is_server(leaf.type) for leaf in resource.leaves())
+
+
+def _build_stranded_error(cluster: WorkingSet, address: Resource, server: Resource, together: Components) -> Mistake:
+    """Return the error for an address that runs apart from its server, with the fix that suits the configuration."""
+    message = "check.error.stranded"
+    fields = {"server": server.id, "node": address.assigned_nodes[0].name}
+    fix = _colocate(cluster, address, server)
+    if (apart := _find_anti_colocation(cluster, address, server)) is not None:
+        message = "check.error.stranded.apart"
+        fields["constraint"] = apart.id
+    elif isinstance(address, Group) and isinstance(server, Primitive) and len(together[server]) == 1:
+        message = "check.error.stranded.group"
+        fix = changes.add_to_group(server.id, address.id)
+    related = frozenset({address.id, server.id})
+    return Mistake(f"resource:{address.id} stranded", address.id, related, message, fields, Symptom.PLACEMENT, fix=fix)
 
 
 def check_storage(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -238,11 +303,18 @@ def check_storage(cluster: WorkingSet) -> Iterator[Mistake]:
     for kind in ("order", "colocation"):
         linked = _find_linked(cluster, f"rsc_{kind}")
         for name, prerequisites in read_prerequisites(cluster.cib.configuration).items():
-            for prerequisite in prerequisites if name in tops else ():
+            if name not in tops:
+                continue
+            for prerequisite in prerequisites:
                 providers = [tops[element.id] for element in prerequisite.on if element.id in tops]
                 if kind == "colocation" and not prerequisite.promoted and any(map(_is_replicated, providers)):
                     continue  # A clone may run on every node.
                 if providers and linked[tops[name]].isdisjoint(providers):
-                    related, fields = frozenset({tops[name].id}), {"storage": prerequisite.on[0].id}
-                    key, message = f"resource:{name} no-{kind}", f"check.error.storage.{kind}"
-                    yield Mistake(key, name, related, message, fields, is_certain=False)
+                    yield Mistake(
+                        key=f"resource:{name} no-{kind}",
+                        subject=name,
+                        related=frozenset({tops[name].id}),
+                        message=f"check.error.storage.{kind}",
+                        fields={"storage": prerequisite.on[0].id},
+                        is_certain=False,
+                    )

@@ -32,9 +32,11 @@ _UNSAFE_MISTAKES = (
 
 def find_hazards(cluster: WorkingSet | None, world: World | None = None) -> list[Mistake]:
     """Return the hazards of a scheduled cluster and, if `world` is given, of its machines."""
-    found = []
+    found: list[Mistake] = []
     if cluster is not None:
-        found += [*find_cib_hazards(cluster), *(error for check in _UNSAFE_MISTAKES for error in check(cluster))]
+        found += find_cib_hazards(cluster)
+        for check in _UNSAFE_MISTAKES:
+            found += check(cluster)
     if world is not None:
         found += find_machine_hazards(world, cluster)
     return list({hazard.key: hazard for hazard in found}.values())
@@ -47,13 +49,17 @@ def merge_hazards(hazards: Iterable[Mistake], lang: str) -> list[Mistake]:
         if hazard.is_default:
             fields = {**hazard.fields, "name": translate("hazard.heirs", lang)}
             groups[hazard.message, hazard.fields["other"]] = [replace(hazard, subject="rsc_defaults", fields=fields)]
-            continue
-        key = (hazard.message, hazard.subject, hazard.fields["other"]) if "nodes" in hazard.fields else (hazard.key,)
-        groups.setdefault(key, []).append(hazard)
-    return [
-        replace(first, fields={**first.fields, "nodes": format_list([each.fields["nodes"] for each in group], lang)})
-        if len(group) > 1
-        else first
-        for group in groups.values()
-        for first in group[:1]
-    ]
+        elif "nodes" in hazard.fields:
+            groups.setdefault((hazard.message, hazard.subject, hazard.fields["other"]), []).append(hazard)
+        else:
+            groups.setdefault((hazard.key,), []).append(hazard)
+    return [_merge_nodes(group, lang) for group in groups.values()]
+
+
+def _merge_nodes(group: list[Mistake], lang: str) -> Mistake:
+    """Return the first hazard of a group, with the nodes of all of them."""
+    first = group[0]
+    if len(group) == 1:
+        return first
+    nodes = format_list([hazard.fields["nodes"] for hazard in group], lang)
+    return replace(first, fields={**first.fields, "nodes": nodes})

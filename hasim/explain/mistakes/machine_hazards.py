@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import stat
 from collections.abc import Collection, Iterator, Sequence
 from functools import lru_cache
 from itertools import product
@@ -57,24 +58,44 @@ def find_machine_hazards(world: World, cluster: WorkingSet | None) -> Iterator[M
     """Yield the hazards of the nodes that are powered on."""
     leaves = list_configured(cluster) if cluster else []
     services = [leaf for leaf in leaves if not leaf.is_fence_device]
-    passwords = {value for leaf in leaves for key, value in get_parameters(leaf).items() if value and is_secret(key)}
+    passwords = _list_passwords(leaves)
     keys = [key for machine in world.machines.values() for key in _list_keys(machine)]
     machines = [world.machines[name] for name in world.nodes if world.machines[name].on]
-    members = {"127.0.0.1", "::1/128", "localhost", "samehost", *world.nodes}
-    members |= {address for machine in world.machines.values() for address in machine.addresses}
+    members = _list_member_addresses(world)
     for machine in machines:
         yield from _find_open_files(machine, keys, passwords)
         yield from _find_masked_units(machine, services)
         yield from _find_unsafe_lines(machine, members)
         yield from _find_second_managers(machine, services)
+        yield from _find_second_mounts(machine, services)
         yield from _find_apache_hazards(machine)
         yield from _find_drbd_hazards(machine)
+    yield from _find_sbd_hazards(world)
+    stacks = (world.stacks.get(machine.name) for machine in machines)
+    yield from find_corosync_hazards([stack.corosync.conf for stack in stacks if stack and stack.corosync])
+
+
+def _list_passwords(leaves: Sequence[Primitive]) -> set[str]:
+    """Return the values of the secret parameters of some primitives."""
+    passwords = set()
+    for leaf in leaves:
+        for name, value in get_parameters(leaf).items():
+            if value and is_secret(name):
+                passwords.add(value)
+    return passwords
+
+
+def _list_member_addresses(world: World) -> set[str]:
+    """Return the names and addresses that stand for the cluster's own machines."""
+    addresses = {address for machine in world.machines.values() for address in machine.addresses}
+    return {"127.0.0.1", "::1/128", "localhost", "samehost", *world.nodes, *addresses}
+
+
+def _find_sbd_hazards(world: World) -> Iterator[Mistake]:
     if any(disk.times.msgwait < 2 * disk.times.watchdog for disk in world.disks.values()):
         yield build_hazard("msgwait")
     if any(disk.times.msgwait > 2 * MAX_DETECTION_SECONDS for disk in world.disks.values()):
         yield build_hazard("slow_sbd")
-    stacks = (world.stacks.get(machine.name) for machine in machines)
-    yield from find_corosync_hazards([stack.corosync.conf for stack in stacks if stack and stack.corosync])
 
 
 def find_corosync_hazards(confs: Sequence[CorosyncConf]) -> Iterator[Mistake]:
@@ -84,35 +105,51 @@ def find_corosync_hazards(confs: Sequence[CorosyncConf]) -> Iterator[Mistake]:
             yield build_hazard("slow_token")
         if conf.token < MIN_TOKEN_SECONDS * 1000:
             yield build_hazard("short_token")
-        if conf.allow_downscale or (conf.last_man_standing and not conf.wait_for_all):
-            yield build_hazard("downscale", "allow_downscale" if conf.allow_downscale else "last_man_standing")
+        if conf.allow_downscale:
+            yield build_hazard("downscale", "allow_downscale")
+        elif conf.last_man_standing and not conf.wait_for_all:
+            yield build_hazard("downscale", "last_man_standing")
     if len({(each.token, each.two_node, each.wait_for_all, each.votes) for each in confs}) > 1:
         yield build_hazard("corosync_differs")
 
 
 def _find_masked_units(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
     """Find the masked units among those that the cluster consists of or starts."""
-    for unit in (*CLUSTER_UNITS, *(leaf.type for leaf in services if leaf.agent[0] == "systemd")):
+    managed_units = [leaf.type for leaf in services if leaf.agent_class == "systemd"]
+    for unit in (*CLUSTER_UNITS, *managed_units):
         if machine.files.resolve(f"{LOCAL}/{normalize_unit_name(unit)}") == "/dev/null":
             yield build_hazard("masked", unit, machine.name)
 
 
 def _find_second_managers(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
-    """Find the cluster's services and file systems that the operating system also starts, restarts, or mounts."""
+    """Find the cluster's services that systemd also starts or restarts."""
     files = machine.files
     enabled = [unit for unit in list_boot_units(files) if files.resolve(f"{LOCAL}/{unit}") != "/dev/null"]
     for leaf in services:
-        is_unit = leaf.agent[0] in ("systemd", "service")
-        for unit in (leaf.type,) if is_unit else AGENT_UNITS.get(leaf.type, ()):
-            if normalize_unit_name(unit) in enabled:
-                yield build_hazard("enabled", unit, machine.name)
-        prefix = f"{LOCAL}/{normalize_unit_name(leaf.type)}"
-        for path, file in files.entries.items() if is_unit else ():
-            if path.startswith(prefix) and any(re.match("Restart ?= ?(?! ?no)", line) for line in list_settings(file)):
-                yield build_hazard("restarted", leaf.type, machine.name)
+        if leaf.agent_class in ("systemd", "service"):
+            if normalize_unit_name(leaf.type) in enabled:
+                yield build_hazard("enabled", leaf.type, machine.name)
+            yield from _find_restart_settings(machine, leaf.type)
+        else:
+            for unit in AGENT_UNITS.get(leaf.type, ()):
+                if normalize_unit_name(unit) in enabled:
+                    yield build_hazard("enabled", unit, machine.name)
+
+
+def _find_restart_settings(machine: Machine, unit: str) -> Iterator[Mistake]:
+    """Find the local unit file and the drop-in files that make systemd restart a unit."""
+    prefix = f"{LOCAL}/{normalize_unit_name(unit)}"
+    for path, file in machine.files.entries.items():
+        if path.startswith(prefix) and any(re.match("Restart ?= ?(?! ?no)", line) for line in list_settings(file)):
+            yield build_hazard("restarted", unit, machine.name)
+
+
+def _find_second_mounts(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
+    """Find the cluster's file systems that ``/etc/fstab`` also mounts."""
     mounts = [get_parameters(leaf) for leaf in services if leaf.type == "Filesystem"]
-    for entry, each in product(read_fstab(machine, automatic=True), mounts):
-        if entry.device == each.get("device") or entry.directory.rstrip("/") == each.get("directory", "").rstrip("/"):
+    for entry, mount in product(read_fstab(machine, automatic=True), mounts):
+        is_same_directory = entry.directory.rstrip("/") == mount.get("directory", "").rstrip("/")
+        if is_same_directory or entry.device == mount.get("device"):
             yield build_hazard("fstab", entry.directory, machine.name)
 
 
@@ -125,12 +162,16 @@ def read_apache(machine: Machine) -> ApacheConfig | None:
 
 
 def _find_apache_hazards(machine: Machine) -> Iterator[Mistake]:
+    """Find Apache's empty index pages, and the status pages that anyone can read."""
     if not (server := read_apache(machine)):
         return
-    for path in (f"{server.site_root or server.document_root}/{name}" for name in server.index):
+    root = server.site_root or server.document_root
+    for name in server.index:
+        path = f"{root}/{name}"
         if machine.files.is_file(path) and not machine.files.read(path).strip():
             yield build_hazard("empty_page", path, machine.name)
-    for page in (section.path for section in server.sections if section.handler == "server-status"):
+    status_pages = [section.path for section in server.sections if section.handler == "server-status"]
+    for page in status_pages:
         covering = [each for each in server.sections if each.kind == "location" and page.startswith(each.path)]
         if not find_denying_module(covering, OUTSIDE_ADDRESS):
             yield build_hazard("status_page", page, machine.name)
@@ -154,8 +195,12 @@ def list_settings(entry: FileEntry) -> list[str]:
 @lru_cache(maxsize=4096)
 def _list_line_patterns(path: str) -> list[tuple[str, str]]:
     """List the kinds and the patterns of the lines that are unsafe in a file."""
-    tables = load_toml("hazards")["lines"].items()
-    return [(kind, line) for kind, table in tables for name, line in table.items() if re.search(f"{name}$", path)]
+    patterns = []
+    for kind, table in load_toml("hazards")["lines"].items():
+        for path_pattern, line_pattern in table.items():
+            if re.search(f"{path_pattern}$", path):
+                patterns.append((kind, line_pattern))
+    return patterns
 
 
 def _find_unsafe_lines(machine: Machine, members: Collection[str]) -> Iterator[Mistake]:
@@ -164,9 +209,18 @@ def _find_unsafe_lines(machine: Machine, members: Collection[str]) -> Iterator[M
         for kind, pattern in _list_line_patterns(path):
             lines = list_settings(entry)
             if path.endswith("/pg_hba.conf"):
-                trusted = (match[1].removesuffix("/32") for line in lines if (match := TRUST_RULE.match(line)))
-                yield from (build_hazard("trust", path, machine.name, each) for each in trusted if each not in members)
-            yield from (build_hazard(kind, path, machine.name, line) for line in lines if re.match(pattern, line, re.I))
+                for address in _list_trusted_addresses(lines):
+                    if address not in members:
+                        yield build_hazard("trust", path, machine.name, address)
+            for line in lines:
+                if re.match(pattern, line, re.IGNORECASE):
+                    yield build_hazard(kind, path, machine.name, line)
+
+
+def _list_trusted_addresses(lines: Sequence[str]) -> list[str]:
+    """List the addresses and networks that the lines of pg_hba.conf admit without a password."""
+    rules = filter(None, map(TRUST_RULE.match, lines))
+    return [rule[1].removesuffix("/32") for rule in rules]
 
 
 def _list_keys(machine: Machine) -> list[FileEntry]:
@@ -178,8 +232,22 @@ def _list_keys(machine: Machine) -> list[FileEntry]:
 
 def _has_password(entry: FileEntry, passwords: Collection[str]) -> bool:
     """Return whether a file uses one of `passwords` as a password, since it can also be an ordinary word."""
-    text = str(entry.content) if passwords else ""
-    return any(each in text for each in passwords) and any(text[i:j] in passwords for i, j in find_secrets(text))
+    if not passwords:
+        return False
+    text = str(entry.content)
+    if not any(password in text for password in passwords):  # This is faster than the search for secrets.
+        return False
+    return any(text[start:end] in passwords for start, end in find_secrets(text))
+
+
+def _holds_secret(path: str, entry: FileEntry, keys: Sequence[FileEntry], passwords: Collection[str]) -> bool:
+    """Return whether a file is secret, or is a copy of a key or contains a password where other users find it."""
+    if path in SECRET_FILES:
+        return True
+    is_key = any(len(key.content) == len(entry.content) and key.content == entry.content for key in keys)
+    if is_key and not path.startswith("/root/"):
+        return True
+    return path.startswith(SHARED_FOLDERS) and _has_password(entry, passwords)
 
 
 def _is_guessable(key: str) -> bool:
@@ -194,14 +262,9 @@ def _find_open_files(machine: Machine, keys: Sequence[FileEntry], passwords: Col
     for path, entry in machine.files.entries.items():
         if entry.kind not in (FileType.FILE, FileType.DIRECTORY):
             continue
-        is_key = any(len(key.content) == len(entry.content) and key.content == entry.content for key in keys)
-        if entry.mode & 0o004 and (
-            path in SECRET_FILES
-            or (is_key and not path.startswith("/root/"))
-            or (path.startswith(SHARED_FOLDERS) and _has_password(entry, passwords))
-        ):
+        if entry.mode & stat.S_IROTH and _holds_secret(path, entry, keys, passwords):
             yield build_hazard("readable", path, machine.name)
-        elif entry.mode & 0o002 and not f"{path}/".startswith(VOLATILE_FOLDERS):
+        elif entry.mode & stat.S_IWOTH and not f"{path}/".startswith(VOLATILE_FOLDERS):
             yield build_hazard("writable", path, machine.name)
         elif entry.owner != "root" and path.startswith(ROOT_FOLDERS):
             yield build_hazard("owner", path, machine.name, entry.owner)

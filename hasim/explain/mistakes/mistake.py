@@ -76,6 +76,6 @@ class Mistake:
         brief = f"{self.message}.brief"
         key = brief if role is WARNING and has_message(brief) else self.message
         fields: dict[str, object] = {"id": self.subject, **self.fields}
-        for name in fields.keys() & {"where", "instead"}:
+        for name in fields.keys() & {"where", "instead"}:  # The places of an option have messages of their own.
             fields[name] = Statement(role, f"check.option.{name}.{fields[name]}", {"owner": fields["owner"]})
         return Statement(role, key, fields)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from difflib import get_close_matches
 from functools import partial
@@ -48,16 +48,16 @@ def check_options(cluster: WorkingSet) -> Iterator[Mistake]:
     """
     is_legacy = has_legacy_schema(cluster.cib)
     for option in _iter_options(cluster):
-        scope, clone = _SCOPES.get(option.place), option.owner.in_clone if option.owner else None
+        scope = _SCOPES.get(option.place)
+        clone = option.owner.in_clone if option.owner else None
         setting = SettingUse(scope, option.name, option.value).find_setting() if scope else None
         if setting is None or (setting.support is SettingSupport.IGNORED and not is_legacy):
             yield from _check_name(cluster, option)
         elif clone and option.name in _RULES["clone"] and option.name not in clone.meta:
             yield _build_error(cluster, option, _Option("meta", clone, option.name, option.value), is_certain=False)
         elif choices := _list_choices(option):
-            for value in get_close_matches(option.value.lower(), choices, 1, cutoff=0):
-                intended = _Option(option.place, option.owner, option.name, value)
-                yield _build_error(cluster, option, intended, choices=", ".join(choices))
+            (closest,) = get_close_matches(option.value.lower(), choices, n=1, cutoff=0)
+            yield _build_error(cluster, option, replace(option, value=closest), choices=", ".join(choices))
         elif kind := _find_wrong_type(option):
             error = _build_error(cluster, option, option)
             yield replace(error, message=f"check.error.{kind}", correction=None, fix=None)
@@ -75,36 +75,54 @@ def find_unknown_parameters(cluster: WorkingSet) -> Iterator[Mistake]:
         known = _list_parameters(leaf)
         is_generic = option.name.startswith(("trace_", "OCF_", "CRM_"))
         if known and option.name not in known and not is_generic and not any(_check_name(cluster, option)):
-            name, fields = leaf.configured_id, {"name": option.name, "agent": ":".join(filter(None, leaf.agent))}
-            key, related = f"resource:{name} {option.name}", frozenset({leaf.top.id})
-            yield Mistake(key, name, related, "check.error.unknown", fields, is_certain=False)
+            yield Mistake(
+                key=f"resource:{leaf.configured_id} {option.name}",
+                subject=leaf.configured_id,
+                related=frozenset({leaf.top.id}),
+                message="check.error.unknown",
+                fields={"name": option.name, "agent": _format_agent(leaf)},
+                is_certain=False,
+            )
+
+
+def _format_agent(leaf: Primitive) -> str:
+    """Return the full name of a primitive's agent, such as ``ocf:heartbeat:apache``."""
+    return ":".join(filter(None, leaf.agent))
 
 
 def _iter_options(cluster: WorkingSet) -> Iterator[_Option]:
+    """Yield the cluster-wide options, and then those of each configured resource and its operations."""
     cib = cluster.cib
-    blocks: list[tuple[str, Resource | None, list[Element]]] = [
-        ("property", None, cib.crm_config.all("cluster_property_set")),
-        ("rsc_defaults", None, cib.rsc_defaults.all("meta_attributes")),
-        ("op_defaults", None, cib.op_defaults.all("meta_attributes")),
-    ]
+    yield from _read_options("property", None, cib.crm_config.all("cluster_property_set"))
+    yield from _read_options("rsc_defaults", None, cib.rsc_defaults.all("meta_attributes"))
+    yield from _read_options("op_defaults", None, cib.op_defaults.all("meta_attributes"))
     resources = (item for top in cluster.resources for item in top.walk() if not item.removed and not item.implied)
-    for resource in {resource.configured_id: resource for resource in resources}.values():
+    one_per_id = {resource.configured_id: resource for resource in resources}  # The instances of a clone are alike.
+    for resource in one_per_id.values():
         element = resource.element
-        blocks.append(("meta", resource, element.all("meta_attributes")))
-        blocks.append(("parameter", resource, element.all("instance_attributes")))
-        for operation in (op for section in element.all("operations") for op in section.children):
-            blocks.append(("operation", resource, operation.all("meta_attributes", "instance_attributes")))
-    for place, owner, elements in blocks:
-        for pair in (pair for block in elements for pair in block.all("nvpair") if pair.get("name")):
-            yield _Option(place, owner, pair.get("name") or "", pair.get("value") or "")
+        yield from _read_options("meta", resource, element.all("meta_attributes"))
+        yield from _read_options("parameter", resource, element.all("instance_attributes"))
+        for section in element.all("operations"):
+            for operation in section.children:
+                yield from _read_options("operation", resource, operation.all("meta_attributes", "instance_attributes"))
+
+
+def _read_options(place: str, owner: Resource | None, blocks: list[Element]) -> Iterator[_Option]:
+    for block in blocks:
+        for pair in block.all("nvpair"):
+            if name := pair.get("name"):
+                yield _Option(place, owner, name, pair.get("value") or "")
 
 
 def _list_choices(option: _Option) -> list[str]:
     """Return the valid values of an option if it has another value, and an empty list otherwise."""
-    if option.name in _RULES["booleans"] and parse_boolean(option.value) is not None:
+    value = option.value.lower()
+    if value in ("", "default", "#default"):
         return []
-    choices = ["true", "false"] if option.name in _RULES["booleans"] else _RULES["choices"].get(option.name, [])
-    return [] if option.value.lower() in ("", "default", "#default", *map(str.lower, choices)) else choices
+    if option.name in _RULES["booleans"]:
+        return ["true", "false"] if parse_boolean(option.value) is None else []
+    choices: list[str] = _RULES["choices"].get(option.name, [])
+    return [] if value in map(str.lower, choices) else choices
 
 
 def _find_wrong_type(option: _Option) -> str:
@@ -121,99 +139,152 @@ def _list_parameters(resource: Resource) -> set[str]:
     """Return the parameters that the agents of a resource accept, as far as they are known."""
     names: set[str] = set()
     for leaf in resource.leaves():
-        agent = ":".join(filter(None, leaf.agent))
-        names.update(load_table("agents", agent).get("parameters", ()) if agent in split_toml("agents") else ())
-        names.update((*FENCING_PARAMETERS, *_RULES["fence_parameters"]) if leaf.is_fence_device else ())
+        agent = _format_agent(leaf)
+        if agent in split_toml("agents"):
+            names.update(load_table("agents", agent).get("parameters", ()))
+        if leaf.is_fence_device:
+            names.update(FENCING_PARAMETERS, _RULES["fence_parameters"])
     return names
 
 
 def _check_name(cluster: WorkingSet, option: _Option) -> Iterator[Mistake]:
-    """Look for the intended option, first by its exact name and then by similarity."""
-    owner, name = option.owner, option.name
-    parameters = _list_parameters(owner) if owner else set()
-    if option.place in ("parameter", "operation") and name in parameters:
+    """Yield an error if an option that has no effect was probably meant to be another one."""
+    parameters = _list_parameters(option.owner) if option.owner else set()
+    if option.place in ("parameter", "operation") and option.name in parameters:
         return
-    known: dict[str, Collection[str]] = {"parameter": parameters}
     # Another release of the agent may have more parameters, but their names do not contain hyphens.
-    is_certain = option.place != "parameter" or "-" in name
-    for place in ("meta", "property", "operation") if owner else ("rsc_defaults", "property", "op_defaults"):
-        settings = SETTINGS[_SCOPES[place]].values() if is_certain or parameters else ()
-        usable = {item.name for item in settings if "=" not in item.name and item.support is not SettingSupport.IGNORED}
-        known[place] = usable if place == option.place else usable.difference(_RULES["generic"])
-    places = sorted(known, key=lambda place: place != option.place)
-    exact = [(place, name) for place in places if name in known[place]]
-    similar = [(place, match) for place in places for match in _find_similar(name, known[place])]
+    is_certain = option.place != "parameter" or "-" in option.name
+    known = {"parameter": parameters}
+    if is_certain or parameters:
+        known |= _list_settings_by_place(option)
+    if match := _find_intended_name(option, known):
+        place, name = match
+        owner = None if place == "property" else option.owner
+        yield _build_error(cluster, option, _Option(place, owner, name, option.value), is_certain=is_certain)
+
+
+def _list_settings_by_place(option: _Option) -> dict[str, set[str]]:
+    """Return the names of Pacemaker's own options in each place that an option may have been meant for."""
+    places = ("meta", "property", "operation")
+    if option.owner is None:
+        places = ("rsc_defaults", "property", "op_defaults")
+    known = {}
+    for place in places:
+        settings = SETTINGS[_SCOPES[place]].values()
+        names = {item.name for item in settings if "=" not in item.name and item.support is not SettingSupport.IGNORED}
+        if place != option.place:
+            names.difference_update(_RULES["generic"])
+        known[place] = names
+    return known
+
+
+def _find_intended_name(option: _Option, known: Mapping[str, set[str]]) -> tuple[str, str] | None:
+    """Return the place and the name of the intended option, found by its exact name or else by similarity."""
+    places = sorted(known, key=lambda place: place != option.place)  # Its own place comes first.
+    for place in places:
+        if option.name in known[place]:
+            return place, option.name
+    for place in places:
+        if similar := _find_similar(option.name, known[place]):
+            return place, similar
     if option.place == "parameter":  # The similarity of a short name, such as ip, is low after a single typo.
-        similar += [("parameter", match) for match in sorted(parameters) if is_within_one_edit(name, match)]
-    for place, match in (exact or similar)[:1]:
-        intended = _Option(place, None if place == "property" else owner, match, option.value)
-        yield _build_error(cluster, option, intended, is_certain=is_certain)
+        for parameter in sorted(known["parameter"]):
+            if is_within_one_edit(option.name, parameter):
+                return "parameter", parameter
+    return None
 
 
-def _find_similar(name: str, known: Collection[str]) -> list[str]:
-    """Return the known names that resemble a name or are its only completion by one word, as ``stickiness`` has."""
+def _find_similar(name: str, known: Collection[str]) -> str:
+    """Return the known name that resembles a name or is its only completion by one word (``stickiness``), or ""."""
     word = name.lower().replace("_", "-").removeprefix("default-")
     spellings = {item.lower().replace("_", "-"): item for item in sorted(known)}
-    longer = [item for item in spellings if item.partition("-")[2] == word]
-    matches = get_close_matches(word, spellings, 1, MIN_SIMILARITY) or (longer if len(longer) == 1 else [])
-    return [spellings[match] for match in matches]
+    if matches := get_close_matches(word, spellings, n=1, cutoff=MIN_SIMILARITY):
+        return spellings[matches[0]]
+    completions = [item for item in spellings if item.partition("-")[2] == word]
+    return spellings[completions[0]] if len(completions) == 1 else ""
 
 
 def _build_error(
     cluster: WorkingSet, option: _Option, intended: _Option, *, is_certain: bool = True, choices: str = ""
 ) -> Mistake:
-    is_in_place = (option.place, option.owner) == (intended.place, intended.owner)
+    """Return the error for an option that should be `intended`. `choices` are given if only its value is wrong."""
     if choices:
         kind = "value"
-    elif is_in_place:
+    elif (option.place, option.owner) == (intended.place, intended.owner):
         kind = "misspelled"
     else:
         kind = "misplaced"
+    symptom, correction = None, None
+    existing = _find_existing_values(cluster, intended, kind)
+    if existing:  # An option that is also set correctly explains no failure and needs no correction.
+        fix_key = "option.remove" if option.value in existing else "option.conflict"
+    else:
+        fix_key = f"option.{kind}"
+        if intended.place == "parameter":
+            symptom = Symptom.FAILURE
+        elif intended.place in ("meta", "property", "rsc_defaults"):
+            correction = partial(_set_option, intended)
     owner = option.owner.configured_id if option.owner else ""
-    affected = [option.owner] if option.owner else cluster.resources if intended.place != "property" else []
-    # A parameter that is also set correctly cannot be the reason for a failure.
-    leaves = intended.owner.leaves() if intended.owner and intended.place == "parameter" else ()
-    values = {get_parameters(leaf)[intended.name] for leaf in leaves if intended.name in get_parameters(leaf)}
-    if intended.place != "parameter" and kind == "misspelled":  # Renaming it would overwrite the correct option.
-        target = intended.place, intended.owner, intended.name
-        values = {item.value for item in _iter_options(cluster) if (item.place, item.owner, item.name) == target}
-    is_redundant = bool(values)
-    removal = "option.remove" if option.value in values else "option.conflict"
     fields = {
         "where": option.place,
-        "instead": "clone" if intended.owner not in (None, option.owner) else intended.place,
+        "instead": intended.place if intended.owner in (None, option.owner) else "clone",
         "owner": owner,
         "name": intended.name,
         "choices": choices,
     }
     return Mistake(
-        f"option:{owner or option.place} {option.name}",
+        key=f"option:{owner or option.place} {option.name}",
         # A parameter can hold a password, so only the values of Pacemaker's own options are shown.
-        option.name if intended.place == "parameter" else f"{option.name}={option.value}",
-        frozenset(resource.top.id for resource in affected),
-        f"check.error.{kind}",
-        fields,
-        Symptom.FAILURE if intended.place == "parameter" and not is_redundant else None,
-        is_certain,
-        partial(_set_option, intended)
-        if intended.place in ("meta", "property", "rsc_defaults") and not is_redundant
-        else None,
-        _build_fix(cluster.cib, option, intended, removal if is_redundant else f"option.{kind}"),
+        subject=option.name if intended.place == "parameter" else f"{option.name}={option.value}",
+        related=_list_affected(cluster, option, intended),
+        message=f"check.error.{kind}",
+        fields=fields,
+        symptom=symptom,
+        is_certain=is_certain,
+        correction=correction,
+        fix=_build_fix(cluster.cib, option, intended, fix_key),
     )
+
+
+def _find_existing_values(cluster: WorkingSet, intended: _Option, kind: str) -> set[str]:
+    """Return the values that the intended option already has, which a correction would overwrite."""
+    if intended.place == "parameter" and intended.owner:
+        parameter_sets = map(get_parameters, intended.owner.leaves())
+        return {values[intended.name] for values in parameter_sets if intended.name in values}
+    if intended.place != "parameter" and kind == "misspelled":
+        target = intended.place, intended.owner, intended.name
+        return {item.value for item in _iter_options(cluster) if (item.place, item.owner, item.name) == target}
+    return set()
+
+
+def _list_affected(cluster: WorkingSet, option: _Option, intended: _Option) -> frozenset[str]:
+    """Return the IDs of the top-level resources that an option was meant for."""
+    if option.owner:
+        return frozenset({option.owner.top.id})
+    if intended.place == "property":
+        return frozenset()
+    return frozenset(resource.top.id for resource in cluster.resources)
 
 
 def _build_fix(cib: Cib, option: _Option, intended: _Option, key: str) -> RemedyChange:
     """Return the change that deletes an option and sets the intended one. Operations and passwords get no command."""
-    verbs = [] if key == "option.value" else [(f"remedy.delete-{option.place}", option)]
-    verbs += [] if key in ("option.remove", "option.conflict") else [(f"remedy.{intended.place}", intended)]
     steps = []
-    for verb, item in () if "operation" in (option.place, intended.place) or is_secret(intended.name) else verbs:
-        target = item.owner.configured_id if item.owner else ""
-        arguments = {"target": target, "name": item.name, "value": item.value, "pair": f"{item.name}={item.value}"}
-        steps.append({tools: get_verb(verb).format(tools, arguments) for tools in (CRM, LOW, PCS)})
-    crm, low, pcs = (" && ".join(step[tools] for step in steps) for tools in (CRM, LOW, PCS))
+    if "operation" not in (option.place, intended.place) and not is_secret(intended.name):
+        if key != "option.value":
+            steps.append(_format_commands(f"remedy.delete-{option.place}", option))
+        if key not in ("option.remove", "option.conflict"):
+            steps.append(_format_commands(f"remedy.{intended.place}", intended))
+    lines = {tools: " && ".join(step[tools] for step in steps) for tools in (CRM, LOW, PCS)}
     fields = {"wrong": option.name, "name": intended.name, "value": intended.value if key == "option.value" else ""}
-    return changes.adapt_changes([RemedyChange(key, crm, low, lambda cib: cib, fields, pcs=pcs)], cib)[0]
+    change = RemedyChange(key, lines[CRM], lines[LOW], lambda cib: cib, fields, pcs=lines[PCS])
+    return changes.adapt_changes([change], cib)[0]
+
+
+def _format_commands(verb: str, option: _Option) -> dict[str, str]:
+    """Return the command that applies a verb to an option, for each set of tools."""
+    target = option.owner.configured_id if option.owner else ""
+    arguments = {"target": target, "name": option.name, "value": option.value, "pair": f"{option.name}={option.value}"}
+    return {tools: get_verb(verb).format(tools, arguments) for tools in (CRM, LOW, PCS)}
 
 
 def _set_option(option: _Option, cib: Cib) -> Cib:

@@ -25,7 +25,7 @@ from hasim.simulator.stack.agents.node_attributes import (
     iter_tested_attributes,
 )
 from hasim.simulator.stack.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
-from hasim.simulator.stack.fencing.devices import read_devices
+from hasim.simulator.stack.fencing.devices import FenceDevice, read_devices
 from hasim.simulator.stack.status.service_availability import MONITORING_AGENTS
 from hasim.simulator.tools.equivalents.diff import is_cli_constraint
 
@@ -34,7 +34,7 @@ CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", 
 ADDRESS_TYPES: Final = ("IPaddr", "IPaddr2")
 BLOCK_DEVICE_PREFIXES: Final = ("/dev/", "-U", "-L", "UUID=", "LABEL=")
 DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "target", "systems_uri")
-"""The parameters that together identify a management board. The first two specify its host."""
+"""The parameters that together identify a management board."""
 
 
 def list_enabled(cluster: WorkingSet) -> list[Primitive]:
@@ -45,7 +45,9 @@ def list_enabled(cluster: WorkingSet) -> list[Primitive]:
 
 def check_failed_stops(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each resource that is blocked because its stop failed while fencing is disabled."""
-    for failure in cluster.failures if not cluster.options.fencing_enabled else ():
+    if cluster.options.fencing_enabled:
+        return
+    for failure in cluster.failures:
         name, related = failure.resource.configured_id, frozenset({failure.resource.top.id})
         if failure.operation.operation == "stop" and failure.resource.blocked:
             fields = {"node": failure.node.name, "element": failure.operation.id}
@@ -54,12 +56,15 @@ def check_failed_stops(cluster: WorkingSet) -> Iterator[Mistake]:
 
 def list_recurring_monitors(leaf: Primitive) -> list[tuple[Role, bool]]:
     """Return the role of each recurring monitor of an active primitive, and whether the monitor is enabled."""
-    monitors = (
-        (Role.parse(operation.get("role")), parse_boolean(operation.get("enabled")) is not False)
-        for (task, interval), operation in leaf.operation_by_key.items()
-        if task in ("monitor", "status") and interval
-    )
-    return [(role, is_enabled) for role, is_enabled in monitors if role is not Role.STOPPED]
+    monitors = []
+    for (task, interval), operation in leaf.operation_by_key.items():
+        if task not in ("monitor", "status") or not interval:
+            continue
+        role = Role.parse(operation.get("role"))
+        is_enabled = parse_boolean(operation.get("enabled")) is not False
+        if role is not Role.STOPPED:
+            monitors.append((role, is_enabled))
+    return monitors
 
 
 def check_monitors(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -68,14 +73,21 @@ def check_monitors(cluster: WorkingSet) -> Iterator[Mistake]:
         is_passive = leaf.is_fence_device or (leaf.type in MONITORING_AGENTS and leaf.type not in PING_AGENTS)
         if is_passive or leaf.implied or leaf.is_container or not leaf.managed:
             continue
-        monitors = list_recurring_monitors(leaf)
-        roles = {role for role, is_enabled in monitors if is_enabled}
-        name, related = leaf.configured_id, frozenset({leaf.top.id})
-        if not roles or (leaf.top.promotable and Role.PROMOTED not in roles):
-            message = "check.error.monitor.promoted" if roles else "check.error.monitor"
-            if any(not roles or role is Role.PROMOTED for role, _ in monitors):
-                message = "check.error.monitor.disabled"
-            yield Mistake(f"resource:{name} monitor", name, related, message)
+        if message := _find_monitoring_gap(leaf):
+            name = leaf.configured_id
+            yield Mistake(f"resource:{name} monitor", name, frozenset({leaf.top.id}), message)
+
+
+def _find_monitoring_gap(leaf: Primitive) -> str:
+    """Return the message key for the monitor that a primitive lacks or has disabled, or "" if it is watched."""
+    monitors = list_recurring_monitors(leaf)
+    configured = {role for role, _ in monitors}
+    watched = {role for role, is_enabled in monitors if is_enabled}
+    if not watched:
+        return "check.error.monitor.disabled" if configured else "check.error.monitor"
+    if leaf.top.promotable and Role.PROMOTED not in watched:
+        return "check.error.monitor.disabled" if Role.PROMOTED in configured else "check.error.monitor.promoted"
+    return ""
 
 
 def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -104,21 +116,37 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each resource whose address another active resource has too."""
     owners: dict[str, Primitive] = {}
     for leaf in cluster.leaves():
-        values = get_parameters(leaf) if leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed else {}
-        if not values.get("ip") or isinstance(leaf.top, Clone) or is_true(values.get("lvs_support")):
+        if leaf.type not in ADDRESS_TYPES or not leaf.active_on or leaf.removed or isinstance(leaf.top, Clone):
+            continue
+        values = get_parameters(leaf)
+        if not values.get("ip") or is_true(values.get("lvs_support")):
             continue
         owner = owners.setdefault(values["ip"], leaf)
-        is_other_interface = len({split_nic(values)[0], split_nic(get_parameters(owner))[0]} - {""}) > 1
-        if set(owner.active_on) != set(leaf.active_on) or (owner is not leaf and not is_other_interface):
-            name, fields = leaf.configured_id, {"other": owner.configured_id, "address": values["ip"]}
-            related = frozenset({leaf.top.id, owner.top.id})
-            key = f"resource:{name} duplicate"
-            yield Mistake(key, name, related, "check.error.duplicate", fields, Symptom.PLACEMENT)
+        if owner is leaf:
+            continue
+        if set(owner.active_on) == set(leaf.active_on) and _use_different_interfaces(owner, leaf):
+            continue
+        yield Mistake(
+            key=f"resource:{leaf.configured_id} duplicate",
+            subject=leaf.configured_id,
+            related=frozenset({leaf.top.id, owner.top.id}),
+            message="check.error.duplicate",
+            fields={"other": owner.configured_id, "address": values["ip"]},
+            symptom=Symptom.PLACEMENT,
+        )
+
+
+def _use_different_interfaces(first: Primitive, second: Primitive) -> bool:
+    """Return whether both addresses name their interface, and not the same one."""
+    first_nic = split_nic(get_parameters(first))[0]
+    second_nic = split_nic(get_parameters(second))[0]
+    return bool(first_nic and second_nic) and first_nic != second_nic
 
 
 def check_node_addresses(cluster: WorkingSet, addresses: Mapping[str, str], hosts: Iterable[str]) -> Iterator[Mistake]:
     """Yield an error for each floating address that is the permanent address of a node or of other `hosts`."""
-    owners = [*addresses.items(), *(("", address) for address in sorted(hosts))]
+    owners = list(addresses.items())
+    owners += [("", address) for address in sorted(hosts)]
     for leaf, (node, address) in product(list_enabled(cluster), owners):
         if leaf.type in ADDRESS_TYPES and get_parameters(leaf).get("ip") == address:
             name, fields = leaf.configured_id, {"node": node, "address": address}
@@ -133,17 +161,22 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     """
     holders: dict[tuple[str, str], set[str]] = {}
     for leaf in cluster.leaves():
-        is_cloned = leaf.type in ADDRESS_TYPES and leaf.in_clone and not (leaf.removed or leaf.unique)
-        for node in leaf.active_on if is_cloned else ():
+        if leaf.type not in ADDRESS_TYPES or not leaf.in_clone or leaf.removed or leaf.unique:
+            continue
+        for node in leaf.active_on:
             values = get_parameters(leaf, node)
             if not values.get("ip") or split_nic(values)[0] == "lo" or is_true(values.get("lvs_support")):
                 continue
-            name, nodes = leaf.configured_id, holders.setdefault((leaf.configured_id, values["ip"]), set())
+            nodes = holders.setdefault((leaf.configured_id, values["ip"]), set())
             nodes.add(node.name)
             if len(nodes) > 1:
-                related, fields = frozenset({leaf.top.id}), {"address": values["ip"]}
                 yield Mistake(
-                    f"resource:{name} cloned", name, related, "check.error.cloned_address", fields, Symptom.PLACEMENT
+                    key=f"resource:{leaf.configured_id} cloned",
+                    subject=leaf.configured_id,
+                    related=frozenset({leaf.top.id}),
+                    message="check.error.cloned_address",
+                    fields={"address": values["ip"]},
+                    symptom=Symptom.PLACEMENT,
                 )
 
 
@@ -155,26 +188,40 @@ def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
         agent_class = AGENT_CLASSES.get(device.type)
         if agent_class is None or agent_class.effect is not FenceEffect.POWER:
             continue
-        address = tuple(device.parameters.get(name) for name in DEVICE_ADDRESS_PARAMETERS)
-        is_board = agent_class.dependency is FenceDependency.BMC and any(address[:2])
-        for node in (name for name in device.hosts or device.aliases if name in nodes):
-            plug = device.aliases.get(node)
-            outlet = (device.id, plug) if plug else (device.type, address) if is_board else node
-            other = plug if plug in nodes else owners.setdefault(outlet, node)
-            if other != node:
-                key, fields = f"resource:{device.id} target={node}", {"node": node, "other": str(other)}
-                message = "check.error.target.mapped" if plug in nodes else "check.error.target"
-                yield Mistake(key, device.id, frozenset({device.id}), message, fields)
+        targets = [name for name in device.hosts or device.aliases if name in nodes]
+        for node in targets:
+            plug = device.aliases.get(node, "")
+            if plug in nodes:  # The plug has the name of a node.
+                victim, message = plug, "check.error.target.mapped"
+            else:
+                outlet = _identify_outlet(device, node, agent_class.dependency)
+                victim, message = owners.setdefault(outlet, node), "check.error.target"
+            if victim != node:
+                fields = {"node": node, "other": victim}
+                yield Mistake(f"resource:{device.id} target={node}", device.id, frozenset({device.id}), message, fields)
+
+
+def _identify_outlet(device: FenceDevice, node: str, dependency: FenceDependency) -> Hashable:
+    """Return a key that is equal for two targets if fencing them switches the same plug or management board."""
+    if plug := device.aliases.get(node):
+        return device.id, plug
+    has_host = device.parameters.get("ip") or device.parameters.get("ipaddr")
+    if dependency is FenceDependency.BMC and has_host:
+        return device.type, tuple(device.parameters.get(name) for name in DEVICE_ADDRESS_PARAMETERS)
+    return node
 
 
 def check_parameters(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each address or cloned mount that its agent rejects."""
     for leaf in list_enabled(cluster):
-        for node in cluster.nodes if leaf.provider == "heartbeat" else ():
+        if leaf.provider != "heartbeat":
+            continue
+        for node in cluster.nodes:
             yield from _check_values(leaf, get_parameters(leaf, node))
 
 
 def _check_values(leaf: Primitive, values: Mapping[str, str]) -> Iterator[Mistake]:
+    """Yield the errors in the parameters that a primitive has on one node."""
     name, related = leaf.configured_id, frozenset({leaf.top.id})
     if leaf.type in ADDRESS_TYPES and values.get("ip"):
         address = "/".join(filter(None, (values["ip"].strip(), values.get("cidr_netmask", "").strip())))
@@ -203,20 +250,31 @@ def is_exclusive_mount(values: Mapping[str, str]) -> bool:
 
 def check_uncloned_pings(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield a possible error for each location rule whose attribute only one uncloned ping resource sets."""
-    pings = [leaf for leaf in list_enabled(cluster) if leaf.type in PING_AGENTS and len(cluster.nodes) > 1]
-    names = [get_parameters(leaf).get("name", "pingd") for leaf in pings]
-    for (leaf, name), constraint in product(
-        zip(pings, names, strict=True), cluster.cib.constraints.all("rsc_location")
-    ):
-        if not leaf.in_clone and names.count(name) == 1 and name in iter_tested_attributes(constraint):
-            related = frozenset(item.top.id for item in resolve(cluster, constraint.get("rsc") or ""))
-            key, fields = f"resource:{leaf.id} uncloned", {"name": name, "other": constraint.id}
-            yield Mistake(key, leaf.id, related, "check.error.uncloned", fields, is_certain=False)
+    if len(cluster.nodes) < 2:
+        return
+    pings = [leaf for leaf in list_enabled(cluster) if leaf.type in PING_AGENTS]
+    attributes = [get_parameters(leaf).get("name", "pingd") for leaf in pings]
+    for leaf, attribute in zip(pings, attributes, strict=True):
+        if leaf.in_clone or attributes.count(attribute) > 1:
+            continue
+        for constraint in cluster.cib.constraints.all("rsc_location"):
+            if attribute in iter_tested_attributes(constraint):
+                yield Mistake(
+                    key=f"resource:{leaf.id} uncloned",
+                    subject=leaf.id,
+                    related=frozenset(item.top.id for item in resolve(cluster, constraint.get("rsc") or "")),
+                    message="check.error.uncloned",
+                    fields={"name": attribute, "other": constraint.id},
+                    is_certain=False,
+                )
 
 
 def check_ping_hosts(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield a possible error for each ping resource that has no hosts on any node."""
-    for leaf in (leaf for leaf in list_enabled(cluster) if leaf.type in ("ping", "pingd") and cluster.nodes):
+    if not cluster.nodes:
+        return
+    pings = [leaf for leaf in list_enabled(cluster) if leaf.type in ("ping", "pingd")]
+    for leaf in pings:
         if not any(get_parameters(leaf, node).get("host_list", "").split() for node in cluster.nodes):
             name, fields = leaf.configured_id, {"name": get_parameters(leaf).get("name", "pingd")}
             key, message = f"resource:{name} hosts", "check.error.hosts"

@@ -25,65 +25,117 @@ def check_roles(cluster: WorkingSet) -> Iterator[Mistake]:
             role = Role.parse(value)
             if role < Role.UNPROMOTED and value not in _PROMOTION_ACTIONS:
                 continue
-            # A location constraint for the unpromoted role applies to every role.
-            is_ignored = (constraint.tag == "rsc_colocation" and name == "rsc-role") or (
-                constraint.tag == "rsc_location" and role is Role.PROMOTED and len(constraint.all("rule")) < 2
-            )
             mistaken = [resource for resource in resources if not _is_promotable(resource)]
             if constraint.get("rsc-pattern") and len(mistaken) < len(resources):
                 continue  # Here the role only filters the matching resources.
-            message = "explanation.impossible-role.ignored" if is_ignored else "explanation.impossible-role"
+            message = "explanation.impossible-role"
+            if _is_ignored(constraint, name, role):
+                message = "explanation.impossible-role.ignored"
             for resource in mistaken:
-                key = f"constraint:{constraint.id} {resource.id}=not-promotable"
-                fields = {"resource": resource.id, "setting": f"{name}={value}"}
-                removal = changes.remove_constraint(constraint).edit
-                yield Mistake(key, constraint.id, related, message, fields, Symptom.PLACEMENT, correction=removal)
+                yield Mistake(
+                    key=f"constraint:{constraint.id} {resource.id}=not-promotable",
+                    subject=constraint.id,
+                    related=related,
+                    message=message,
+                    fields={"resource": resource.id, "setting": f"{name}={value}"},
+                    symptom=Symptom.PLACEMENT,
+                    correction=changes.remove_constraint(constraint).edit,
+                )
+
+
+def _is_ignored(constraint: Element, attribute: str, role: Role) -> bool:
+    """Return whether a role that its resource cannot have leaves a constraint without any effect."""
+    if constraint.tag == "rsc_colocation":
+        return attribute == "rsc-role"
+    # A location constraint for the unpromoted role applies to every role.
+    return constraint.tag == "rsc_location" and role is Role.PROMOTED and len(constraint.all("rule")) < 2
 
 
 def _is_promotable(resource: Resource) -> bool:
     top = resource.top
-    return (top.inner is not None and top.inner.promotable) if isinstance(top, Bundle) else top.promotable
+    if isinstance(top, Bundle):
+        return top.inner is not None and top.inner.promotable
+    return top.promotable
 
 
 def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple[list[Resource], str, str | None]]:
     """Yield (resources, attribute name, value) for each role or action that a constraint can specify."""
-    sets = [(list_members(cluster, element), element) for element in iter_sets(cluster, constraint)]
-    name = "action" if constraint.tag == "rsc_order" else "role"
-    yield from ((members, name, element.get(name)) for members, element in sets)
+
+    def resolve_side(side: str) -> list[Resource]:
+        return resolve(cluster, constraint.get(side) or "")
+
+    set_attribute = "action" if constraint.tag == "rsc_order" else "role"
+    for element in iter_sets(cluster, constraint):
+        yield list_members(cluster, element), set_attribute, element.get(set_attribute)
     if constraint.tag == "rsc_order":
-        first = constraint.get("first-action")
-        yield resolve(cluster, constraint.get("first") or ""), "first-action", first
-        yield resolve(cluster, constraint.get("then") or ""), "then-action", constraint.get("then-action") or first
+        first_action = constraint.get("first-action")
+        yield resolve_side("first"), "first-action", first_action
+        yield resolve_side("then"), "then-action", constraint.get("then-action") or first_action
     elif constraint.tag == "rsc_location":
-        pattern = constraint.get("rsc-pattern")
-        targets = [target.resource for target in match_pattern(cluster, pattern)] if pattern else []
+        resources = resolve_side("rsc")
+        if not resources and (pattern := constraint.get("rsc-pattern")):
+            resources = [target.resource for target in match_pattern(cluster, pattern)]
         for element in (constraint, *constraint.all("rule")):
-            yield resolve(cluster, constraint.get("rsc") or "") or targets, "role", element.get("role")
+            yield resources, "role", element.get("role")
     else:
         for side in ("rsc", "with-rsc"):
-            yield resolve(cluster, constraint.get(side) or ""), f"{side}-role", constraint.get(f"{side}-role")
+            yield resolve_side(side), f"{side}-role", constraint.get(f"{side}-role")
 
 
 def check_promotion(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield possible errors for clones that cannot be promoted, and for colocations that omit the promoted role."""
+    yield from _check_promoted_operations(cluster)
+    yield from _check_promotion_limits(cluster)
+    yield from _check_colocation_roles(cluster)
+
+
+def _check_promoted_operations(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield a possible error for each clone that is not promotable, but has an operation for the promoted role."""
     for leaf in cluster.leaves():
         roles = {Role.parse(operation.get("role")) for operation in leaf.operation_by_key.values()}
         if leaf.in_clone and Role.PROMOTED in roles and not _is_promotable(leaf):
             name, message = leaf.top.id, "check.error.promotable"
             yield Mistake(f"resource:{name} promotable", name, frozenset({name}), message, is_certain=False)
+
+
+def _check_promotion_limits(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield a possible error for each promotable clone that allows no promoted instance."""
     for top in cluster.resources:
         if not (isinstance(top, Clone) and top.promotable and top.clone_max):
             continue
-        if not (top.promoted_max and top.promoted_node_max):
-            name = "promoted-node-max" if top.promoted_max else "promoted-max"
-            key, fix = f"resource:{top.id} {name}", changes.set_meta_attribute(top.id, name, "1")
-            related, message = frozenset({top.id}), "check.error.promoted-max"
-            yield Mistake(key, top.id, related, message, {"name": name}, Symptom.PLACEMENT, False, fix.edit, fix)
+        if top.promoted_max and top.promoted_node_max:
+            continue
+        limit = "promoted-node-max" if top.promoted_max else "promoted-max"
+        fix = changes.set_meta_attribute(top.id, limit, "1")
+        yield Mistake(
+            key=f"resource:{top.id} {limit}",
+            subject=top.id,
+            related=frozenset({top.id}),
+            message="check.error.promoted-max",
+            fields={"name": limit},
+            symptom=Symptom.PLACEMENT,
+            is_certain=False,
+            correction=fix.edit,
+            fix=fix,
+        )
+
+
+def _check_colocation_roles(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield a possible error for each colocation without a role whose resource is not with the promoted instance."""
     for item in cluster.colocations:
-        own, clone = item.dependent.top, item.primary.top
-        promoted = {leaf.assigned for leaf in clone.leaves() if leaf.next_role is Role.PROMOTED}
-        has_role = any(c.primary_role >= Role.UNPROMOTED for c in cluster.colocations if c.dependent.top is own)
-        if item.score > 0 and promoted and not has_role and promoted.isdisjoint(own.assigned_nodes):
-            key, fields = f"constraint:{item.id} role", {"resource": own.id, "clone": clone.id}
-            symptom = Symptom.PLACEMENT if own.assigned_nodes else Symptom.FAILURE
-            yield Mistake(key, item.id, frozenset({own.id}), "check.error.role", fields, symptom, is_certain=False)
+        dependent, clone = item.dependent.top, item.primary.top
+        promoted_nodes = {leaf.assigned for leaf in clone.leaves() if leaf.next_role is Role.PROMOTED}
+        if item.score <= 0 or not promoted_nodes or not promoted_nodes.isdisjoint(dependent.assigned_nodes):
+            continue
+        own_colocations = (other for other in cluster.colocations if other.dependent.top is dependent)
+        if any(other.primary_role >= Role.UNPROMOTED for other in own_colocations):
+            continue
+        yield Mistake(
+            key=f"constraint:{item.id} role",
+            subject=item.id,
+            related=frozenset({dependent.id}),
+            message="check.error.role",
+            fields={"resource": dependent.id, "clone": clone.id},
+            symptom=Symptom.PLACEMENT if dependent.assigned_nodes else Symptom.FAILURE,
+            is_certain=False,
+        )
