@@ -56,7 +56,7 @@ def check_failed_stops(cluster: WorkingSet) -> Iterator[Mistake]:
 
 def list_recurring_monitors(leaf: Primitive) -> list[tuple[Role, bool]]:
     """Return the role of each recurring monitor of an active primitive, and whether the monitor is enabled."""
-    monitors = []
+    monitors: list[tuple[Role, bool]] = []
     for (task, interval), operation in leaf.operation_by_key.items():
         if task not in ("monitor", "status") or not interval:
             continue
