@@ -1,7 +1,6 @@
 """Alternative text for the placement plot and the time plots."""
 
 from collections.abc import Iterator
-from functools import partial
 from itertools import groupby
 from math import inf
 from typing import Final
@@ -37,11 +36,8 @@ def describe_placement(view: ClusterView, lang: str) -> str:
     """Describe the nodes, the resources, the network and the client in the language `lang`."""
     separator, end = translate("sentence.join", lang), translate("sentence.end", lang)
     if all(node.state in ("off", "booting", "stopped") for node in view.nodes):
-        sentences = [
-            translate(
-                "placement.sentence.no_cluster", lang, nodes=format_list([node.name for node in view.nodes], lang)
-            )
-        ]
+        names = format_list([node.name for node in view.nodes], lang)
+        sentences = [translate("placement.sentence.no_cluster", lang, nodes=names)]
         sentences += [_describe_location(resource, lang) + end for resource in view.resources if resource.running]
         return join_sentences(sentences, lang)
     clauses = [_describe_node(node, lang) for node in view.nodes]
@@ -57,6 +53,7 @@ def _describe_node(node: NodeView, lang: str) -> str:
 
 
 def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
+    """Yield a clause for the location of a resource, and one for each notable condition."""
     yield _describe_location(resource, lang)
     for node, instance in resource.classify_instances().items():
         if instance == "untracked":
@@ -65,14 +62,16 @@ def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
             yield translate("placement.sentence.promoted", lang, resource=resource.id, node=node)
     for node in sorted(resource.dead):
         yield translate("placement.sentence.dead", lang, resource=resource.id, node=node)
-    for state, nodes in (("blocked", resource.blocked), ("failed_now", resource.failed)):
-        for node in sorted(nodes):
-            yield translate(f"placement.sentence.{state}", lang, resource=resource.id, node=node)
+    for node in sorted(resource.blocked):
+        yield translate("placement.sentence.blocked", lang, resource=resource.id, node=node)
+    for node in sorted(resource.failed):
+        yield translate("placement.sentence.failed_now", lang, resource=resource.id, node=node)
     for node, operation in sorted(resource.pending.items()):
         yield translate("placement.sentence.pending", lang, resource=resource.id, node=node, operation=operation)
-    for state, holds in (("unmanaged", not resource.managed), ("orphan", resource.orphan)):
-        if holds:
-            yield translate(f"placement.sentence.{state}", lang, resource=resource.id)
+    if not resource.managed:
+        yield translate("placement.sentence.unmanaged", lang, resource=resource.id)
+    if resource.orphan:
+        yield translate("placement.sentence.orphan", lang, resource=resource.id)
     for node, count in sorted(resource.fail_counts.items()):
         yield _describe_failures(resource.id, node, count, lang)
     for node, constraint in sorted(resource.banned.items()):
@@ -81,7 +80,8 @@ def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
 
 def _describe_location(resource: ResourceView, lang: str) -> str:
     # Orphans cannot be observed directly, so use the state that the cluster reports.
-    nodes = sorted({*resource.running, *(resource.roles.keys() - resource.dead - resource.pending.keys())})
+    reported = resource.roles.keys() - resource.dead - resource.pending.keys()
+    nodes = sorted(reported.union(resource.running))
     if not nodes:
         return translate("placement.sentence.stopped", lang, resource=resource.id)
     return translate("placement.sentence.runs", lang, resource=resource.id, nodes=format_list(nodes, lang))
@@ -94,6 +94,7 @@ def _describe_failures(resource: str, node: str, count: int, lang: str) -> str:
 
 
 def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
+    """Yield the clauses about cut links, partitions, fencing and quorum."""
     for host in view.hosts:
         for name in host.unreachable_from:
             if host.gateway:
@@ -106,8 +107,9 @@ def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
     for side in dict.fromkeys(sides.values()):
         names = [name for name in sides if sides[name] == side]
         yield translate("placement.sentence.partition", lang, side=side, nodes=format_list(names, lang))
-    for fenced in (node for node in view.nodes if node.fencing):
-        yield translate("placement.sentence.fencing", lang, node=fenced.name)
+    for node in view.nodes:
+        if node.fencing:
+            yield translate("placement.sentence.fencing", lang, node=node.name)
     without = [node.name for node in view.nodes if node.quorate is False]
     if without:
         yield translate("placement.sentence.no_quorum", lang, nodes=format_list(without, lang))
@@ -117,7 +119,8 @@ def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
     client = view.client
     if client is not None:
         key = "placement.sentence.client" if client.servers else "placement.sentence.client.no_server"
-        servers, seen = format_list(list(client.servers), lang), describe_client_result(client.result, lang)
+        servers = format_list(list(client.servers), lang)
+        seen = describe_client_result(client.result, lang)
         yield translate(key, lang, address=client.address, seen=seen, servers=servers)
 
 
@@ -129,27 +132,27 @@ def describe_client_result(result: str, lang: str) -> str:
 def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | None = None) -> str:
     """Return the alternative text of the timeline, which shows `series` or else the default resource."""
     series = series or build_resource_series(timeline, choose_resource(timeline))
-    resource, clauses = series.resource, []
+    resource = series.resource
+    clauses = []
     if actions := [_describe_action(action, lang) for action in series.actions]:
         clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
-    nodes = sorted(series.nodes, key=lambda node: not any(count for _, count in node.fail_count.changes))
     if resource:
         clauses.append(translate("plot.alt.placement", lang, resource=resource, steps=_describe_roles(series, lang)))
+        # The nodes with failures come first, so that they survive the truncation.
+        nodes = sorted(series.nodes, key=lambda node: not any(node.fail_count.values))
         clauses += _truncate([_describe_counts(resource, node, lang) for node in nodes], lang)
         clauses.append(format_threshold(series.threshold.current, lang))
-    states = {node.name: [state for _, state in node.state.changes] for node in series.nodes}
-    clauses += _truncate(
-        [
-            f"{name}: {_join_steps([translate(f'plot.state.{state}', lang) for state in steps])}"
-            for name, steps in states.items()
-            if steps != ["online"]
-        ],
-        lang,
-    )
+    not_always_online = [node for node in series.nodes if node.state.values != ["online"]]
+    clauses += _truncate([_describe_states(node, lang) for node in not_always_online], lang)
     clauses += _describe_outages(series.client, timeline.start, lang)
     if names := [name for name in list_failed(timeline) if name != resource]:
         clauses.append(translate("plot.other_failures", lang, names=abbreviate_list(names, _MAX_DESCRIBED, lang)))
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
+
+
+def _describe_states(node: NodeSeries, lang: str) -> str:
+    states = [translate(f"plot.state.{state}", lang) for state in node.state.values]
+    return f"{node.name}: {_join_steps(states)}"
 
 
 def _describe_action(action: Action, lang: str) -> str:
@@ -158,43 +161,50 @@ def _describe_action(action: Action, lang: str) -> str:
 
 
 def _describe_counts(resource: str, node: NodeSeries, lang: str) -> str:
-    steps = _join_steps([format_fail_count(count) for _, count in node.fail_count.changes])
+    steps = _join_steps([format_fail_count(count) for count in node.fail_count.values])
     return translate("plot.alt.fail_count", lang, resource=resource, node=node.name, steps=steps)
 
 
 def _describe_roles(series: ResourceSeries, lang: str) -> str:
+    """Return the sequence of a resource's placements, as in "node1 → stopped → node2"."""
+
     def describe(time: float) -> str:
-        roles = ((node.name, node.role.get(time)) for node in series.nodes)
-        promoted = partial(translate, "plot.history.promoted", lang)
-        names = [
-            promoted(nodes=name) if role in ("promoted", "overpromoted") else name
-            for name, role in roles
-            if role not in ("", "workers")
-        ]
+        names = []
+        for node in series.nodes:
+            role = node.role.get(time)
+            if role in ("promoted", "overpromoted"):
+                names.append(translate("plot.history.promoted", lang, nodes=node.name))
+            elif role not in ("", "workers"):
+                names.append(node.name)
         return format_list(names, lang) or translate("plot.history.stopped", lang)
 
-    times = sorted({time for node in series.nodes for time, _ in node.role.changes[1:]})
-    return _join_steps([text for text, _ in groupby(map(describe, [-inf, *times]))])
+    change_times = {time for node in series.nodes for time, _ in node.role.changes[1:]}
+    placements = [describe(time) for time in [-inf, *sorted(change_times)]]
+    without_repeats = [text for text, _ in groupby(placements)]
+    return _join_steps(without_repeats)
 
 
 def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
+    """Yield a clause with the durations of the finished outages, and one with the current status."""
     *finished, current = client.status.list_periods()
     if durations := [format_outage(period, start, lang) for period in finished if period.value == "down"]:
-        shown = ["…"] * (len(durations) > _MAX_DESCRIBED) + durations[-_MAX_DESCRIBED:]
-        yield translate("plot.alt.outages", lang, durations=translate("list.separator", lang).join(shown))
+        text = translate("list.separator", lang).join(_keep_latest(durations))
+        yield translate("plot.alt.outages", lang, durations=text)
     if current.value:
-        service, reason = format_service(client.service, lang), format_reason(client.reason.current, lang)
-        key = "conflict" if current.value == "down" and client.reason.current in CONFLICTS else current.value
+        service = format_service(client.service, lang)
+        reason = format_reason(client.reason.current, lang)
+        is_conflict = current.value == "down" and client.reason.current in CONFLICTS
+        key = "conflict" if is_conflict else current.value
         yield translate(f"plot.alt.{key}", lang, service=service, reason=reason)
 
 
 def describe_history(timeline: Timeline, lang: str) -> str:
     """Return the alternative text of the placement-history plot."""
     stopped = translate("plot.history.stopped", lang)
-    clauses = [
-        f"{name}: {_join_steps([format_list(segment.nodes, lang) or stopped for _, segment in series.changes])}"
-        for name, series in build_placement_series(timeline).items()
-    ]
+    clauses = []
+    for name, series in build_placement_series(timeline).items():
+        placements = [format_list(segment.nodes, lang) or stopped for segment in series.values]
+        clauses.append(f"{name}: {_join_steps(placements)}")
     clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
     clauses += _truncate([_describe_action(action, lang) for action in timeline.actions if action.is_skipped], lang)
     clauses += _describe_outages(build_client_series(timeline), timeline.start, lang)
@@ -202,12 +212,22 @@ def describe_history(timeline: Timeline, lang: str) -> str:
 
 
 def _join_steps(values: list[str]) -> str:
-    return " → ".join(values if len(values) <= _MAX_DESCRIBED else ["…", *values[-_MAX_DESCRIBED:]])
+    return " → ".join(_keep_latest(values))
+
+
+def _keep_latest(values: list[str]) -> list[str]:
+    """Replace the beginning of a long list with an ellipsis."""
+    if len(values) <= _MAX_DESCRIBED:
+        return values
+    return ["…", *values[-_MAX_DESCRIBED:]]
 
 
 def _truncate(clauses: list[str], lang: str) -> list[str]:
-    rest = len(clauses) - _MAX_DESCRIBED
-    return [*clauses[:_MAX_DESCRIBED], translate("plot.more", lang, count=rest)] if rest > 0 else clauses
+    """Replace the end of a long list with the number of omitted clauses."""
+    omitted = len(clauses) - _MAX_DESCRIBED
+    if omitted <= 0:
+        return clauses
+    return [*clauses[:_MAX_DESCRIBED], translate("plot.more", lang, count=omitted)]
 
 
 def _join_clauses(title: str, clauses: list[str], lang: str) -> str:

@@ -311,4 +311,5 @@ class Selection:
     def __str__(self) -> str:
         if not self.names:
             return self.kind
-        return f"{self.kind}:{('|' if self.kind == 'link' else '@').join(self.names)}"
+        separator = "|" if self.kind == "link" else "@"
+        return f"{self.kind}:{separator.join(self.names)}"

@@ -2,9 +2,10 @@
 
 import re
 from collections import deque
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
+from itertools import combinations
 from typing import Final, TypeAlias, TypeVar
 
 from hasim.core.cib import Cib
@@ -69,9 +70,13 @@ def read_conditions(source: SchedulerInput) -> ClusterConditions:
 
 
 def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
-    active = {node.name for node in leaf.active_on if leaf.role > Role.STOPPED}
-    condition.blocked |= active if leaf.blocked else set()
-    condition.failed |= active if leaf.failed else set()
+    """Add the flags of one instance to those of its primitive."""
+    if leaf.role > Role.STOPPED:
+        active = {node.name for node in leaf.active_on}
+        if leaf.blocked:
+            condition.blocked |= active
+        if leaf.failed:
+            condition.failed |= active
     condition.managed = condition.managed and leaf.managed
     condition.orphan = leaf.removed and leaf.instance is None
     bundle = leaf.bundle
@@ -125,53 +130,36 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
 
 
 def _collect_cib(cib: Cib) -> ClusterView:
+    """Return the view of a CIB, whose status section is taken for the actual state."""
     current = SchedulerInput(cib, read_timestamp(cib))
-    report, status = cluster_status.read_cib_status(cib, current.now, current.timezone), read_conditions(current)
-    nodes = tuple(
-        NodeView(name, state, report.dc == name, report.quorate if report.dc == name else None, status.kinds[name])
-        for name, state in report.nodes.items()
-    )
+    report = cluster_status.read_cib_status(cib, current.now, current.timezone)
+    kinds = read_conditions(current).kinds
+    nodes = []
+    for name, state in report.nodes.items():
+        is_dc = report.dc == name
+        nodes.append(NodeView(name, state, dc=is_dc, quorate=report.quorate if is_dc else None, kind=kinds[name]))
     actual = {name: sorted(roles) for name, roles in report.resources.items()}
-    return ClusterView(
-        nodes,
-        tuple(_collect_resources(cib, current, {"": report}, actual, {})),
-        has_network=False,
-        scheduler_input=current,
-    )
+    resources = _collect_resources(cib, current, {"": report}, actual, operations={})
+    return ClusterView(tuple(nodes), tuple(resources), has_network=False, scheduler_input=current)
 
 
 def _collect_world(world: World) -> ClusterView:
-    # The default viewpoint reports on the nodes that have no CIB, as in read_fail_counts.
-    first = viewpoint.node if (viewpoint := find_viewpoint(world)) else ""
-    statuses = cluster_status.read_statuses(world).items()
-    reports = dict(sorted(statuses, key=lambda item: (item[0] != first, not item[1].quorate)))
-    current, cib = find_scheduler_input(world), cluster_status.get_current_cib(world)
+    """Return the view of a world, which has both the reported and the actual state."""
+    reports = _read_reports(world)
+    current = find_scheduler_input(world)
+    cib = cluster_status.get_current_cib(world)
     kinds = read_conditions(current).kinds if current else {}
-    partitions, targets = _number_partitions(world), _find_fencing_targets(world)
-    nodes = [
-        replace(
-            _collect_node(name, str(world.machines[name].power), reports, kinds.get(name, "")),
-            partition=partitions.get(name, 0),
-            fencing=name in targets,
-            is_broken=world.machines[name].broken,
-        )
-        for name in world.nodes
-    ]
-    # The CIB of a starting node lacks quorum until its DC records what Corosync has already established.
-    quorate = {name for name in world.nodes if (ring := world.stacks[name].corosync) and ring.quorate}
-    nodes = [replace(node, quorate=True) if node.quorate is False and node.name in quorate else node for node in nodes]
     actual = cluster_status.find_running(world)
-    nodes += _collect_remote_nodes(world, reports, kinds)
+    nodes = [*_collect_machines(world, reports, kinds), *_collect_remote_nodes(world, reports, kinds)]
     # A guest keeps running its services after the cluster software on its host has stopped.
     unlisted = {name for names in actual.values() for name in names} - {node.name for node in nodes}
     nodes += [NodeView(name, "stopped", host=world.network.carriers.get(name, "")) for name in sorted(unlisted)]
-    on = [name for name in world.nodes if world.machines[name].power != "off"]
     mechanisms = collect_mechanisms(world, reports)
     return ClusterView(
         nodes=tuple(nodes),
         resources=tuple(_collect_resources(cib, current, reports, actual, _find_pending(world))) if cib else (),
         hosts=tuple(_collect_hosts(world, cib if reports else None, mechanisms.quorum_device)),
-        cut=frozenset(frozenset((a, b)) for a in on for b in on if a < b and not world.network.is_connected(a, b)),
+        cut=_find_cut_pairs(world),
         client=_collect_client(world, cib, actual),
         has_status=bool(reports),
         time=world.time,
@@ -181,27 +169,63 @@ def _collect_world(world: World) -> ClusterView:
     )
 
 
+def _read_reports(world: World) -> dict[str, cluster_status.ClusterStatus]:
+    """Return each node's status report, starting with the default viewpoint and then the nodes with quorum."""
+    # The first report describes the nodes that have no CIB, as in read_fail_counts.
+    viewpoint = find_viewpoint(world)
+    first = viewpoint.node if viewpoint else ""
+    statuses = cluster_status.read_statuses(world)
+    names = sorted(statuses, key=lambda name: (name != first, not statuses[name].quorate))
+    return {name: statuses[name] for name in names}
+
+
+def _find_cut_pairs(world: World) -> frozenset[frozenset[str]]:
+    """Return the pairs of nodes that have power and cannot reach each other."""
+    powered = sorted(name for name in world.nodes if world.machines[name].power != "off")
+    return frozenset(frozenset(pair) for pair in combinations(powered, 2) if not world.network.is_connected(*pair))
+
+
+def _collect_machines(
+    world: World, reports: Mapping[str, cluster_status.ClusterStatus], kinds: Mapping[str, str]
+) -> Iterator[NodeView]:
+    """Yield the views of `world.nodes`."""
+    partitions = _number_partitions(world)
+    targets = _find_fencing_targets(world)
+    for name in world.nodes:
+        machine, corosync = world.machines[name], world.stacks[name].corosync
+        node = _collect_node(name, str(machine.power), reports, kinds.get(name, ""))
+        # The CIB of a starting node lacks quorum until its DC records what Corosync has already established.
+        if node.quorate is False and corosync and corosync.quorate:
+            node = replace(node, quorate=True)
+        yield replace(node, partition=partitions.get(name, 0), fencing=name in targets, is_broken=machine.broken)
+
+
 def _collect_node(name: str, power: str, reports: Mapping[str, cluster_status.ClusterStatus], kind: str) -> NodeView:
+    """Return the state of a node from its own report or, if it has none, from the first one."""
     if power != "on":
         return NodeView(name, power, kind=kind)
     if not reports:
         return NodeView(name, "stopped", kind=kind)
-    own = None if kind else reports.get(name)
-    report = own or next(iter(reports.values()))
-    state = report.nodes.get(name, "offline")
+    if not kind and name in reports:
+        own = reports[name]
+        return NodeView(name, own.nodes.get(name, "offline"), dc=own.dc == name, quorate=own.quorate)
+    first = next(iter(reports.values()))
+    state = first.nodes.get(name, "offline")
     if kind:
         return NodeView(name, state, kind=kind)
-    if own is None and state not in MEMBER_STATES:
-        return NodeView(name, "stopped" if state == "offline" else state)
-    return NodeView(name, state, dc=report.dc == name, quorate=own.quorate if own else None)
+    if state in MEMBER_STATES:
+        return NodeView(name, state, dc=first.dc == name)
+    return NodeView(name, "stopped" if state == "offline" else state)
 
 
 def _collect_remote_nodes(
     world: World, reports: Mapping[str, cluster_status.ClusterStatus], kinds: Mapping[str, str]
 ) -> Iterator[NodeView]:
     """Yield the guest nodes, and the remote nodes that have no simulated machine."""
-    report = next(iter(reports.values()), None)
-    for name, state in report.nodes.items() if report else ():
+    if not reports:
+        return
+    first = next(iter(reports.values()))
+    for name, state in first.nodes.items():
         if name not in world.nodes and kinds.get(name):
             power = str(world.machines[name].power) if name in world.machines else "off"
             host = world.network.carriers.get(name, "") if power != "off" else ""
@@ -218,6 +242,7 @@ def _number_partitions(world: World) -> dict[str, int]:
 
 
 def _find_fencing_targets(world: World) -> set[str]:
+    """Return the nodes that are being fenced."""
     fencers = (stack.fencer for stack in world.stacks.values() if stack.fencer is not None)
     operations = (operation for fencer in fencers for operation in fencer.operations.values())
     return {operation.target for operation in operations if not operation.ended and operation.action != "on"}
@@ -240,13 +265,22 @@ def _collect_client(world: World, cib: Cib | None, running: Mapping[str, Sequenc
     if response is None or cib is None or (website := find_website(cib)) is None:
         return None
     client = ClientView(response.address, response.seen, response.servers)
-    servers = (item for item in list_primitives(cib) if item.id in website.servers)
-    names = [item.id for item in servers if (item.element.get("type") or "").startswith(WEB_SERVER_PREFIXES)]
-    if not names or any(node in running.get(name, ()) for name in names for node in response.servers):
+    web_servers = _list_web_servers(cib, website.servers)
+    active = [name for name in web_servers if running.get(name)]
+    runs_at_address = any(node in response.servers for name in active for node in running[name])
+    if not web_servers or runs_at_address:
         return client
-    if response.seen == REFUSED:
-        return replace(client, misplaced=next((name for name in names if running.get(name)), ""))
-    return replace(client, is_served_by_workers=response.seen == OK and not any(map(running.get, names)))
+    if response.seen == REFUSED and active:
+        return replace(client, misplaced=active[0])
+    if response.seen == OK and not active:
+        return replace(client, is_served_by_workers=True)
+    return client
+
+
+def _list_web_servers(cib: Cib, candidates: Collection[str]) -> list[str]:
+    """Return the primitives among `candidates` that have the agent of a web server, in configuration order."""
+    primitives = [item for item in list_primitives(cib) if item.id in candidates]
+    return [item.id for item in primitives if (item.element.get("type") or "").startswith(WEB_SERVER_PREFIXES)]
 
 
 def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[HostView]:
@@ -254,25 +288,31 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
     network = world.network
     gateways = {machine.gateway for machine in world.machines.values()}
     storage = set(list_sbd_storage(world).values())
-    names = {host for _, host in network.unreachable} | network.down | storage | {arbiter}
-    devices = _find_fence_addresses(cib) if cib else {}
+    needed = {host for _, host in network.unreachable} | network.down | storage | {arbiter}
+    devices: dict[str, tuple[str, ...]] = {}
+    if cib:
+        devices = _find_fence_addresses(cib)
+        for element in cib.configuration.walk():
+            if element.tag == "nvpair":
+                needed.update(_HOST_NAME.findall(element.get("value") or ""))
+    # A host that has several purposes gets the last of these kinds.
     kinds = dict.fromkeys((network.power_switch, network.hypervisor, *devices), "fence")
     kinds |= dict.fromkeys(storage, "sbd")
-    kinds |= dict.fromkeys(gateways, "gateway") | {arbiter: "quorum"}
-    for element in cib.configuration.walk() if cib else ():
-        if element.tag == "nvpair":
-            names.update(_HOST_NAME.findall(element.get("value") or ""))
-    for name in sorted((names | gateways) & network.hosts):
+    kinds |= dict.fromkeys(gateways, "gateway")
+    kinds[arbiter] = "quorum"
+    for name in sorted((needed | gateways) & network.hosts):
         nodes = sorted(node for node in world.nodes if not network.is_host_reachable(node, name))
         kind = kinds.get(name, "other")
-        yield HostView(name, kind, name in network.down, tuple(nodes), devices.get(name, ()), is_needed=name in names)
+        yield HostView(name, kind, name in network.down, tuple(nodes), devices.get(name, ()), is_needed=name in needed)
 
 
 def _find_fence_addresses(cib: Cib) -> dict[str, tuple[str, ...]]:
     """Return the ids of the fence resources by the address of their hardware."""
     devices: dict[str, tuple[str, ...]] = {}
     for primitive in list_primitives(cib):
-        for pair in primitive.element.walk() if primitive.kind == FENCE else ():
+        if primitive.kind != FENCE:
+            continue
+        for pair in primitive.element.walk():
             if pair.get("name") in ("ip", "ipaddr") and (address := pair.get("value")):
                 devices[address] = (*devices.get(address, ()), primitive.id)
     return devices
@@ -286,37 +326,46 @@ def _collect_resources(
     operations: Mapping[str, Mapping[str, str]],
 ) -> Iterator[ResourceView]:
     """Yield the configured primitives, followed by orphans and the implicit members of bundles."""
-    status = read_conditions(current) if current else ClusterConditions()
-    thresholds = cluster_status.read_thresholds(current.cib, current.now, current.timezone) if current else {}
-    bans = read_bans(cib) if current else {}
+    conditions = ClusterConditions()
+    thresholds: Mapping[str, int | None] = {}
+    bans: Mapping[str, Mapping[str, str]] = {}
+    if current:
+        conditions = read_conditions(current)
+        thresholds = cluster_status.read_thresholds(current.cib, current.now, current.timezone)
+        bans = read_bans(cib)
     primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
-    for name in dict.fromkeys((*primitives, *status.resources)):
-        primitive, flags = primitives.get(name), status.resources.get(name, ResourceConditions())
-        if primitive:
-            parents = [parent.id for parent in primitive.parents]
-        elif flags.bundle:
-            parents = [flags.bundle]
+    for name in dict.fromkeys((*primitives, *conditions.resources)):
+        flags = conditions.resources.get(name, ResourceConditions())
+        if primitive := primitives.get(name):
+            parents = tuple(parent.id for parent in primitive.parents)
+            kind, is_cloned, group = primitive.kind, primitive.cloned, primitive.group
         else:
-            parents = []
+            parents = (flags.bundle,) if flags.bundle else ()
+            kind, is_cloned, group = "", False, ""
+        banned: dict[str, str] = {}
+        for target in (*parents, name):
+            banned.update(bans.get(target, {}))
         roles = _merge_reports({node: report.resources.get(name, {}) for node, report in reports.items()})
         pending = {**flags.pending, **operations.get(name, {})}
+        # A resource whose actual state is unknown is taken to run where it is reported.
+        alive = actual.get(name, roles)
         yield ResourceView(
             id=name,
-            parents=tuple(parents),
+            parents=parents,
             roles=roles,
             fail_counts=_merge_reports({node: report.failcounts.get(name, {}) for node, report in reports.items()}),
             threshold=thresholds.get(name),
-            banned={node: ban for target in (*parents, name) for node, ban in bans.get(target, {}).items()},
+            banned=banned,
             running=tuple(actual.get(name, ())),
-            dead=frozenset(roles.keys() - actual.get(name, roles) - pending.keys()),
+            dead=frozenset(roles.keys() - alive - pending.keys()),
             blocked=frozenset(flags.blocked),
             failed=frozenset(flags.failed - roles.keys() - flags.blocked),
             pending=pending,
             managed=flags.managed,
             orphan=flags.orphan,
-            kind=primitive.kind if primitive else "",
-            cloned=primitive is not None and primitive.cloned,
-            group=next((parent.id for parent in primitive.parents if parent.tag == "group"), "") if primitive else "",
+            kind=kind,
+            cloned=is_cloned,
+            group=group,
         )
 
 

@@ -89,8 +89,10 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
 
 
 def _name_action(builder: AlternativeBuilder[Any], action: Action, lang: str) -> str:
+    """Return the name of an action, with its number if the same action was taken several times."""
     label = " ".join([format_action(action, lang), *action.targets])
-    same = [each.action for each in builder.actions if each.action[1:3] == action[1:3]]
+    actions = [each.action for each in builder.actions]
+    same = [other for other in actions if other.verb == action.verb and other.targets == action.targets]
     if len(same) > 1 and action in same:
         return translate("what_if.action.numbered", lang, action=label, number=same.index(action) + 1)
     return translate("what_if.action.single", lang, action=label)
@@ -137,9 +139,11 @@ class ComparisonWriter:
         return self._describe_outcome(self.before, self._first), self._describe_outcome(self.after, self._second)
 
     def _describe_outcome(self, summary: ResourceSummary, timeline: Timeline) -> str:
+        """Return a resource's final state, followed by its duplication, its downtime and the fenced nodes."""
         if not summary.resource:
             return self._say("outcome.empty")
-        lang, parts = self._lang, [self._describe_state("outcome", summary, timeline)]
+        lang = self._lang
+        parts = [self._describe_state("outcome", summary, timeline)]
         if summary.duplicated:
             key = "outcome.still_duplicated" if summary.state == "duplicated" else "outcome.overlap"
             parts.append(self._say(key, time=format_duration(summary.duplicated, lang)))
@@ -153,6 +157,7 @@ class ComparisonWriter:
         return translate("list.separator", lang).join(parts)
 
     def _describe_state(self, prefix: str, summary: ResourceSummary, timeline: Timeline) -> str:
+        """Return where and how a resource ends up running. `prefix` selects the group of messages."""
         state = summary.state
         is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
         if state == "duplicated" and is_partitioned:
@@ -177,23 +182,28 @@ class ComparisonWriter:
         if "placement" in kinds:
             sentences += [self._describe_difference(self.resource, "placement"), *self._list_facts(kinds)]
             sentences += self._explain_end(self.primitive, self.before, self.after)
-        sentences += [
-            self._describe_difference(self.resource, kind) for kind in ("duplicated", "outages") if kind in kinds
-        ]
+        for kind in ("duplicated", "outages"):
+            if kind in kinds:
+                sentences.append(self._describe_difference(self.resource, kind))
         if "downtime" in kinds:
             sentences += self._explain_downtime()
         if "placement" not in kinds:
-            added_seconds = self.after.downtime - self.before.downtime
-            sentences.append(
-                self._explain_shared_problem()
-                or reasons.explain_longest_outage(builder.alternative, self.resource, added_seconds, lang)
-                or reasons.explain_last_decision(builder, self.primitive, lang)
-            )
+            sentences.append(self._explain_course())
         sentences += [self._warn_about_duplicates(), *fencing, *self._list_facts(kinds)]
         if others:
             named = [name for name in others if name in self._with_clients] or others
             sentences.append(self._say("others", names=format_names(named, lang)))
         return sentences
+
+    def _explain_course(self) -> str:
+        """Say why a resource fares differently although it ends in the same place, or return ""."""
+        builder, lang = self._builder, self._lang
+        added_seconds = self.after.downtime - self.before.downtime
+        return (
+            self._explain_shared_problem()
+            or reasons.explain_longest_outage(builder.alternative, self.resource, added_seconds, lang)
+            or reasons.explain_last_decision(builder, self.primitive, lang)
+        )
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
@@ -208,7 +218,8 @@ class ComparisonWriter:
         inquorate = format_list(reasons.list_inquorate(self._second), lang)
         sentences = [self._say("why.quorum.defeats", count=added_count, nodes=inquorate)]
         # If both end in a split brain, its duration depends only on when they happen to end.
-        if not (ends_split and self.before.state == "duplicated" and list_differences(self.before, self.after)):
+        both_end_split = ends_split and self.before.state == "duplicated"
+        if not both_end_split or not list_differences(self.before, self.after):
             sentences += [self.explain()[0], *self._describe_fencing()[:1]]
         return [*sentences, self._say("why.quorum.enforced", outcome=self._describe_outcome(enforced, timeline))]
 
@@ -225,7 +236,7 @@ class ComparisonWriter:
         if before.state == "duplicated":
             return [decision]
         obstacle = reasons.explain_problem(builder.original, primitive, builder.changes, lang)
-        return [decision, obstacle and self._say("why.original", text=obstacle)]
+        return [decision, self._say("why.original", text=obstacle) if obstacle else ""]
 
     def _explain_shared_problem(self) -> str:
         """Say what keeps the resource down if it ends that way in both sessions."""
@@ -238,12 +249,15 @@ class ComparisonWriter:
         parts = compare_phases(self._builder, self.resource)
         changes = {part: new - old for part, (old, new) in parts.items()}
         total = self.after.downtime - self.before.downtime
-        notable = [part for part in parts if abs(changes[part]) > max(TOLERANCE_SECONDS / 2, abs(total) / 10)]
+        min_change = max(TOLERANCE_SECONDS / 2, abs(total) / 10)
+        notable = [part for part in parts if abs(changes[part]) > min_change]
         if all(change.name not in ("monitor_interval", "node_count", COMMAND) for change in self._builder.changes):
             # No other change affects detection. The outage has only begun at another moment.
             notable = [part for part in notable if part != "detection"]
+        # The largest change comes first, and the parts that no setting decides come last.
         notable.sort(key=lambda part: (part in ("pause", "chance"), -abs(changes[part])))
-        if len(notable) == 1 and notable[0] in PHASES and abs(total - changes[notable[0]]) <= TOLERANCE_SECONDS:
+        is_single_phase = len(notable) == 1 and notable[0] in PHASES
+        if is_single_phase and abs(total - changes[notable[0]]) <= TOLERANCE_SECONDS:
             direction = "longer" if total > 0 else "shorter"
             sentences = [self._describe_difference(self.resource, "downtime", f".{notable[0]}.{direction}")]
         else:
@@ -252,6 +266,7 @@ class ComparisonWriter:
                 old, new = self._format_durations(*parts[part])
                 sentences.append(self._say(f"part.{part}", before=old, after=new))
         added_nodes = len(self._second.nodes) - len(self._first.nodes)
+        # The token timeout grows with the number of nodes, which explains a change in the same direction.
         if "detection" in notable and added_nodes * changes["detection"] > 0:
             sentences.append(self._say("why.token"))
         return sentences
@@ -316,7 +331,8 @@ class ComparisonWriter:
     def _describe_fencing(self) -> list[str]:
         """Say which nodes are fenced and why, if that differs."""
         lang = self._lang
-        old, new = (Counter(event.node for event in timeline.fencings) for timeline in (self._first, self._second))
+        old = Counter(event.node for event in self._first.fencings)
+        new = Counter(event.node for event in self._second.fencings)
         if old == new:
             return []
         before, after = _format_counts(old, lang), _format_counts(new, lang)

@@ -10,7 +10,8 @@ from hasim.views.cluster import ClusterView
 
 def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> list[list[str]]:
     """Return the connected components after removing the `cut` links."""
-    remaining, partitions = list(names), []
+    remaining = list(names)
+    partitions = []
     while remaining:
         partition = [remaining.pop(0)]
         for member in partition:  # The list grows during the loop.
@@ -25,6 +26,7 @@ def group_nodes(view: ClusterView) -> list[list[str]]:
     nodes = {node.name: node for node in view.nodes if not node.host and node.state not in ("off", "booting")}
     groups: list[list[str]] = []
     for connected in find_partitions(list(nodes), view.mechanisms.severed):
+        # A machine that is in no Corosync partition joins the first one that it can reach.
         first = next((nodes[name].partition for name in connected if nodes[name].partition), 0)
         rings: dict[int, list[str]] = {}
         for name in connected:

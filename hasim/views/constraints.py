@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import pairwise, product
 from typing import TYPE_CHECKING, Any
 
@@ -95,7 +95,8 @@ def iter_constraints(cib: Cib, cluster: WorkingSet) -> _Edges:
         kind = element.tag.removeprefix("rsc_")
         for resource, target, options in readers[kind](element, cluster):
             yield resource, target, {"id": element.id, "kind": kind, "implicit": False, **options}
-    for group in (item for top in cluster.resources for item in top.walk() if isinstance(item, Group)):
+    groups = (item for top in cluster.resources for item in top.walk() if isinstance(item, Group))
+    for group in groups:
         for resource, target, options in _read_group(group):
             yield resource, target, {"id": group.configured_id, "implicit": True, **options}
 
@@ -103,6 +104,7 @@ def iter_constraints(cib: Cib, cluster: WorkingSet) -> _Edges:
 def _add_resources(
     graph: nx.MultiDiGraph[str], element: Element, cluster: WorkingSet, parent: str | None = None
 ) -> None:
+    """Add the resources in `element` and their descendants."""
     for child in element.all(*RESOURCE_TAGS):
         resource = cluster.resource(child.id)
         promotable = child.tag == "master" or (isinstance(resource, Clone) and resource.promotable)
@@ -111,7 +113,9 @@ def _add_resources(
 
 
 def _add_resource(graph: nx.MultiDiGraph[str], name: str, kind: str = "primitive", parent: str | None = None) -> str:
-    key = name if name not in graph or "parent" in graph.nodes[name] else f"resource:{name}"
+    """Add a resource unless the graph has it, and return its key."""
+    is_name_taken = name in graph and "parent" not in graph.nodes[name]  # Only resources have this attribute.
+    key = f"resource:{name}" if is_name_taken else name
     if key not in graph:
         graph.add_node(key, name=name, kind=kind, parent=parent, children=[], unmatched_rules=[])
         if parent:
@@ -120,26 +124,37 @@ def _add_resource(graph: nx.MultiDiGraph[str], name: str, kind: str = "primitive
 
 
 def _add_target(graph: nx.MultiDiGraph[str], kind: str, name: str) -> str:
+    """Add a cluster node or a ticket, and return its key."""
     # Names are not unique across kinds: a remote node is named after its connection resource.
-    key = name if name not in graph or graph.nodes[name]["kind"] == kind else f"{kind}:{name}"
+    is_name_taken = name in graph and graph.nodes[name]["kind"] != kind
+    key = f"{kind}:{name}" if is_name_taken else name
     graph.add_node(key, name=name, kind=kind)
     return key
 
 
 def _add_constraint(graph: nx.MultiDiGraph[str], resource: str, target: str | None, data: dict[str, Any]) -> None:
-    resource = _add_resource(graph, resource)  # Implicit resources, as in bundles, have no element.
+    """Add an edge unless the graph has an equal one. A `target` of None stands for a rule that matches no node."""
+    source_key = _add_resource(graph, resource)  # Implicit resources, as in bundles, have no element.
     if target is None:
-        graph.nodes[resource]["unmatched_rules"].append(data)
+        graph.nodes[source_key]["unmatched_rules"].append(data)
         return
-    kind = {"location": "node", "ticket": "ticket"}.get(data["kind"])
-    target = _add_target(graph, kind, target) if kind else _add_resource(graph, target)
-    if not graph.has_edge(resource, target) or data not in graph[resource][target].values():
-        # GraphML stores the key as the edge's id. One constraint can have several rules for a node.
-        count = sum(str(key).partition("#")[0] == data["id"] for key in graph[resource].get(target, {}))
-        graph.add_edge(resource, target, f"{data['id']}#{count + 1}" if count else data["id"], **data)
+    if data["kind"] == "location":
+        target_key = _add_target(graph, "node", target)
+    elif data["kind"] == "ticket":
+        target_key = _add_target(graph, "ticket", target)
+    else:
+        target_key = _add_resource(graph, target)
+    edges: Mapping[Any, Any] = graph.get_edge_data(source_key, target_key, default={})
+    if data in edges.values():
+        return
+    # GraphML stores the key as the edge's id. One constraint can have several rules for a node.
+    siblings = [key for key in edges if str(key).partition("#")[0] == data["id"]]
+    edge_key = f"{data['id']}#{len(siblings) + 1}" if siblings else data["id"]
+    graph.add_edge(source_key, target_key, edge_key, **data)
 
 
 def _read_group(group: Group) -> _Edges:
+    """Yield the implicit order and colocation between adjacent members."""
     unset = dict.fromkeys(("rsc_role", "with_rsc_role"))
     for first, then in pairwise(_list_ids(group.children)):
         if group.ordered:
@@ -149,10 +164,9 @@ def _read_group(group: Group) -> _Edges:
 
 
 def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
+    """Yield an edge to each node that a location constraint scores, and one to None for each unmatched rule."""
     locations = [item for item in cluster.locations if item.id == element.id and item.kind is CauseKind.LOCATION]
-    node = element.get("node")
-    resolved = [] if node else [cluster.rules.references.resolve(child) for child in element.all("rule")]
-    rules = {child.id: child for child in resolved if child is not None}
+    rules = _resolve_rules(element, cluster)
     defaults = {"score": None, "rule": None, "role": None, "resource_discovery": element.get("resource-discovery")}
     matched = set()
     for location in locations:
@@ -162,12 +176,27 @@ def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
             text = _format_rule(rules[entry.rule]) if entry.rule in rules else None
             options = {"score": entry.score, "rule": text, "role": _format_role(location.role)}
             yield resource, entry.node.name, {**defaults, **options}
-    for resource, child in product(_list_ids(item.resource for item in locations), rules.values()):
-        if (resource, child.id) not in matched:
-            yield resource, None, {**defaults, "rule": _format_rule(child), "role": child.get("role")}
+    resources = _list_ids(location.resource for location in locations)
+    for resource, rule in product(resources, rules.values()):
+        if (resource, rule.id) not in matched:
+            yield resource, None, {**defaults, "rule": _format_rule(rule), "role": rule.get("role")}
+    node = element.get("node")
     if node and not locations:  # Keep a constraint with a misspelled node name visible.
-        for resource in _list_ids(resolve(cluster, element.get("rsc") or "")):
+        for resource in _resolve_ids(element, "rsc", cluster):
             yield resource, node, {**defaults, "score": parse_score(element.get("score") or "0")}
+
+
+def _resolve_rules(element: Element, cluster: WorkingSet) -> dict[str, Element]:
+    """Return the rules of a location constraint by id. A constraint that names a node has none."""
+    if element.get("node"):
+        return {}
+    rules = [cluster.rules.references.resolve(child) for child in element.all("rule")]
+    return {rule.id: rule for rule in rules if rule is not None}
+
+
+def _resolve_ids(element: Element, attribute: str, cluster: WorkingSet) -> list[str]:
+    """Return the ids of the resources that an attribute of a constraint refers to."""
+    return _list_ids(resolve(cluster, element.get(attribute) or ""))
 
 
 def _read_colocation(element: Element, cluster: WorkingSet) -> _Edges:
@@ -196,30 +225,38 @@ def _read_order(element: Element, cluster: WorkingSet) -> _Edges:
         return
     action = element.get("first-action") or "start"
     options = _read_order_options(element, action, element.get("then-action") or action)
-    firsts, thens = (_list_ids(resolve(cluster, element.get(side) or "")) for side in ("first", "then"))
+    firsts = _resolve_ids(element, "first", cluster)
+    thens = _resolve_ids(element, "then", cluster)
     for first, then in product(firsts, thens):
         yield first, then, options
 
 
 def _read_order_sets(element: Element, cluster: WorkingSet) -> _Edges:
-    previous: list[str] = []
-    previous_action, require_all = "start", True
-    for child in iter_sets(cluster, element):
-        members = _list_ids(list_members(cluster, child))
+    """Yield the orderings between consecutive resource sets, and those within each set."""
+    awaited: list[str] = []  # The members of the previous set that the next set waits for.
+    previous_action = "start"
+    require_all = True
+    for resource_set in iter_sets(cluster, element):
+        members = _list_ids(list_members(cluster, resource_set))
         if not members:
             continue
-        action = child.get("action") or "start"
-        sequential = parse_boolean(child.get("sequential")) is not False
+        action = resource_set.get("action") or "start"
+        is_sequential = parse_boolean(resource_set.get("sequential")) is not False
+
         between = {**_read_order_options(element, previous_action, action), "require_all": require_all}
-        for first, then in product(previous, members[:1] if sequential else members):
+        waiting = members[:1] if is_sequential else members
+        for first, then in product(awaited, waiting):
             yield first, then, between
-        overrides = {name: child.get(name) for name in ("kind", "symmetrical") if child.get(name)}
+
+        overrides = {name: resource_set.get(name) for name in ("kind", "symmetrical") if resource_set.get(name)}
         within = _read_order_options(element.with_attributes(overrides), action, action)
-        if sequential or within["order_kind"] == OrderKind.SERIALIZE:
+        if is_sequential or within["order_kind"] == OrderKind.SERIALIZE:
             for first, then in pairwise(members):
                 yield first, then, within
-        require_all = parse_boolean(child.get("require-all")) is not False or action in ("stop", "demote")
-        previous, previous_action = members[-1:] if sequential and require_all else members, action
+
+        require_all = parse_boolean(resource_set.get("require-all")) is not False or action in ("stop", "demote")
+        awaited = members[-1:] if is_sequential and require_all else members
+        previous_action = action
 
 
 def _read_order_options(element: Element, first_action: str, then_action: str) -> dict[str, Any]:

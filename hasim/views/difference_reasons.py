@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Sequence
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.explain.causes.resource import explain_resource
@@ -20,7 +20,7 @@ from hasim.i18n.display import format_duration
 from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Outcome
-from hasim.replay.history.timeline import Timeline
+from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.views.differences import find_longest_interval
@@ -34,7 +34,16 @@ _JOIN_SECONDS: Final = 10
 """A node that has just booted has no quorum for up to this long, until it meets the others."""
 
 
+class _OutcomeKey(NamedTuple):
+    """What must match for two sessions to have the same outcome."""
+
+    earlier_actions: int
+    kind: str
+    node: str
+
+
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
+    """Return the explanation of a resource's current state, or None if there is none."""
     try:
         explanation = explain_subject(session.world, session.records(), resource, lang)
     except KeyError:  # The cluster is down, or does not have the resource.
@@ -52,11 +61,12 @@ def explain_problem(session: Replay, resource: str, changes: Sequence[SettingCha
     if present.situation == "running":
         return add_reaction(present, session.timeline().episodes, session.world).cause
     options = {change.name.replace("_", "-") for change in changes}
-    tried = [cause for cause in present.causes if any(setting.name in options for setting in cause.settings)]
-    if present.situation != "stopped" or not tried:
+    from_changes = [cause for cause in present.causes if any(setting.name in options for setting in cause.settings)]
+    if present.situation != "stopped" or not from_changes:
         return present.cause
-    causes = [*tried, *(cause for cause in present.causes if cause not in tried)]
-    clauses = [*(cause.describe(lang) for cause in causes), *describe_links(causes, lang)]
+    causes = from_changes + [cause for cause in present.causes if cause not in from_changes]
+    clauses = [cause.describe(lang) for cause in causes]
+    clauses += describe_links(causes, lang)
     return translate("situation.stopped", lang, subject=resource, causes=translate("why.separator", lang).join(clauses))
 
 
@@ -65,10 +75,13 @@ def explain_place(session: Replay, resource: str, lang: str) -> str:
     present = _explain_present(session, resource, lang)
     if present is None or present.situation != "running" or len(present.nodes) != 1:
         return ""
-    placements = [each for each in _list_outcomes(session, resource) if each[1].kind != "restarted"]
-    # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
-    if placements and _compare_scores(session, placements[-1][1], lang):
-        return _explain_outcome(session, *placements[-1], lang)
+    outcomes = _list_outcomes(session, resource)
+    placements = [(episode, outcome) for episode, outcome in outcomes if outcome.kind != "restarted"]
+    if placements:
+        episode, outcome = placements[-1]
+        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
+        if _compare_scores(session, outcome, lang):
+            return _explain_outcome(session, episode, outcome, lang)
     return join_sentences((each.describe(lang) for each in present.headline if each.role is SITUATION), lang)
 
 
@@ -76,15 +89,19 @@ def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
     """Return the scores at the time of a move that a preference decided, or "" for any other outcome."""
     if outcome.kind != "moved":
         return ""
-    now, zone = to_epoch(session.world, outcome.decision.time), get_timezone(session.world.timezone)
+    now = to_epoch(session.world, outcome.decision.time)
+    zone = get_timezone(session.world.timezone)
     then = explain_resource(outcome.decision.cib, now, outcome.resource, lang=lang, zone=zone)
-    for cause in then.causes[:1]:
-        if cause.key == "preferred" and outcome.origin in cause.nodes:
-            return translate("what_if.why.scores", lang, cause=cause.describe(lang))
+    if not then.causes:
+        return ""
+    cause = then.causes[0]
+    if cause.key == "preferred" and outcome.origin in cause.nodes:
+        return translate("what_if.why.scores", lang, cause=cause.describe(lang))
     return ""
 
 
 def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: str) -> str:
+    """Say what happened, followed by the scores or whatever else decided it."""
     reaction = ReactionExplainer(session.timeline().episodes, session.world, lang).explain_outcome(episode, outcome)
     return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
 
@@ -93,9 +110,9 @@ def explain_longest_outage(session: Replay, resource: str, seconds: float, lang:
     """Name the trigger of a finished outage that accounts for most of `seconds` of added downtime, if there is one."""
     timeline = session.timeline()
     outages = [outage for outage in timeline.select_outages([resource]) if outage.end is not None]
-    longest = max(outages, key=lambda outage: timeline.resolve_end(outage.end) - outage.start, default=None)
-    if longest is None or len(outages) < 2 or seconds < _LONG_OUTAGE_SECONDS:
+    if len(outages) < 2 or seconds < _LONG_OUTAGE_SECONDS:
         return ""
+    longest = max(outages, key=lambda outage: timeline.resolve_end(outage.end) - outage.start)
     length = timeline.resolve_end(longest.end) - longest.start
     trigger = describe_triggers(timeline.split_outage(resource, longest.start, longest.end).triggers, lang)
     if not trigger or not seconds / 2 < length < 2 * seconds:
@@ -109,10 +126,15 @@ def explain_last_decision(
     """Explain the last placement that only the alternative has. If final, the original has no later one."""
     before = _index_outcomes(builder.original, resource, [action.original.time for action in builder.actions])
     after = _index_outcomes(builder.alternative, resource, [action.alternative.time for action in builder.actions])
-    added = [key for key in after if key not in before and after[key][1].kind not in ("stopped", "demoted")]
-    if not added or (must_be_final and any(key[0] > added[-1][0] for key in before if key not in after)):
+    added = [key for key in after if key not in before and key.kind not in ("stopped", "demoted")]
+    if not added:
         return ""
-    return _explain_outcome(builder.alternative, *after[added[-1]], lang)
+    last = added[-1]
+    removed = before.keys() - after.keys()
+    if must_be_final and any(key.earlier_actions > last.earlier_actions for key in removed):
+        return ""
+    episode, outcome = after[last]
+    return _explain_outcome(builder.alternative, episode, outcome, lang)
 
 
 def _list_outcomes(session: Replay, resource: str) -> list[tuple[Episode, Outcome]]:
@@ -122,13 +144,14 @@ def _list_outcomes(session: Replay, resource: str) -> list[tuple[Episode, Outcom
 
 def _index_outcomes(
     session: Replay, resource: str, action_times_ms: Sequence[int]
-) -> dict[tuple[int, str, str], tuple[Episode, Outcome]]:
-    """Return the outcomes by what must match in two sessions: the number of earlier actions, the kind, and the node."""
+) -> dict[_OutcomeKey, tuple[Episode, Outcome]]:
+    """Return the outcomes of a resource, keyed so that they can be compared with those of another session."""
     outcomes = {}
     for episode, outcome in _list_outcomes(session, resource):
         kind = "started" if outcome.kind == "moved" else outcome.kind
         node = "" if kind == "restarted" else outcome.node  # A restart does not choose a node.
-        outcomes[bisect_right(action_times_ms, outcome.decision.time), kind, node] = episode, outcome
+        earlier_actions = bisect_right(action_times_ms, outcome.decision.time)
+        outcomes[_OutcomeKey(earlier_actions, kind, node)] = episode, outcome
     return outcomes
 
 
@@ -162,30 +185,57 @@ def describe_setting(
             key = "what_if.why.no_failure.resource" if change.resource else "what_if.why.no_failure"
             return translate(key, lang, resource=change.resource)
         case "migration_threshold":
-            highest = max(counts, key=lambda row: row.fail_count)
-            if highest.fail_count >= INFINITY:
-                return translate("what_if.why.infinite", lang, resource=highest.resource)
-            if highest.fail_count < change.value:
-                return translate("what_if.why.below", lang, resource=highest.resource, highest=highest.fail_count)
-        case "failure_timeout" if change.value:
-            if expired := [row for row in counts if row.cause == "expired"]:
-                last = next((row for row in reversed(expired) if row.resource == resource), expired[-1])
-                fields = {"resource": last.resource, "nodes": last.node, "seconds": change.value}
-                when = format_time(session.world, round(last.time * 1000))
-                return translate("what_if.why.expired", lang, **fields, when=when)
-            sentences = [translate("what_if.why.not_expired", lang, seconds=change.value)]
-            if set(list_failed(second)).intersection(concerned):
-                key = "what_if.wait.board" if is_on_board else "what_if.wait.python"
-                sentences.append(translate(key, lang, seconds=change.value))
-            return join_sentences(sentences, lang)
-        case "failure_timeout" if all(row.cause != "expired" for row in first.fail_counts):
-            return translate("what_if.why.never_expired", lang)
+            return _describe_threshold(counts, change.value, lang)
+        case "failure_timeout":
+            return _describe_failure_timeout(builder, change, counts, resource, lang, is_on_board)
         case "monitor_interval":
-            old, new = find_longest_interval(first), find_longest_interval(second)
-            if old and new and old != new:
-                times = {"before": format_duration(old, lang), "after": format_duration(new, lang)}
-                return translate("what_if.why.interval", lang, **times)
+            return _describe_intervals(first, second, lang)
     return ""
+
+
+def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang: str) -> str:
+    """Say that the highest fail count was INFINITY or stayed below the threshold, or else return ""."""
+    highest = max(counts, key=lambda row: row.fail_count)
+    if highest.fail_count >= INFINITY:
+        return translate("what_if.why.infinite", lang, resource=highest.resource)
+    if highest.fail_count < threshold:
+        return translate("what_if.why.below", lang, resource=highest.resource, highest=highest.fail_count)
+    return ""
+
+
+def _describe_failure_timeout(
+    builder: AlternativeBuilder[Any],
+    change: SettingChange,
+    counts: Sequence[FailCountChange],
+    resource: str,
+    lang: str,
+    is_on_board: bool,
+) -> str:
+    """Say whether a failure has expired. `counts` are the alternative's fail counts that the change concerns."""
+    session, seconds = builder.alternative, change.value
+    if not seconds:
+        has_expired = any(row.cause == "expired" for row in builder.original.timeline().fail_counts)
+        return "" if has_expired else translate("what_if.why.never_expired", lang)
+    if expired := [row for row in counts if row.cause == "expired"]:
+        own = [row for row in expired if row.resource == resource]
+        last = (own or expired)[-1]
+        when = format_time(session.world, round(last.time * 1000))
+        fields = {"resource": last.resource, "nodes": last.node, "seconds": seconds, "when": when}
+        return translate("what_if.why.expired", lang, **fields)
+    sentences = [translate("what_if.why.not_expired", lang, seconds=seconds)]
+    still_failed = list_failed(session.timeline())
+    if any(row.resource in still_failed for row in counts):
+        key = "what_if.wait.board" if is_on_board else "what_if.wait.python"
+        sentences.append(translate(key, lang, seconds=seconds))
+    return join_sentences(sentences, lang)
+
+
+def _describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
+    """Give the intervals of the monitors that found failures in the two sessions, or return "" unless they differ."""
+    old, new = find_longest_interval(first), find_longest_interval(second)
+    if not old or not new or old == new:
+        return ""
+    return translate("what_if.why.interval", lang, before=format_duration(old, lang), after=format_duration(new, lang))
 
 
 def list_inquorate(timeline: Timeline) -> list[str]:
@@ -195,12 +245,14 @@ def list_inquorate(timeline: Timeline) -> list[str]:
     lost = set()
     for row in states:
         is_brief = row.end is not None and row.end - row.start < _JOIN_SECONDS
-        if row.state == "inquorate" and not (is_brief and (row.node, row.start) in boots):
+        is_joining = is_brief and (row.node, row.start) in boots
+        if row.state == "inquorate" and not is_joining:
             lost.add(row.node)
     return sorted(lost)
 
 
 def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
+    """Say which nodes of the alternative lost quorum and what the policy did, or why none lost it."""
     session = builder.alternative
     if lost := list_inquorate(session.timeline()):
         policy = read_setting(session.world, "no_quorum_policy").get("")

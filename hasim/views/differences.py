@@ -5,7 +5,6 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from math import inf
 from typing import Any, Final, Literal, NamedTuple
 
 from hasim.core.cib import INFINITY
@@ -21,6 +20,8 @@ TOLERANCE_SECONDS: Final = 1.0
 """Durations that differ by no more than this are the same."""
 _MOVE_SECONDS: Final = 10.0
 """The difference in downtime that is as notable as ending up on another node."""
+_UNCERTAIN, _ORDINARY, _DUPLICATED_IN_ONE, _OTHER_STATE, _ENDS_DUPLICATED = range(5)
+"""The values of `Difference.severity`, from the least to the most severe."""
 
 
 class ResourceSummary(NamedTuple):
@@ -65,6 +66,7 @@ def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[s
 
 
 def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ResourceSummary:
+    """Return what became of a primitive, group, or clone in one session."""
     timeline = session.timeline()
     members = timeline.configuration.members.get(name, (name,))
     series = [placement[member] for member in members if member in placement]
@@ -75,20 +77,9 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
     duplications = timeline.list_duplications(name)
     duplicated = sum(timeline.resolve_end(end) - start for start, end in duplications)
-    if name not in timeline.configuration.members:
-        state = "absent"
-    elif not final.nodes:
-        state = "stopped"
-    elif duplications and duplications[-1][1] is None:
-        state = "duplicated"
-    elif counts and _is_blocked(session, name):
-        state = "blocked"
-    elif name in timeline.configuration.promotable and not final.promoted:
-        state = "unpromoted"
-    elif outages and outages[-1].end is None:
-        state = "unavailable"
-    else:
-        state = "promoted" if final.promoted else "running"
+    is_duplicated = any(end is None for _, end in duplications)
+    is_down = bool(outages) and outages[-1].end is None
+    state = _classify_end(session, name, final, is_duplicated=is_duplicated, is_down=is_down, has_failed=bool(counts))
     return ResourceSummary(
         resource=name,
         state=state,
@@ -103,9 +94,32 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     )
 
 
+def _classify_end(
+    session: Replay, name: str, final: PlacementSegment, *, is_duplicated: bool, is_down: bool, has_failed: bool
+) -> str:
+    """Return the `ResourceSummary.state` of a resource that ends with the placement `final`."""
+    configuration = session.timeline().configuration
+    if name not in configuration.members:
+        return "absent"
+    if not final.nodes:
+        return "stopped"
+    if is_duplicated:
+        return "duplicated"
+    if has_failed and _is_blocked(session, name):
+        return "blocked"
+    if name in configuration.promotable and not final.promoted:
+        return "unpromoted"
+    if is_down:
+        return "unavailable"
+    return "promoted" if final.promoted else "running"
+
+
 def _is_blocked(session: Replay, name: str) -> bool:
+    """Return whether a resource has failed and the cluster cannot recover it."""
     cib = session.cib()
-    resource = unpack_cached(cib, int(session.timestamp()), session.world.timezone).resource(name) if cib else None
+    if not cib:
+        return False
+    resource = unpack_cached(cib, int(session.timestamp()), session.world.timezone).resource(name)
     return resource is not None and resource.failed and resource.blocked
 
 
@@ -113,24 +127,24 @@ def list_differences(before: ResourceSummary, after: ResourceSummary) -> list[Di
     """Return the ways in which a resource fares differently, starting with the largest."""
     if before.state != after.state:
         # A problem that has not ended can look shorter than one that has, so the durations are not compared.
-        severity = 4 if "duplicated" in (before.state, after.state) else 3
+        severity = _ENDS_DUPLICATED if "duplicated" in (before.state, after.state) else _OTHER_STATE
         return [Difference(severity, 0, "placement")]
     differences = []
     # The duration of a problem that continues in both sessions depends on when they happen to end.
-    duration_severity = 1 if after.is_healthy else 0
+    duration_severity = _ORDINARY if after.is_healthy else _UNCERTAIN
     seconds = abs(after.duplicated - before.duplicated)
     if bool(after.duplicated) != bool(before.duplicated):
-        differences.append(Difference(2, seconds, "duplicated"))
+        differences.append(Difference(_DUPLICATED_IN_ONE, seconds, "duplicated"))
     elif seconds > TOLERANCE_SECONDS:
         differences.append(Difference(duration_severity, seconds, "duplicated"))
     is_elsewhere = (after.nodes, after.promoted) != (before.nodes, before.promoted)
     if is_elsewhere:
-        differences.append(Difference(1, _MOVE_SECONDS, "placement"))
+        differences.append(Difference(_ORDINARY, _MOVE_SECONDS, "placement"))
     seconds = abs(after.downtime - before.downtime)
     if seconds > TOLERANCE_SECONDS:
         differences.append(Difference(duration_severity, seconds, "downtime"))
     elif after.outages != before.outages and not is_elsewhere:
-        differences.append(Difference(1, seconds, "outages"))
+        differences.append(Difference(_ORDINARY, seconds, "outages"))
     return sorted(differences, reverse=True)
 
 
@@ -157,13 +171,33 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         is_moved_instance = difference.kind == "placement" and name in timeline.cloned
         return is_largest, is_primitive, not is_moved_instance, is_typical, name == preferred
 
-    return max(reversed(largest), key=rank)
+    return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
 
 
 def choose_member(summaries: Mapping[str, SummaryPair], timeline: Timeline, resource: str, preferred: str) -> str:
     """Return the primitive that represents a resource: the member that differs most."""
     members = timeline.configuration.members.get(resource, (resource,))
-    return max(members, key=lambda name: (list_differences(*summaries[name])[:1], name == preferred))
+
+    def rank(name: str) -> tuple[list[Difference], bool]:
+        largest = list_differences(*summaries[name])[:1]  # An empty list ranks lowest.
+        return largest, name == preferred
+
+    return max(members, key=rank)
+
+
+class _OutageKey(NamedTuple):
+    """What identifies an outage in two sessions: the number of earlier actions, and of outages since the last one."""
+
+    earlier_actions: int
+    position: int
+
+
+class _OutageHistory(NamedTuple):
+    """The outages of a resource in one session, and the times of the user's actions in seconds."""
+
+    timeline: Timeline
+    action_times: Sequence[float]
+    outages: Mapping[_OutageKey, OutageInterval]
 
 
 def compare_phases(builder: AlternativeBuilder[Any], resource: str) -> dict[str, list[float]]:
@@ -172,44 +206,52 @@ def compare_phases(builder: AlternativeBuilder[Any], resource: str) -> dict[str,
     Besides the phases, the parts are "chance" (detection by an unchanged monitor), "pause" (waiting for the same action
     of the user, or for the end), and "unshared" (the outages that only one session has).
     """
-    timelines = builder.original.timeline(), builder.alternative.timeline()
-    times = (
-        [each.original.time / 1000 for each in builder.actions],
-        [each.alternative.time / 1000 for each in builder.actions],
-    )
-    outages = [_index_outages(timelines[side], resource, times[side]) for side in (0, 1)]
-    old_interval, new_interval = map(find_longest_interval, timelines)
+    original_times = [each.original.time / 1000 for each in builder.actions]
+    alternative_times = [each.alternative.time / 1000 for each in builder.actions]
+    original = _index_outages(builder.original.timeline(), resource, original_times)
+    alternative = _index_outages(builder.alternative.timeline(), resource, alternative_times)
+    is_same_interval = find_longest_interval(original.timeline) == find_longest_interval(alternative.timeline)
     parts: defaultdict[str, list[float]] = defaultdict(lambda: [0.0, 0.0])
-    for side, timeline in enumerate(timelines):
-        for key, outage in outages[side].items():
-            twin = outages[1 - side].get(key)
-            if twin is None:
-                parts["unshared"][side] += timeline.resolve_end(outage.end) - outage.start
-                continue
-            phases = timeline.split_outage(resource, outage.start, outage.end)
-            seconds = dict(phases.seconds)
-            if _get_interval(phases.detected_by) and old_interval == new_interval:
-                seconds["chance"] = seconds.pop("detection")
-            last = bisect_left(times[side], outage.end or inf)
-            if outage.end is None and twin.end is None:
-                seconds["pause"] = seconds.pop("waiting")
-            elif outage.end and twin.end and last > key[0] and last == bisect_left(times[1 - side], twin.end):
-                seconds["pause"] = timeline.split_outage(resource, outage.start, times[side][last - 1]).waiting
-                seconds["waiting"] -= seconds["pause"]
-            for part, length in seconds.items():
-                parts[part][side] += length
+    for side, (own, other) in enumerate([(original, alternative), (alternative, original)]):
+        for key in own.outages:
+            for part, seconds in _split_outage(resource, key, own, other, is_same_interval).items():
+                parts[part][side] += seconds
     return parts
 
 
-def _index_outages(
-    timeline: Timeline, resource: str, action_times: Sequence[float]
-) -> dict[tuple[int, int], OutageInterval]:
-    """Return the outages by the number of earlier actions, and by their position after the last of those."""
-    outages: dict[tuple[int, int], OutageInterval] = {}
+def _split_outage(
+    resource: str, key: _OutageKey, own: _OutageHistory, other: _OutageHistory, is_same_interval: bool
+) -> dict[str, float]:
+    """Return the seconds of each part of one outage of `own`. See `compare_phases`."""
+    timeline, outage = own.timeline, own.outages[key]
+    twin = other.outages.get(key)
+    if twin is None:
+        return {"unshared": timeline.resolve_end(outage.end) - outage.start}
+    phases = timeline.split_outage(resource, outage.start, outage.end)
+    seconds = dict(phases.seconds)
+    if is_same_interval and _get_interval(phases.detected_by):
+        seconds["chance"] = seconds.pop("detection")
+    if outage.end is None and twin.end is None:
+        seconds["pause"] = seconds.pop("waiting")
+    elif outage.end and twin.end:
+        actions_before_end = bisect_left(own.action_times, outage.end)
+        contains_action = actions_before_end > key.earlier_actions
+        if contains_action and actions_before_end == bisect_left(other.action_times, twin.end):
+            # Both outages end after the same action, so the wait for it is the user's pause.
+            action_time = own.action_times[actions_before_end - 1]
+            seconds["pause"] = timeline.split_outage(resource, outage.start, action_time).waiting
+            seconds["waiting"] -= seconds["pause"]
+    return seconds
+
+
+def _index_outages(timeline: Timeline, resource: str, action_times: Sequence[float]) -> _OutageHistory:
+    """Return the outages of a resource, keyed so that they can be paired with those of another session."""
+    outages: dict[_OutageKey, OutageInterval] = {}
     for outage in timeline.select_outages([resource]):
-        count = bisect_right(action_times, outage.start)
-        outages[count, sum(key[0] == count for key in outages)] = outage
-    return outages
+        earlier_actions = bisect_right(action_times, outage.start)
+        siblings = [key for key in outages if key.earlier_actions == earlier_actions]
+        outages[_OutageKey(earlier_actions, len(siblings))] = outage
+    return _OutageHistory(timeline, action_times, outages)
 
 
 def _get_interval(record: EventRecord | None) -> float:

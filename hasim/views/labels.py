@@ -65,20 +65,23 @@ def label_unmanaged(resource: ResourceView, lang: str) -> str:
 
 
 def _label_state(instance: InstanceView, lang: str) -> str:
+    """Return the most important fact about an instance, or "" if it is simply running."""
     resource, node = instance.resource, instance.node
     if instance.state in _STATE_MESSAGES:
         return translate(_STATE_MESSAGES[instance.state], lang)
     if instance.state == "pending":
         return translate(f"caption.pending.{resource.pending[node.name]}", lang)
     if instance.state == "dead":
-        return translate(
-            "caption.dead" if node.state in {*ABSENT_STATES, "unclean"} else "caption.dead.undetected", lang
-        )
-    if count := resource.fail_counts.get(node.name, 0):
-        return (
-            translate("caption.fail_count.past", lang) if count >= INFINITY else _label_failures(resource, count, lang)
-        )
-    return translate("caption.connection", lang) if resource.kind == CONNECTION and resource.managed else ""
+        is_node_lost = node.state in ABSENT_STATES or node.state == "unclean"
+        return translate("caption.dead" if is_node_lost else "caption.dead.undetected", lang)
+    count = resource.fail_counts.get(node.name, 0)
+    if count >= INFINITY:
+        return translate("caption.fail_count.past", lang)
+    if count:
+        return _label_failures(resource, count, lang)
+    if resource.kind == CONNECTION and resource.managed:
+        return translate("caption.connection", lang)
+    return ""
 
 
 def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
@@ -108,6 +111,7 @@ def list_bans(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
             lineages.setdefault(resource.banned[node], []).append((*resource.parents, resource.id))
     bans = []
     for constraint, (first, *others) in lineages.items():
+        # The row names the innermost resource that contains all the banned primitives.
         shared = [name for name in first if all(name in other for other in others)]
         bans.append((shared[-1], translate("caption.banned", lang, constraint=constraint)))
     return bans
@@ -133,4 +137,5 @@ def format_fail_count(count: int) -> str:
 def format_sides(sides: Sequence[Sequence[str]], lang: str) -> str:
     """Format the sides of a partition, as in "a, b | c"."""
     comma = translate("list.separator", lang)
-    return " | ".join(comma.join(side) if len(side) <= 4 else abbreviate_list(list(side), 3, lang) for side in sides)
+    texts = [comma.join(side) if len(side) <= 4 else abbreviate_list(list(side), 3, lang) for side in sides]
+    return " | ".join(texts)

@@ -5,7 +5,7 @@ Everything is read from the world without running the scheduler, because the fir
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import combinations
 from typing import Final
@@ -13,6 +13,7 @@ from typing import Final
 from hasim.core.cib import INFINITY
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.replay.editing.settings import has_fence_device
+from hasim.simulator.linux.network.state import Network
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
 from hasim.simulator.linux.storage.mounting import CLUSTER_TYPES
@@ -179,20 +180,15 @@ class Mechanisms:
 def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Mechanisms:
     """Read the mechanisms of a world, given each node's status report."""
     sim = Simulation(world)
-    networks = world.network.links[: max((count_links(sim, node) for node in world.nodes), default=0) or None]
-    pairs = [frozenset(pair) for pair in combinations(world.nodes, 2)]
-    off = {node for node in world.nodes if world.machines[node].power == "off"}
-    devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
+    link_count = max((count_links(sim, node) for node in world.nodes), default=0)
+    networks = world.network.links[:link_count] if link_count else world.network.links
     fencing_enabled = next((get_cluster_option(sim, node, "stonith-enabled", "true") for node in reports), "true")
     quorum_policy = next((get_cluster_option(sim, node, "no-quorum-policy", "stop") for node in reports), "")
     cib = get_current_cib(world)
     return Mechanisms(
         votes=dict(_collect_votes(sim)),
-        quorum_device=next((device.host for device in devices if device), ""),
-        links=tuple(
-            frozenset(pair for pair in pairs if (pair in net.cuts if pair & off else not net.is_connected(*pair)))
-            for net in networks
-        ),
+        quorum_device=_find_quorum_device(world),
+        links=tuple(_find_cuts(world, network) for network in networks),
         unplugged=tuple(network.unplugged for network in networks),
         membership=dict(_collect_membership_timers(sim)),
         beliefs=_collect_beliefs(sim, reports),
@@ -209,12 +205,37 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
     )
 
 
+def _find_quorum_device(world: World) -> str:
+    """Return the address of the quorum device that a running Corosync uses, or ""."""
+    for stack in world.stacks.values():
+        if stack.corosync and stack.corosync.conf.device:
+            return stack.corosync.conf.device.host
+    return ""
+
+
+def _find_cuts(world: World, network: Network) -> frozenset[frozenset[str]]:
+    """Return the pairs of nodes that are cut on one link. For a node that is off, only an explicit cut counts."""
+    off = {node for node in world.nodes if world.machines[node].power == "off"}
+    cuts = set()
+    for one, other in combinations(world.nodes, 2):
+        pair = frozenset((one, other))
+        if pair & off:
+            is_cut = pair in network.cuts
+        else:
+            is_cut = not network.is_connected(one, other)
+        if is_cut:
+            cuts.add(pair)
+    return frozenset(cuts)
+
+
 def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
+    """Yield each node that runs Corosync, with the votes of its partition."""
     for node in sim.nodes:
         corosync = sim.stacks[node].corosync
         if corosync is None or not corosync.expected:
             continue
-        has_majority, rule = 2 * corosync.total > corosync.expected, ""
+        has_majority = 2 * corosync.total > corosync.expected
+        rule = ""
         if corosync.quorate and not has_majority:
             rule = "two_node" if corosync.two_node else "auto_tie_breaker"
         elif not corosync.quorate and corosync.total >= corosync.quorum:
@@ -227,9 +248,13 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
 
 
 def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown]]:
+    """Yield each node that has lost a peer, with the token or consensus timeout that it is waiting for."""
+    # The events are read in reverse, so that the first one of each node overwrites the others.
     tokens = {event.node: event.time for event in reversed(sim.list_pending(events.TokenLost))}
-    pending = reversed(sim.list_pending(events.RingFormationDue))
-    rings = {node: event.time for event in pending if not event.data.announced for node in event.data.group}
+    rings: dict[str, int] = {}
+    for formation in reversed(sim.list_pending(events.RingFormationDue)):
+        if not formation.data.announced:
+            rings |= dict.fromkeys(formation.data.group, formation.time)
     for node, due in rings.items():
         corosync = sim.stacks[node].corosync
         if corosync is None or all(can_communicate(sim, node, member) for member in corosync.members):
@@ -241,34 +266,45 @@ def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown
 
 
 def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
-    # A partition without quorum cannot act, so its view matters only if no partition of its cluster has quorum.
-    clusters = {name: ring.conf.cluster_name for name in reports if (ring := sim.stacks[name].corosync)}
-    quorate = {clusters.get(name) for name, report in reports.items() if report.quorate}
-    relevant = {
-        name: report
-        for name, report in reports.items()
-        if report.quorate or not quorate or (name in clusters and clusters[name] not in quorate)
-    }
-    observers = {tuple(list_peers(sim, name)): name for name in reversed(list(relevant))}
-    observers |= {tuple(list_peers(sim, name)): name for name, report in relevant.items() if report.dc == name}
+    """Return the state of each node according to the observer of each partition that it is not in."""
+    relevant = _list_relevant_observers(sim, reports)
+    # The observer of a partition is its DC, or else its first node.
+    observers = {tuple(list_peers(sim, name)): name for name in reversed(relevant)}
+    observers |= {tuple(list_peers(sim, name)): name for name in relevant if reports[name].dc == name}
     beliefs: dict[str, dict[str, str]] = {}
     for members, observer in observers.items():
-        report = reports[observer]
+        states = reports[observer].nodes
         for node in sim.nodes:
-            if node != observer and node in report.nodes and (node not in members or not sim.machines[node].on):
-                beliefs.setdefault(node, {})[observer] = report.nodes[node]
+            is_absent = node not in members or not sim.machines[node].on
+            if is_absent and node != observer and node in states:
+                beliefs.setdefault(node, {})[observer] = states[node]
     return beliefs
 
 
+def _list_relevant_observers(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> list[str]:
+    """Return the nodes whose view of the others matters."""
+    # A partition without quorum cannot act, so its view matters only if no partition of its cluster has quorum.
+    cluster_names = {name: ring.conf.cluster_name for name in reports if (ring := sim.stacks[name].corosync)}
+    quorate_clusters = {cluster_names.get(name) for name, report in reports.items() if report.quorate}
+    if not quorate_clusters:
+        return list(reports)
+    in_inquorate_cluster = {name for name, cluster in cluster_names.items() if cluster not in quorate_clusters}
+    return [name for name, report in reports.items() if report.quorate or name in in_inquorate_cluster]
+
+
 def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> Iterator[FencingView]:
+    """Yield at most one fencing operation for each target: one in progress, or one that explains its state."""
     seen: set[str] = set()
     shown: set[str] = set()
     for node, report in reports.items():
         fencer, corosync = sim.stacks[node].fencer, sim.stacks[node].corosync
-        for operation in fencer.history() if fencer and corosync else ():
+        if not fencer or not corosync:
+            continue
+        for operation in fencer.history():
             # Another node's history must not hide a request that this node is still working on.
             is_active = not operation.ended and operation.owner == node
-            if operation.action == "on" or operation.target in (shown if is_active else seen):
+            settled_targets = shown if is_active else seen
+            if operation.action == "on" or operation.target in settled_targets:
                 continue
             seen.add(operation.target)
             if not operation.ended or _explains_target_state(sim, operation, report.nodes.get(operation.target, "")):
@@ -306,8 +342,12 @@ def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView
 
 def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin: str) -> FencingView:
     """Describe a fencing operation in progress. For a new request, report the device that will be used."""
-    target, is_new = operation.target, operation.phase is FencePhase.QUERYING
-    steps = plan_next_level(sim, operation)[1] if is_new else operation.steps
+    target = operation.target
+    is_new = operation.phase is FencePhase.QUERYING
+    if is_new:
+        _, steps = plan_next_level(sim, operation)
+    else:
+        steps = operation.steps
     due = {event.data.id: event.time for event in sim.list_pending(events.FenceAgentDue)}
     due |= {event.data.id: event.time for event in sim.list_pending(events.WatchdogFencingAssumed)}
     left = due.get(operation.id, sim.time) - sim.time
@@ -316,7 +356,7 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
             return FencingView(origin, target, "pending")
         wait = get_watchdog_timeout(sim, operation.owner)
         return FencingView(origin, target, "pending", "watchdog", "", Countdown("assumed", left or wait, wait))
-    attempt = steps[0][0]
+    attempt = steps[0][0]  # The first attempt of the first step.
     if is_new and operation.delay >= 0 and (device := find_device(sim, attempt.peer, attempt.device)):
         left = operation.delay + device.delay(target, operation.id)
     is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY_MS
@@ -325,34 +365,47 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
 
 
 def _collect_failures(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> Iterator[FatalFailure]:
+    """Yield the failed operations, other than monitors, of the resources whose fail count is INFINITY."""
     for node, report in reports.items():
         controller = sim.stacks[node].controller
+        if not controller:
+            continue
         for resource, counts in report.failcounts.items():
-            history = controller.history.get(resource) if controller and counts.get(node, 0) >= INFINITY else None
-            for entry in history.children if history else ():
-                if entry.id.endswith("_last_failure_0") and entry.get("operation") != "monitor":
-                    yield FatalFailure(node, resource, entry.get("operation") or "", entry.get("exit-reason") or "")
+            history = controller.history.get(resource)
+            if not history or counts.get(node, 0) < INFINITY:
+                continue
+            for entry in history.children:
+                operation = entry.get("operation") or ""
+                if entry.id.endswith("_last_failure_0") and operation != "monitor":
+                    yield FatalFailure(node, resource, operation, entry.get("exit-reason") or "")
 
 
 def _collect_watchdogs(sim: Simulation) -> Iterator[tuple[str, WatchdogView]]:
+    """Yield each node whose watchdog is armed or about to reset it."""
     for node in sim.nodes:
         sbd = sim.stacks[node].sbd
         if reset := predict_reset(sim, node):
-            left = reset[0] - sim.time
+            due, reason = reset
+            left = due - sim.time
             timeout = sbd.timeout if sbd else left
-            yield node, WatchdogView(timeout, Countdown("watchdog", left, max(left, timeout)), reset[1])
+            yield node, WatchdogView(timeout, Countdown("watchdog", left, max(left, timeout)), reason)
         elif sbd is not None and sbd.armed:
             yield node, WatchdogView(sbd.timeout)
 
 
 def _list_shared_disks(storage: DiskStorage, volume: str) -> tuple[str, ...]:
     """Return the shared disks that hold a volume, given its key."""
-    group = storage.groups.get(volume.removeprefix("lv:").rpartition("/")[0]) if volume.startswith("lv:") else None
-    disks = {get_parent_disk(place) for place in (group.places if group else (volume,))}
+    places: Iterable[str] = [volume]
+    if volume.startswith("lv:"):  # A logical volume is on all disks of its volume group.
+        group_key, _, _ = volume.removeprefix("lv:").rpartition("/")
+        if group := storage.groups.get(group_key):
+            places = group.places
+    disks = {get_parent_disk(place) for place in places}
     return tuple(disk for disk in SHARED_DISKS if disk in disks)
 
 
 def _collect_disks(storage: DiskStorage) -> Iterator[DiskView]:
+    """Yield the shared disks that hold a volume or a mount."""
     volumes = (*storage.volumes, *(mount.place for mount in storage.attached.values()))
     for disk in sorted({disk for volume in volumes for disk in _list_shared_disks(storage, volume)}):
         groups = (group for group in storage.groups.values() if disk in map(get_parent_disk, group.places))
@@ -361,33 +414,38 @@ def _collect_disks(storage: DiskStorage) -> Iterator[DiskView]:
 
 
 def _collect_mounts(storage: DiskStorage) -> Iterator[MountView]:
+    """Yield the mounts of shared disks and of DRBD devices."""
     for (node, directory), mount in storage.attached.items():
         disks = _list_shared_disks(storage, mount.place)
+        if not disks and not mount.place.startswith("drbd:"):
+            continue
         writers = {
             name for (name, _), other in storage.attached.items() if other.place == mount.place and not other.readonly
         }
-        if disks or mount.place.startswith("drbd:"):
-            yield MountView(
-                node, directory, mount.fstype, disks, len(writers) > 1 and mount.fstype not in CLUSTER_TYPES
-            )
+        is_unsafe = len(writers) > 1 and mount.fstype not in CLUSTER_TYPES
+        yield MountView(node, directory, mount.fstype, disks, is_unsafe)
 
 
 def _collect_replicas(sim: Simulation) -> Iterator[ReplicaView]:
+    """Yield the DRBD replicas that are up."""
     for node, machine in sim.machines.items():
-        for resource in drbd.list_resources(machine) if machine.on else ():
+        if not machine.on:
+            continue
+        for resource in drbd.list_resources(machine):
             replica = drbd.load(machine, resource)
-            if replica.role != drbd.DOWN:
-                has_peer = bool(drbd.list_connected_peers(sim, node, resource))
-                if replica.alone:
-                    connection = "StandAlone"
-                elif has_peer:
-                    connection = "Connected"
-                else:
-                    connection = "Connecting"
-                yield ReplicaView(node, resource, replica.role, replica.disk_state, connection)
+            if replica.role == drbd.DOWN:
+                continue
+            if replica.alone:
+                connection = "StandAlone"
+            elif drbd.list_connected_peers(sim, node, resource):
+                connection = "Connected"
+            else:
+                connection = "Connecting"
+            yield ReplicaView(node, resource, replica.role, replica.disk_state, connection)
 
 
 def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:
+    """Return the countdown to the next recurring monitor, by primitive and node."""
     monitors: dict[tuple[str, str], Countdown] = {}
     for event in (*world.agenda, *world.dormant.values()):
         if not isinstance(event.data, events.MonitorDue) or (executor := world.stacks[event.node].executor) is None:
@@ -395,9 +453,12 @@ def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:
         monitor = executor.recurring.get(event.data.name)
         if monitor is None or monitor.event != event.number:
             continue
-        # A dormant event still has the time of its first skipped run, so compute the next run from the period.
-        left = event.time - world.time if event.time >= world.time else (event.time - world.time) % event.period
-        key = monitor.request.resource.partition(":")[0], event.node
+        left = event.time - world.time
+        if left < 0:
+            # A dormant event still has the time of its first skipped run, so compute the next run from the period.
+            left %= event.period
+        primitive, _, _ = monitor.request.resource.partition(":")
+        key = primitive, event.node
         if key not in monitors or left < monitors[key].left:
             monitors[key] = Countdown("monitor", left, monitor.request.interval)
     return monitors

@@ -80,6 +80,7 @@ def _add_kind(graph: nx.DiGraph[str], source: str, target: str, kind: str, score
 
 
 def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView) -> None:
+    """Add the kinds that describe a resource's state on each node."""
     for node, edge in list(graph[resource.id].items()):
         if node in resource.running:
             _add_kind(graph, resource.id, node, "running")
@@ -98,29 +99,43 @@ def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView) -> None:
 def _add_constraints(graph: nx.DiGraph[str], view: ClusterView) -> None:
     """Add the constraints, attaching those of groups and clones to their members."""
     constraints = _read_constraints(view.scheduler_input) if view.scheduler_input else []
-    evaluated = {data["id"] for *_, data in constraints}
-    members: dict[str | None, list[str]] = {}
+    evaluated = {data["id"] for _, _, data in constraints}
+    members: dict[str, list[str]] = {}  # The primitives of each primitive, group, clone and bundle.
     for resource in view.resources:
         for name in (resource.id, *resource.parents):
             members.setdefault(name, []).append(resource.id)
         for node, constraint in resource.banned.items():
             if constraint not in evaluated:  # Bans are known even if the scheduler cannot read the configuration.
                 _add_kind(graph, resource.id, node, "ban")
-    usable = _find_usable_nodes(view) if any(target and data.get("rule") for _, target, data in constraints) else set()
+    has_rules = any(target and data.get("rule") for _, target, data in constraints)
+    usable = _find_usable_nodes(view) if has_rules else set()
+    for source, target, data in constraints:
+        if source in members and target is not None:
+            _add_scored_constraint(graph, members, usable, source, target, data)
     # Orderings come last, because they take the direction of a colocation between the same resources.
-    for source, target, data in sorted(constraints, key=lambda item: item[2]["kind"] == "order"):
-        sources, score = members.get(source), data.get("score") or 0
-        if not sources or target is None:
-            continue
-        if data["kind"] == "location" and score and (not data["rule"] or target in usable):
-            _add_location(graph, sources, target, data)
-        elif data["kind"] == "colocation" and target in members and score and not data["implicit"]:
-            _add_kind(graph, sources[0], members[target][0], "colocation" if score > 0 else "apart", score)
-        elif data["kind"] == "order" and target in members:
-            _add_order(graph, sources[-1], members[target][0])
+    _add_orders(graph, members, constraints)
+
+
+def _add_scored_constraint(
+    graph: nx.DiGraph[str],
+    members: dict[str, list[str]],
+    usable: set[str],
+    source: str,
+    target: str,
+    data: dict[str, Any],
+) -> None:
+    """Add a location or an explicit colocation, unless its score is 0. A rule counts only on the `usable` nodes."""
+    score = data.get("score")
+    if not score:
+        return
+    if data["kind"] == "location" and (not data["rule"] or target in usable):
+        _add_location(graph, members[source], target, data)
+    elif data["kind"] == "colocation" and target in members and not data["implicit"]:
+        _add_kind(graph, members[source][0], members[target][0], "colocation" if score > 0 else "apart", score)
 
 
 def _add_location(graph: nx.DiGraph[str], resources: list[str], node: str, data: dict[str, Any]) -> None:
+    """Add a preference to the first of the primitives, or a ban to all of them."""
     score = data["score"]
     if data["role"] in _PROMOTED_ROLES:
         _add_kind(graph, resources[0], node, "promotion", score)
@@ -133,12 +148,18 @@ def _add_location(graph: nx.DiGraph[str], resources: list[str], node: str, data:
                 graph.edges[name, node]["rule"] = data["rule"]
 
 
-def _add_order(graph: nx.DiGraph[str], first: str, then: str) -> None:
-    kinds = graph.get_edge_data(then, first, {}).get("kinds", ())
-    pair = (then, first) if set(kinds).intersection(RESOURCE_KINDS) else (first, then)
-    _add_kind(graph, *pair, "order")
-    if graph.has_edge(*pair):
-        graph.edges[pair].setdefault("first", first)
+def _add_orders(graph: nx.DiGraph[str], members: dict[str, list[str]], constraints: _Constraints) -> None:
+    """Add each ordering between the last member of one resource and the first member of the other."""
+    for source, target, data in constraints:
+        if data["kind"] != "order" or source not in members or target not in members:
+            continue
+        first, then = members[source][-1], members[target][0]
+        reverse_kinds = graph.get_edge_data(then, first, {}).get("kinds", ())
+        has_reverse_edge = any(kind in RESOURCE_KINDS for kind in reverse_kinds)
+        pair = (then, first) if has_reverse_edge else (first, then)
+        _add_kind(graph, *pair, "order")
+        if graph.has_edge(*pair):
+            graph.edges[pair].setdefault("first", first)
 
 
 def _find_usable_nodes(view: ClusterView) -> set[str]:
@@ -154,13 +175,14 @@ def _find_usable_nodes(view: ClusterView) -> set[str]:
 
 def _read_constraints(source: SchedulerInput) -> _Constraints:
     """Evaluate the constraints. Between the events of a step, usually nothing changes that they depend on."""
-    configuration, tags = source.cib.configuration, {element.tag for element in source.cib.constraints.walk()}
-    inputs = (
-        [section for section in configuration.children if section.tag != "nodes"],
-        [node.get("uname") for node in source.cib.nodes.children],
-        "rule" in tags and read_cib_status(source.cib, source.now, source.timezone).attributes,
-        "date_expression" in tags and source.now,
-    )
+    cib = source.cib
+    sections = [section for section in cib.configuration.children if section.tag != "nodes"]
+    node_names = [node.get("uname") for node in cib.nodes.children]
+    # Only rules depend on node attributes, and only their date expressions on the time.
+    tags = {element.tag for element in cib.constraints.walk()}
+    attributes = read_cib_status(cib, source.now, source.timezone).attributes if "rule" in tags else None
+    now = source.now if "date_expression" in tags else None
+    inputs = (sections, node_names, attributes, now)
     for cached, constraints in tuple(_RECENT):
         if cached == inputs:
             return constraints

@@ -35,6 +35,11 @@ class ConfiguredPrimitive:
         return any(parent.tag != "group" for parent in self.parents)
 
     @property
+    def group(self) -> str:
+        """The id of the enclosing group, or ""."""
+        return next((parent.id for parent in self.parents if parent.tag == "group"), "")
+
+    @property
     def kind(self) -> str:
         """The value of `ResourceView.kind`."""
         if self.element.get("type") in FLOATING_IPV4_AGENTS:
@@ -67,7 +72,8 @@ def read_bans(cib: Cib) -> dict[str, dict[str, str]]:
     """Return the ids of the -INFINITY location constraints that name a node, by resource and node."""
     bans: dict[str, dict[str, str]] = {}
     for location in cib.constraints.all("rsc_location"):
-        node, resource, score = (location.get(name) for name in ("node", "rsc", "score"))
-        if node and resource and score and score.upper() == "-INFINITY" and location.get("role") not in _PROMOTED:
+        node, resource = location.get("node"), location.get("rsc")
+        is_ban = (location.get("score") or "").upper() == "-INFINITY"
+        if node and resource and is_ban and location.get("role") not in _PROMOTED:
             bans.setdefault(resource, {})[node] = location.id
     return bans

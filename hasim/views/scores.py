@@ -1,13 +1,16 @@
 """The scheduler's final allocation scores."""
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.core.cib import INFINITY
-from hasim.core.resource import Group
+from hasim.core.resource import Group, Resource
 from hasim.core.roles import Role
 from hasim.views.session_protocol import SchedulerSource, find_scheduler_input
+
+_ScoreTable = defaultdict[str, dict[str, int]]
+"""Scores by resource and node."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,24 +43,42 @@ def build_score_matrix(source: SchedulerSource, seen_from: str | None = None) ->
     current = find_scheduler_input(source, seen_from)
     if current is None:
         return None
-    cluster, rows = current.decision.cluster, []
-    scores: dict[str, dict[str, int]] = defaultdict(dict)
-    promotion: dict[str, dict[str, int]] = defaultdict(dict)
+    cluster = current.decision.cluster
+    scores: _ScoreTable = defaultdict(dict)
+    promotion_scores: _ScoreTable = defaultdict(dict)
     for record in current.decision.scores:
         if record.node:  # Later steps overwrite earlier ones.
-            (scores if record.function else promotion)[record.resource][record.node] = record.score
+            table = scores if record.function else promotion_scores
+            table[record.resource][record.node] = record.score
+    rows = []
     for top in cluster.resources:
         leaves = [leaf for leaf in top.leaves() if not leaf.removed or leaf.id in scores]
-        assigned = [(leaf, leaf.assigned.name) for leaf in leaves if leaf.assigned]
-        for leaf in leaves:
-            chosen = (leaf.assigned.name,) if leaf.assigned else ()
-            implied = {node for other, node in assigned if other.configured_id == leaf.configured_id}
-            if chosen and isinstance(leaf.parent, Group) and leaf.parent.colocated:
-                implied |= {node for node, score in scores[leaf.parent.children[0].id].items() if score > -INFINITY}
-            implied &= {node for node, score in scores[leaf.id].items() if score <= -INFINITY}
-            rows.append(ScoreRow(leaf.id, frozenset({leaf.configured_id}), scores[leaf.id], chosen, frozenset(implied)))
-        if by_node := {node: score for item in top.walk() for node, score in promotion[item.id].items()}:
-            promoted = tuple(dict.fromkeys(node for leaf, node in assigned if leaf.next_role is Role.PROMOTED))
-            primitives = frozenset(leaf.configured_id for leaf in leaves)
-            rows.append(ScoreRow(top.id, primitives, by_node, promoted, is_promotion=True))
+        rows += [_build_row(leaf, leaves, scores) for leaf in leaves]
+        if promotion_row := _build_promotion_row(top, leaves, promotion_scores):
+            rows.append(promotion_row)
     return ScoreMatrix(tuple(node.name for node in cluster.nodes), tuple(rows), current.node)
+
+
+def _build_row(leaf: Resource, leaves: Sequence[Resource], scores: _ScoreTable) -> ScoreRow:
+    """Return the row of a primitive or clone instance. `leaves` are all those of its top-level resource."""
+    instances = [other for other in leaves if other.configured_id == leaf.configured_id]
+    implied = {instance.assigned.name for instance in instances if instance.assigned}
+    if leaf.assigned and isinstance(leaf.parent, Group) and leaf.parent.colocated:
+        # The whole group could have run on the nodes that its first member allows.
+        leader = leaf.parent.children[0]
+        implied |= {node for node, score in scores[leader.id].items() if score > -INFINITY}
+    excluded = {node for node, score in scores[leaf.id].items() if score <= -INFINITY}
+    chosen = (leaf.assigned.name,) if leaf.assigned else ()
+    return ScoreRow(leaf.id, frozenset({leaf.configured_id}), scores[leaf.id], chosen, frozenset(implied & excluded))
+
+
+def _build_promotion_row(top: Resource, leaves: Sequence[Resource], scores: _ScoreTable) -> ScoreRow | None:
+    """Return the row with the promotion scores of a top-level resource, or None if it has none."""
+    by_node: dict[str, int] = {}
+    for resource in top.walk():
+        by_node.update(scores[resource.id])
+    if not by_node:
+        return None
+    promoted = [leaf.assigned.name for leaf in leaves if leaf.assigned and leaf.next_role is Role.PROMOTED]
+    primitives = frozenset(leaf.configured_id for leaf in leaves)
+    return ScoreRow(top.id, primitives, by_node, tuple(dict.fromkeys(promoted)), is_promotion=True)

@@ -12,7 +12,12 @@ from hasim.simulator.stack import World
 
 def measure_step_downtime(before: World, steps: Sequence[Step]) -> float:
     """Return the seconds for which the website was down during one or more consecutive steps."""
-    sampler, worlds = StateSampler(), (before, *(step.world for step in steps))
-    traces = (sampler.sample_step(world, step)[0] for world, step in zip(worlds, steps, strict=False))
-    spans = find_service_spans([sample for trace in traces for sample in trace], "", worlds[-1].time)
-    return sum(max(0, span.end - max(span.start, 0)) for span in spans if not span.nodes) / 1000
+    sampler = StateSampler()
+    samples = []
+    world = before
+    for step in steps:
+        trace, _ = sampler.sample_step(world, step)
+        samples.extend(trace)
+        world = step.world
+    outages = [span for span in find_service_spans(samples, "", world.time) if not span.nodes]
+    return sum(max(0, outage.end - max(outage.start, 0)) for outage in outages) / 1000

@@ -70,8 +70,13 @@ def find_scheduler_input(source: SchedulerSource, seen_from: str | None = None) 
     world = get_world(source)
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         return None
-    leaders = (name for name in viewpoint.members if (status := read_status(world, name)) and status.dc == name)
-    leader = find_viewpoint(world, next(leaders, viewpoint.node)) or viewpoint
+    dc = viewpoint.node  # This node stands in until the partition has elected a DC.
+    for name in viewpoint.members:
+        status = read_status(world, name)
+        if status and status.dc == name:
+            dc = name
+            break
+    leader = find_viewpoint(world, dc) or viewpoint
     return SchedulerInput(leader.cib, int(world.now), leader.node, world.timezone, viewpoint.label)
 
 

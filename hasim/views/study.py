@@ -27,12 +27,12 @@ class StudyRow(NamedTuple):
 
 def format_settings(settings: Mapping[str, Any], lang: str) -> str:
     """Return the label of a design."""
-    labels = [
-        translate("study.nodes", lang, count=value)
-        if name == NODE_COUNT.name
-        else format_change(SettingChange(name, value), lang)
-        for name, value in settings.items()
-    ]
+    labels = []
+    for name, value in settings.items():
+        if name == NODE_COUNT.name:
+            labels.append(translate("study.nodes", lang, count=value))
+        else:
+            labels.append(format_change(SettingChange(name, value), lang))
     return translate("list.separator", lang).join(labels)
 
 
@@ -50,8 +50,11 @@ def format_availability(estimate: AvailabilityEstimate, lang: str) -> str:
         percent = floor(estimate.mean * 1000) / 10
         key = "study.availability.single.high" if percent >= 99.9 else "study.availability.single"
         return translate(key, lang, value=f"{percent:g}")
-    scale = 10 ** max(0, ceil(-log10(100 * max(estimate.high - estimate.low, 1e-9))))
-    low, high = floor(100 * estimate.low * scale) / scale, ceil(100 * estimate.high * scale) / scale
+    width_percent = 100 * max(estimate.high - estimate.low, 1e-9)
+    decimals = max(0, ceil(-log10(width_percent)))
+    scale = 10**decimals
+    low = floor(100 * estimate.low * scale) / scale
+    high = ceil(100 * estimate.high * scale) / scale
     if low == high:
         return f"{low:g}%"
     if not low and high >= 100:

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from math import inf
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 from typing import Final, Generic, NamedTuple, Self, TypeVar
 
 from hasim.i18n import has_message, translate
@@ -17,7 +17,7 @@ from hasim.replay.history.episodes import Episode
 from hasim.replay.history.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.simulator.stack.status.records import FailCountRecord
 from hasim.simulator.stack.status.service_availability import ServicePartKind
-from hasim.views.cluster import ClusterView
+from hasim.views.cluster import ClusterView, ResourceView
 
 RECENT_ACTIONS: Final = 12
 """The largest number of actions that the Board's timeline shows at once."""
@@ -49,37 +49,61 @@ class StepSeries(Generic[_V]):
     def from_changes(cls, initial: _V, changes: Iterable[tuple[float, _V]]) -> Self:
         """Create a series from chronological changes. Of those at the same time, the last one counts."""
         kept = [(-inf, initial)]
+        previous = initial
         for time, value in dict(changes).items():
-            if value != kept[-1][1]:
+            if value != previous:
                 kept.append((time, value))
+                previous = value
         return cls(tuple(kept))
 
     @classmethod
     def from_intervals(cls, rows: Iterable[tuple[_V, float, float | None]], start: float, default: _V) -> Self:
         """Create a series that begins at `start` from chronological (value, start, end) rows."""
-        rows = list(rows)
-        changes = (pair for value, at, end in rows for pair in ((at, value), (end, default)))
-        initial = rows[0][0] if rows and rows[0][1] <= start else default
-        return cls.from_changes(initial, ((time, value) for time, value in changes if time is not None))
+        initial = default
+        changes: list[tuple[float, _V]] = []
+        for index, (value, row_start, row_end) in enumerate(rows):
+            if index == 0 and row_start <= start:
+                initial = value
+            changes.append((row_start, value))
+            if row_end is not None:
+                changes.append((row_end, default))
+        return cls.from_changes(initial, changes)
 
     @property
     def current(self) -> _V:
         """The last value."""
-        return self.changes[-1][1]
+        _, value = self.changes[-1]
+        return value
+
+    @property
+    def values(self) -> list[_V]:
+        """The values in chronological order."""
+        return [value for _, value in self.changes]
+
+    def _count_changes(self, time: float) -> int:
+        """Return the number of changes up to and including a time."""
+        return bisect_right(self.changes, time, key=itemgetter(0))
 
     def get(self, time: float) -> _V:
         """Return the value at a time."""
-        return self.changes[max(bisect_right(self.changes, time, key=itemgetter(0)) - 1, 0)][1]
+        _, value = self.changes[max(self._count_changes(time) - 1, 0)]
+        return value
 
     def crop(self, start: float, end: float) -> Self:
         """Keep the changes up to `end`, beginning with the one that is in effect just before `start`."""
-        first, last = (bisect_right(self.changes, time, key=itemgetter(0)) for time in (start - _EPSILON_SECONDS, end))
-        return type(self)(self.changes[max(first - 1, 0) : last])
+        first = max(self._count_changes(start - _EPSILON_SECONDS) - 1, 0)
+        return type(self)(self.changes[first : self._count_changes(end)])
 
     def with_current(self, time: float, value: _V) -> Self:
         """Return a series that has `value` from `time` on, instead of any change at that time."""
-        earlier = self.changes[:-1] if self.changes[-1][0] == time and len(self.changes) > 1 else self.changes
-        return type(self)(earlier if earlier[-1][1] == value else (*earlier, (time, value)))
+        changes = self.changes
+        last_time, _ = changes[-1]
+        if last_time == time and len(changes) > 1:
+            changes = changes[:-1]
+        _, last_value = changes[-1]
+        if last_value != value:
+            changes += ((time, value),)
+        return type(self)(changes)
 
     def list_periods(self) -> list[Period[_V]]:
         """Return the period of each value."""
@@ -125,9 +149,9 @@ class ResourceSeries(NamedTuple):
     @property
     def needs_fail_counts(self) -> bool:
         """Whether fail counts are worth showing: there are some, or there is a threshold and no node was lost."""
-        if any(count for node in self.nodes for _, count in node.fail_count.changes):
+        if any(any(node.fail_count.values) for node in self.nodes):
             return True
-        has_lost_node = any(state in LOST_STATES for node in self.nodes for _, state in node.state.changes)
+        has_lost_node = any(state in LOST_STATES for node in self.nodes for state in node.state.values)
         return bool(self.threshold.current) and not has_lost_node
 
     def crop(self, start: float, end: float, view: ClusterView | None = None) -> ResourceSeries:
@@ -141,23 +165,36 @@ class ResourceSeries(NamedTuple):
             NodeSeries(name, role.crop(start, end), count.crop(start, end), state.crop(start, end))
             for name, role, count, state in self.nodes
         ]
-        if view is not None and view.client is not None and service == WEBSITE:
-            status = status.with_current(end, "served" if view.client.served else "down")
-            reason = reason.with_current(end, "" if view.client.served else view.client.result)
-        for shown in (item for item in view.resources if item.id == self.resource) if view else ():
-            for index, (name, role, count, state) in enumerate(nodes):
-                current = "running" if role.current in ("", "duplicate", "workers") else role.current
-                current = "duplicate" if self.is_exclusive and len(shown.running) > 1 else current
-                rest = "workers" if role.current == "workers" else ""
-                role = role.with_current(end, current if name in shown.running else rest)
-                nodes[index] = NodeSeries(name, role, count.with_current(end, shown.fail_counts.get(name, 0)), state)
-        stop = bisect_right(self.actions, end, key=itemgetter(0))
+        if view is not None:
+            if view.client is not None and service == WEBSITE:
+                status = status.with_current(end, "served" if view.client.served else "down")
+                reason = reason.with_current(end, "" if view.client.served else view.client.result)
+            for shown in view.resources:
+                if shown.id == self.resource:
+                    nodes = [self._match_view(node, shown, end) for node in nodes]
+        stop = bisect_right(self.actions, end, key=attrgetter("time"))
+        last_action = max(stop - 1, 0)
+        first = bisect_left(self.actions, start, key=attrgetter("time"), hi=last_action)
         return self._replace(
             client=ClientSeries(service, status, reason),
             threshold=self.threshold.crop(start, end),
             nodes=tuple(nodes),
-            actions=self.actions[bisect_left(self.actions, start, key=itemgetter(0), hi=max(stop - 1, 0)) : stop],
+            actions=self.actions[first:stop],
         )
+
+    def _match_view(self, node: NodeSeries, shown: ResourceView, time: float) -> NodeSeries:
+        """Return a node's history with the role and the fail count that the diagram shows at `time`."""
+        recorded = node.role.current
+        if node.name not in shown.running:
+            role = "workers" if recorded == "workers" else ""
+        elif self.is_exclusive and len(shown.running) > 1:
+            role = "duplicate"
+        elif recorded in ("", "duplicate", "workers"):
+            role = "running"
+        else:
+            role = recorded
+        fail_count = node.fail_count.with_current(time, shown.fail_counts.get(node.name, 0))
+        return node._replace(role=node.role.with_current(time, role), fail_count=fail_count)
 
 
 class PlacementSegment(NamedTuple):
@@ -177,8 +214,11 @@ class Moment(NamedTuple):
         """Return the position on the timeline in seconds. The view of an event may already include its effects."""
         end = self.view.time / 1000
         is_next_step = any(action.time == end for action in actions)
-        count = (bisect_left if is_next_step else bisect_right)(changes, end)
-        return max([self.time / 1000, *changes[max(count - 1, 0) : count]])
+        # The changes at the time of an action belong to the next step, so the view does not include them.
+        shown_count = bisect_left(changes, end) if is_next_step else bisect_right(changes, end)
+        if shown_count == 0:
+            return self.time / 1000
+        return max(self.time / 1000, changes[shown_count - 1])
 
 
 class ResourceSelection(NamedTuple):
@@ -194,26 +234,45 @@ def choose_resource(timeline: Timeline, selection: ResourceSelection | None = No
     An episode that concerned none, such as a change of a property, keeps the previous choice. A `selection` applies
     until a later episode concerns another primitive.
     """
-    primitives, failed = _list_by_importance(timeline), list_failed(timeline)
-    services = timeline.configuration.services
+    primitives = _list_by_importance(timeline)
+    if not primitives:
+        return ""
     selected = timeline.list_members(selection.resource) if selection and selection.resource else ()
-    down = _collect_members(timeline, (row.resource for row in timeline.select_outages(services) if row.end is None))
-    # Among equally concerned primitives, the first of this ranking is shown.
-    ranking = sorted(primitives, key=lambda name: (name not in selected, name not in down, name not in failed))
+    ranking = _rank_primitives(timeline, primitives, selected)
 
     since = -inf
     if len(timeline.actions) >= RECENT_ACTIONS:
         since = timeline.actions[-RECENT_ACTIONS].time
-    if selection and ranking and ranking[0] in selected:
+    if selection and ranking[0] in selected:
         since = max(since, selection.time)
+    if concerned := _find_last_concerned(timeline, ranking, since):
+        return concerned
+    with_clients = _collect_members(timeline, timeline.configuration.services)
+    for name in ranking:
+        if name in selected or name in with_clients:
+            return name
+    return primitives[0]
+
+
+def _rank_primitives(timeline: Timeline, primitives: Sequence[str], selected: Collection[str]) -> list[str]:
+    """Sort primitives so that the selected ones come first, then those that are down, then those that have failed."""
+    outages = timeline.select_outages(timeline.configuration.services)
+    down = _collect_members(timeline, [outage.resource for outage in outages if outage.end is None])
+    failed = list_failed(timeline)
+    return sorted(primitives, key=lambda name: (name not in selected, name not in down, name not in failed))
+
+
+def _find_last_concerned(timeline: Timeline, ranking: Sequence[str], since: float) -> str:
+    """Return the best-ranked primitive of the last episode that concerned any since `since` seconds, or ""."""
     for episode in reversed(timeline.episodes):
-        if max([episode.start, *(trigger.time for trigger in episode.triggers)]) / 1000 < since:
+        last_trigger_ms = max([episode.start, *(trigger.time for trigger in episode.triggers)])
+        if last_trigger_ms / 1000 < since:
             break
         concerned = _find_concerned(timeline, episode)
-        if name := next((name for name in ranking if name in concerned), ""):
-            return name
-    with_clients = _collect_members(timeline, services)
-    return next((name for name in ranking if name in selected or name in with_clients), next(iter(primitives), ""))
+        for name in ranking:
+            if name in concerned:
+                return name
+    return ""
 
 
 def _find_concerned(timeline: Timeline, episode: Episode) -> set[str]:
@@ -280,17 +339,30 @@ def _choose_service(timeline: Timeline, resource: str) -> str:
     or data of its own, and never hides an outage of the website after the last action by being up.
     """
     configuration, website = timeline.configuration, timeline.spans.get(WEBSITE, ())
-    own = (name for name in configuration.services if resource in configuration.members[name])
-    service = next((name for name in own if name in timeline.spans), timeline.main_resource)
-    if service == WEBSITE or not (website and website[-1].is_current):
+    own = [name for name in _list_services(timeline, resource) if name in timeline.spans]
+    service = own[0] if own else timeline.main_resource
+    has_website = bool(website) and website[-1].is_current
+    if service == WEBSITE or not has_website:
         return service
     is_auxiliary = all(part.kind is ServicePartKind.PROGRAM for part in configuration.resources[service].parts)
     if is_auxiliary or service in configuration.website_services:
         return WEBSITE
+    spans = timeline.spans[service]
+    is_up = bool(spans and spans[-1].nodes)
+    return WEBSITE if is_up and _has_recent_outage(timeline, WEBSITE) else service
+
+
+def _list_services(timeline: Timeline, resource: str) -> list[str]:
+    """Return the services that a primitive belongs to."""
+    configuration = timeline.configuration
+    return [name for name in configuration.services if resource in configuration.members[name]]
+
+
+def _has_recent_outage(timeline: Timeline, service: str) -> bool:
+    """Return whether a service has been down at any time since the last action."""
     since = timeline.actions[-1].time if timeline.actions else timeline.start
-    has_outage = any(not span.nodes and (span.is_current or span.end / 1000 > since) for span in website)
-    is_up = any(span.nodes for span in timeline.spans[service][-1:])
-    return WEBSITE if has_outage and is_up else service
+    outages = [span for span in timeline.spans[service] if not span.nodes]
+    return any(outage.is_current or outage.end / 1000 > since for outage in outages)
 
 
 def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
@@ -299,90 +371,149 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
     service = _choose_service(timeline, resource or choose_resource(timeline))
     parts = configuration.resources[service].parts if service in configuration.resources else ()
     up = "address" if {part.kind for part in parts} == {ServicePartKind.ADDRESS} else "served"
-    spans = (
-        (up if span.nodes else "down", span.start / 1000, None if span.is_current else span.end / 1000)
-        for span in timeline.spans.get(service, ())
+    statuses = []
+    for span in timeline.spans.get(service, ()):
+        end = None if span.is_current else span.end / 1000
+        statuses.append((up if span.nodes else "down", span.start / 1000, end))
+    reasons = [(row.reason, row.start, row.end) for row in timeline.outage_reasons if row.resource == service]
+    return ClientSeries(
+        service=service,
+        status=StepSeries.from_intervals(statuses, timeline.start, ""),
+        reason=StepSeries.from_intervals(reasons, timeline.start, ""),
     )
-    reasons = (row[1:] for row in timeline.outage_reasons if row.resource == service)
-    return ClientSeries(service, *(StepSeries.from_intervals(rows, timeline.start, "") for rows in (spans, reasons)))
 
 
 def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
     """Return the history of a primitive, or only that of the nodes if `resource` is ""."""
-    start, configuration, is_exclusive = timeline.start, timeline.configuration, resource not in timeline.cloned
     placement = _build_placement([row for row in timeline.placement if row.resource == resource], timeline)
-    thresholds = (row[1:] for row in timeline.thresholds if row.resource == resource)
-    has_roles = resource in configuration.promotable
+    thresholds = [(row.threshold, row.start, row.end) for row in timeline.thresholds if row.resource == resource]
+    nodes = [
+        NodeSeries(
+            name=node,
+            role=_build_roles(timeline, resource, node, placement),
+            fail_count=_build_fail_counts(timeline, resource, node),
+            state=_build_states(timeline, node),
+        )
+        for node in timeline.nodes
+    ]
+    return ResourceSeries(
+        resource=resource,
+        is_exclusive=resource not in timeline.cloned,
+        client=build_client_series(timeline, resource),
+        threshold=StepSeries.from_intervals(thresholds, timeline.start, 0),
+        nodes=tuple(nodes),
+        actions=timeline.actions,
+    )
 
-    promotable = (name for name in configuration.services if resource in configuration.members[name])
-    promoted_max = next((configuration.resources[name].promoted for name in promotable), 0)
 
-    def find_role(node: str, segment: PlacementSegment, has_workers: bool) -> str:
+def _build_roles(
+    timeline: Timeline, resource: str, node: str, placement: StepSeries[PlacementSegment]
+) -> StepSeries[str]:
+    """Return the roles of a primitive on one node. See `NodeSeries`."""
+    has_roles = resource in timeline.configuration.promotable
+    is_exclusive = resource not in timeline.cloned
+    services = _list_services(timeline, resource)
+    promoted_max = timeline.configuration.resources[services[0]].promoted if services else 0
+    rows = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
+    has_workers = StepSeries.from_intervals(rows, timeline.start, False)
+
+    def find_role(time: float) -> str:
+        segment = placement.get(time)
         if node not in segment.nodes:
-            return "workers" if has_workers else ""
+            return "workers" if has_workers.get(time) else ""
         if node in segment.promoted:
             return "overpromoted" if len(segment.promoted) > promoted_max > 0 else "promoted"
-        return "unpromoted" if has_roles else "duplicate" if is_exclusive and len(segment.nodes) > 1 else "running"
+        if has_roles:
+            return "unpromoted"
+        return "duplicate" if is_exclusive and len(segment.nodes) > 1 else "running"
 
-    nodes = []
-    for node in timeline.nodes:
-        rows = ((True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node))
-        workers = StepSeries.from_intervals(rows, start, False)
-        times = sorted({time for time, _ in (*placement.changes, *workers.changes)})
-        roles = [(time, find_role(node, placement.get(time), workers.get(time))) for time in times]
-        counts = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
-        initial = next((row.fail_count for row in counts if row.cause == "initial"), 0)
-        count = StepSeries.from_changes(initial, ((row.time, row.fail_count) for row in counts))
-        nodes.append(
-            NodeSeries(node, StepSeries.from_changes(roles[0][1], roles[1:]), count, _build_states(timeline, node))
-        )
-    client, threshold = build_client_series(timeline, resource), StepSeries.from_intervals(thresholds, start, 0)
-    return ResourceSeries(resource, is_exclusive, client, threshold, tuple(nodes), timeline.actions)
+    times = sorted({time for time, _ in (*placement.changes, *has_workers.changes)})
+    return StepSeries.from_changes(find_role(-inf), [(time, find_role(time)) for time in times])
+
+
+def _build_fail_counts(timeline: Timeline, resource: str, node: str) -> StepSeries[int]:
+    """Return the fail counts of a primitive on one node."""
+    rows = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
+    initial = next((row.fail_count for row in rows if row.cause == "initial"), 0)
+    return StepSeries.from_changes(initial, [(row.time, row.fail_count) for row in rows])
 
 
 def _build_states(timeline: Timeline, node: str) -> StepSeries[str]:
     """Return the states of a node. It is "fenced" until it rejoins the cluster or the user switches it on."""
-    rows = (row[1:] for row in timeline.node_states if row.node == node)
-    fencings = [event.time for event in timeline.fencings if event.node == node]
-    actions = {action.time for action in timeline.actions}
+    rows = [(row.state, row.start, row.end) for row in timeline.node_states if row.node == node]
+    fence_times = [event.time for event in timeline.fencings if event.node == node]
+    action_times = {action.time for action in timeline.actions}
     changes: list[tuple[float, str]] = []
-    for start, end, state in StepSeries.from_intervals(rows, timeline.start, "off").list_periods():
-        previous, is_absent = changes[-1][1] if changes else "", state in ("off", "offline")
-        is_transient = end - start < _TRANSIENT_SECONDS and not any(start <= time <= end for time in actions)
-        if state == "off" and is_transient and any(start <= time <= end for time in fencings):
-            changes.append((start, "fenced"))
-        elif previous == "fenced" and is_absent and start not in actions:
-            continue
-        elif not (is_transient and previous in ("offline", "fenced")):
-            changes.append((start, state))
-        for time in (time for time in fencings if start <= time < end):
-            changes += [(time, "fenced")] if is_absent else [(time, "fenced"), (min(time + 0.001, end), state)]
-    return StepSeries.from_changes(changes[0][1], changes[1:])
+    shown = ""
+    for period in StepSeries.from_intervals(rows, timeline.start, "off").list_periods():
+        if new_changes := _list_state_changes(period, shown, fence_times, action_times):
+            changes += new_changes
+            _, shown = changes[-1]
+    _, initial = changes[0]
+    return StepSeries.from_changes(initial, changes[1:])
+
+
+def _list_state_changes(
+    period: Period[str], previous: str, fence_times: Sequence[float], action_times: Collection[float]
+) -> list[tuple[float, str]]:
+    """Return the changes to show for a period in one state, given the state that is shown before it."""
+    start, end, state = period
+    is_absent = state in ("off", "offline")
+    is_transient = end - start < _TRANSIENT_SECONDS and not _contains_any(period, action_times)
+    changes = []
+    if state == "off" and is_transient and _contains_any(period, fence_times):
+        changes.append((start, "fenced"))
+    elif previous == "fenced" and is_absent and start not in action_times:
+        return []  # The node has neither rejoined nor been switched on.
+    elif not is_transient or previous not in ("offline", "fenced"):
+        changes.append((start, state))
+    for time in fence_times:
+        if start <= time < end:
+            changes.append((time, "fenced"))
+            if not is_absent:  # The node keeps running, so the fencing is shown for a millisecond only.
+                changes.append((min(time + 0.001, end), state))
+    return changes
+
+
+def _contains_any(period: Period[str], times: Iterable[float]) -> bool:
+    """Return whether any of the times is within a period, including both of its ends."""
+    return any(period.start <= time <= period.end for time in times)
 
 
 def build_placement_series(timeline: Timeline) -> dict[str, StepSeries[PlacementSegment]]:
     """Return the placement of each primitive over time."""
     intervals: dict[str, list[PlacementInterval]] = {name: [] for name in timeline.primitives}
     for interval in timeline.placement:
-        intervals.get(interval.resource, []).append(interval)
+        if interval.resource in intervals:
+            intervals[interval.resource].append(interval)
     return {name: _build_placement(rows, timeline) for name, rows in intervals.items()}
 
 
 def _build_placement(intervals: list[PlacementInterval], timeline: Timeline) -> StepSeries[PlacementSegment]:
-    changes: dict[float, dict[str, str]] = defaultdict(dict, {-inf: {}})
-    for interval in intervals:
-        is_initial = interval.start <= timeline.start and interval[:2] in timeline.initial_placement
-        changes[-inf if is_initial and interval.node not in changes[-inf] else interval.start][interval.node] = (
-            interval.role
-        )
-        if interval.end is not None:
-            changes[interval.end][interval.node] = ""
-    roles, segments = dict.fromkeys(timeline.nodes, ""), []
+    """Return the placement of one primitive over time, given its intervals on all nodes."""
+    initial_roles: dict[str, str] = {}
+    changes: dict[float, dict[str, str]] = defaultdict(dict)  # The new roles by time and node. "" means stopped.
+    for resource, node, role, start, end in intervals:
+        is_initial = start <= timeline.start and (resource, node) in timeline.initial_placement
+        if is_initial and node not in initial_roles:
+            initial_roles[node] = role
+        else:
+            changes[start][node] = role
+        if end is not None:
+            changes[end][node] = ""
+    roles = dict.fromkeys(timeline.nodes, "") | initial_roles
+    initial = _create_segment(roles)
+    segments = []
     for time in sorted(changes):
         roles |= changes[time]
-        nodes = tuple(node for node, role in roles.items() if role)
-        segments.append((time, PlacementSegment(nodes, tuple(node for node in nodes if roles[node] == "Promoted"))))
-    return StepSeries.from_changes(segments[0][1], segments[1:])
+        segments.append((time, _create_segment(roles)))
+    return StepSeries.from_changes(initial, segments)
+
+
+def _create_segment(roles: dict[str, str]) -> PlacementSegment:
+    nodes = tuple(node for node, role in roles.items() if role)
+    promoted = tuple(node for node in nodes if roles[node] == "Promoted")
+    return PlacementSegment(nodes, promoted)
 
 
 def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
@@ -392,7 +523,8 @@ def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
 
 def format_action(action: Action, lang: str) -> str:
     """Return the verb of an action. Words of a command are not translated."""
-    return translate(key, lang) if has_message(key := f"plot.action.{action.verb}") else action.verb
+    key = f"plot.action.{action.verb}"
+    return translate(key, lang) if has_message(key) else action.verb
 
 
 def format_outage(period: Period[str], start: float, lang: str) -> str:
@@ -402,7 +534,10 @@ def format_outage(period: Period[str], start: float, lang: str) -> str:
 
 def format_reason(reason: str, lang: str) -> str:
     """Return why a service is down: the response that the client gets, or the state of the resource."""
-    return translate(key if has_message(key := f"plot.reason.{reason}") else f"client.{reason}", lang) if reason else ""
+    if not reason:
+        return ""
+    key = f"plot.reason.{reason}"
+    return translate(key if has_message(key) else f"client.{reason}", lang)
 
 
 def format_service(service: str, lang: str) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from itertools import product
 from typing import TYPE_CHECKING, Any, Final
 
@@ -22,13 +22,18 @@ from hasim.simulator.stack.status.records import (
 )
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.labels import abbreviate_list
-from hasim.views.session_protocol import SchedulerInput, SchedulerSource, find_scheduler_input, get_language
+from hasim.views.session_protocol import SchedulerInput, SchedulerSource, find_scheduler_input, get_language, get_world
 
 if TYPE_CHECKING:
     import networkx as nx
 
 MAX_REDUCED_ACTIONS: Final = 400
 """The maximum graph size for transitive reduction, which takes quadratic time."""
+_DETAIL_ATTRIBUTES: Final[Mapping[str, tuple[str, ...]]] = {
+    "notify": ("CRM_meta_notify_type", "CRM_meta_notify_operation"),
+    "stonith": ("CRM_meta_stonith_action",),
+}
+"""The attributes that make up the ``detail`` of an action, by operation."""
 
 
 def build_transition_graph(
@@ -73,41 +78,72 @@ def build_transition_graph(
     [('httpd_stop_0', 'completed')]
     """
     current = find_scheduler_input(source, seen_from)
-    if isinstance(source, Cib):
-        world = None
-    elif isinstance(source, World):
-        world = source
-    else:
-        world = source.world
-    records: Sequence[EventRecord] = world.records if world else ()
-    if isinstance(source, Replay):
-        records = [*source.scenario_world.setup_transitions, *source.records()]
-    starts = {index: record for index, record in enumerate(records) if isinstance(record, TransitionRecord)}
-    if current and current.seen_from:
-        starts = {i: start for i, start in starts.items() if not is_outside_partition(start.cib, current.seen_from)}
-    matches = [index for index, start in starts.items() if number in (None, start.number)]
+    world = None if isinstance(source, Cib) else get_world(source)
+    records = _list_records(source)
+    starts = _find_starts(records, current.seen_from if current else "")
 
     graph = _read_running(world, current.node, number) if world and current else None
     is_planned = number is None and current is not None and bool(current.decision.graph.synapses)
     if graph is None and world and not is_planned:
-        past = (_read_past(world, starts[index], records[index + 1 :]) for index in reversed(matches))
-        graph = next((candidate for candidate in past if candidate or number is not None), None)
-    if graph is None and number is not None:
-        lang = get_language(source)
-        known = list(dict.fromkeys(str(start.number) for start in reversed(starts.values())))
-        key = "transition.unknown" if known else "transition.no_history"
-        raise ValueError(translate(key, lang, number=repr(number), known=abbreviate_list(known, 10, lang)))
+        graph = _find_past(world, records, starts, number)
     if graph is None:
-        graph = _convert(current.decision.graph if current else Transition())
-        graph.graph.update(status="planned" if current else "unavailable", dc=current.node or None if current else None)
-    if current and current.seen_from:
-        graph.graph["seen_from"] = current.seen_from
-    if current and number is None:
-        graph.graph["blocked"] = _list_blocked(current.decision)
+        if number is not None:
+            raise ValueError(_describe_unknown_number(number, starts, get_language(source)))
+        graph = _read_planned(current)
+    if current:
+        if current.seen_from:
+            graph.graph["seen_from"] = current.seen_from
+        if number is None:
+            graph.graph["blocked"] = _list_blocked(current.decision)
     return graph
 
 
+def _list_records(source: SchedulerSource) -> Sequence[EventRecord]:
+    """Return the records of a whole session, those of a world's last input, or none for a CIB."""
+    if isinstance(source, Cib):
+        return ()
+    if isinstance(source, Replay):
+        return [*source.scenario_world.setup_transitions, *source.records()]
+    return get_world(source).records
+
+
+def _find_starts(records: Sequence[EventRecord], seen_from: str) -> dict[int, TransitionRecord]:
+    """Return the starts of transitions by their index in `records`, except those of other partitions."""
+    starts = {index: record for index, record in enumerate(records) if isinstance(record, TransitionRecord)}
+    if not seen_from:
+        return starts
+    return {index: start for index, start in starts.items() if not is_outside_partition(start.cib, seen_from)}
+
+
+def _find_past(
+    world: World, records: Sequence[EventRecord], starts: Mapping[int, TransitionRecord], number: int | None
+) -> nx.DiGraph[int] | None:
+    """Return the latest transition with this number or, if `number` is None, the latest one with actions."""
+    for index, start in reversed(list(starts.items())):
+        if number in (None, start.number):
+            graph = _read_past(world, start, records[index + 1 :])
+            if number is not None or len(graph) > 0:
+                return graph
+    return None
+
+
+def _describe_unknown_number(number: int, starts: Mapping[int, TransitionRecord], lang: str) -> str:
+    """Return the error message for a transition that was not recorded, which lists the latest known numbers."""
+    numbers = [str(start.number) for start in starts.values()]
+    known = list(dict.fromkeys(reversed(numbers)))
+    key = "transition.unknown" if known else "transition.no_history"
+    return translate(key, lang, number=repr(number), known=abbreviate_list(known, 10, lang))
+
+
+def _read_planned(current: SchedulerInput | None) -> nx.DiGraph[int]:
+    """Return the transition that the scheduler would start now, which is empty if no cluster is running."""
+    if current is None:
+        return _convert(Transition(), status="unavailable", dc=None)
+    return _convert(current.decision.graph, status="planned", dc=current.node or None)
+
+
 def _convert(transition: Transition, state: str = "pending", **attributes: Any) -> nx.DiGraph[int]:
+    """Return the graph of a transition, with every action in `state` and with the given graph attributes."""
     import networkx as nx
 
     graph: nx.DiGraph[int] = nx.DiGraph()
@@ -115,16 +151,19 @@ def _convert(transition: Transition, state: str = "pending", **attributes: Any) 
     for action in transition.actions.values():
         graph.add_node(action.id, **_describe_action(action), state=state)
     for synapse in transition.synapses:
-        graph.add_edges_from((first, then.id) for first in synapse.inputs if first in graph for then in synapse.actions)
+        for first, then in product(synapse.inputs, synapse.actions):
+            if first in graph:
+                graph.add_edge(first, then.id)
     return graph
 
 
 def _describe_action(action: GraphAction) -> dict[str, Any]:
-    names = {"notify": ("notify_type", "notify_operation"), "stonith": ("stonith_action",)}.get(action.operation, ())
+    """Return the attributes of an action's node in the graph."""
+    details = [action.attributes.get(name, "") for name in _DETAIL_ATTRIBUTES.get(action.operation, ())]
     return {
         "key": action.operation_key,
         "operation": action.operation,
-        "detail": "-".join(action.attributes.get(f"CRM_meta_{name}", "") for name in names).strip("-") or None,
+        "detail": "-".join(details).strip("-") or None,
         "resource": (action.primitive.long_id or action.primitive.id) if action.primitive else None,
         "node": action.node or None,
         "interval": action.interval_ms / 1000,
@@ -138,6 +177,7 @@ def _set_state(graph: nx.DiGraph[int], actions: Collection[int], state: str) -> 
 
 
 def _read_running(world: World, dc: str, number: int | None) -> nx.DiGraph[int] | None:
+    """Return the transition that the DC is running, or None if there is none or it has another number."""
     controller = world.stacks[dc].controller
     run = controller.run if controller else None
     if run is None or not run.graph.synapses or number not in (None, run.number):
@@ -157,9 +197,8 @@ def _read_past(world: World, start: TransitionRecord, records: Sequence[EventRec
     transition = SchedulerInput(start.cib, int(world.start + time), start.node, world.timezone).decision.graph
     graph = _convert(transition, "unconfirmed", status="past", number=start.number, dc=start.node, time=time)
     # Another partition may run its own transitions at the same time.
-    end = next(
-        (r for r in records if r.node == start.node and isinstance(r, TransitionRecord | TransitionEndRecord)), None
-    )
+    own_records = (record for record in records if record.node == start.node)
+    end = next((record for record in own_records if isinstance(record, TransitionRecord | TransitionEndRecord)), None)
     if isinstance(end, TransitionEndRecord) and end.number == start.number:
         _set_state(graph, graph, "skipped")
         _set_state(graph, end.confirmed & set(graph), "completed")
@@ -192,6 +231,7 @@ def _read_results(records: Sequence[EventRecord]) -> dict[tuple[str, str, str, i
 
 
 def _list_blocked(decision: Decision) -> list[dict[str, str | None]]:
+    """Return the required actions of resources that cannot run, except for pseudo-actions and recurring ones."""
     return [
         {
             "operation": action.task,
@@ -235,6 +275,7 @@ def simplify_transition(graph: nx.DiGraph[int]) -> nx.DiGraph[int]:
             result.remove_edges_from(set(result.edges) - set(nx.transitive_reduction(result).edges))
         for action, data in list(result.nodes.items()):
             inputs, outputs = len(result.pred[action]), len(result.succ[action])
+            # Bypassing an action replaces its edges with one for each pair of an input and an output.
             if data["junction"] and inputs * outputs <= inputs + outputs:
                 bypass_action(result, action)
     _merge_monitors(result)
@@ -249,8 +290,10 @@ def bypass_action(graph: nx.DiGraph[int], action: int) -> None:
 
 
 def _merge_monitors(graph: nx.DiGraph[int]) -> None:
+    """Merge each recurring monitor into the only action that it follows, unless another action waits for it."""
     for action, data in list(graph.nodes.items()):
-        if data["operation"] == "monitor" and data["interval"] and len(graph.pred[action]) == 1 and not graph[action]:
+        is_recurring = data["operation"] == "monitor" and data["interval"]
+        if is_recurring and len(graph.pred[action]) == 1 and not graph.succ[action]:
             (first,) = graph.pred[action]
             owner = graph.nodes[first]
             if all(owner[name] == data[name] for name in ("resource", "node", "state")):
@@ -259,13 +302,17 @@ def _merge_monitors(graph: nx.DiGraph[int]) -> None:
 
 
 def _merge_parallel_actions(graph: nx.DiGraph[int]) -> None:
+    """Merge the actions that have the same neighbors and differ only in their resource."""
     groups: dict[tuple[object, ...], list[int]] = {}
     for action, data in graph.nodes.items():
         if data["resource"] and not data["junction"]:
             label = [data[name] for name in ("operation", "detail", "node", "state")]
             neighbors = frozenset(graph.pred[action]), frozenset(graph.succ[action])
-            groups.setdefault((*label, bool(data["interval"]), bool(data["monitors"]), *neighbors), []).append(action)
+            signature = (*label, bool(data["interval"]), bool(data["monitors"]), *neighbors)
+            groups.setdefault(signature, []).append(action)
     for group in groups.values():
+        kept, *others = group
         for name in ("actions", "resources", "monitors"):
-            graph.nodes[group[0]][name] = list(dict.fromkeys(item for a in group for item in graph.nodes[a][name]))
-        graph.remove_nodes_from(group[1:])
+            items = [item for action in group for item in graph.nodes[action][name]]
+            graph.nodes[kept][name] = list(dict.fromkeys(items))
+        graph.remove_nodes_from(others)

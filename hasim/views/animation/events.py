@@ -84,15 +84,18 @@ class AnimationEvent:
 def list_messages(claims: Iterable[Claim]) -> Iterator[DrawnMessage]:
     """Yield the messages that explain the claims."""
     for claim in claims:
-        if claim.key.startswith("detected"):
-            yield from (DrawnMessage("monitor", node, name) for node in claim.nodes for name in claim.resources)
-        elif claim.key == "token_lost":
-            yield from (DrawnMessage("token", node) for node in claim.nodes)
+        for node in claim.nodes:
+            if claim.key.startswith("detected"):
+                yield from (DrawnMessage("monitor", node, name) for name in claim.resources)
+            elif claim.key == "token_lost":
+                yield DrawnMessage("token", node)
 
 
 def mention_fence_delay(claim: Claim, view: ClusterView | None) -> Claim:
     """Add the delay, which decides a fence race, to the claim of a fencing request that has to wait."""
-    for fencing in view.mechanisms.fencing if view and claim.key == "fencing" else ():
+    if view is None or claim.key != "fencing":
+        return claim
+    for fencing in view.mechanisms.fencing:
         if (fencing.target,) == claim.nodes and fencing.countdown and fencing.countdown.kind == "delay":
             values = {**claim.values, "seconds": ceil(fencing.countdown.left / 1000)}
             return replace(claim, key="fencing.delayed", values=values)
@@ -113,16 +116,18 @@ def caption_client_records(narrative: Narrative) -> Iterator[Claim]:
 def merge_events(claims: Sequence[Claim]) -> Iterator[Claim]:
     """Yield one claim per event in chronological order. Consecutive similar claims become the last one."""
     ordered = sorted((claim for claim in claims if claim.key), key=lambda claim: claim.time)
-    for _, run in groupby(ordered, key=lambda claim: claim.key in START_KEYS or claim.key):
-        merged: list[Claim] = []
+    # A run consists of claims with the same key. All kinds of starts count as the same.
+    for _, run in groupby(ordered, key=lambda claim: "started" if claim.key in START_KEYS else claim.key):
+        events: list[Claim] = []
         for claim in run:
-            recent = (other for other in merged if claim.time - other.time < SAME_EVENT_MS)
-            similar = next((other for other in recent if other.merge(claim)), None)
-            merged = [
-                *(other for other in merged if other is not similar),
-                (similar and similar.merge(claim)) or claim,
-            ]
-        yield from merged
+            for index, earlier in enumerate(events):
+                if claim.time - earlier.time < SAME_EVENT_MS and (merged := earlier.merge(claim)):
+                    del events[index]
+                    events.append(merged)
+                    break
+            else:
+                events.append(claim)
+        yield from events
 
 
 def find_token_loss(world: World, view: ClusterView, end: int) -> tuple[Claim, World] | None:

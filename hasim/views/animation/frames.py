@@ -153,34 +153,39 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     keyframes = _limit_replay(select_keyframes(narrative.claims))
     claims = [*narrative.claims, *caption_client_records(narrative)]
     replay = _Replay(narrative, keyframes, list(merge_events(claims)))
-    pairs = _drop_unchanged(keyframes, [replay.build_keyframe_view(keyframe) for keyframe in keyframes], narrative)
+    views = [replay.build_keyframe_view(keyframe) for keyframe in keyframes]
+    pairs = _drop_unchanged(keyframes, views, narrative)
     summary = compose_headline(narrative, lang).text
     if not pairs:
         return build_still(steps[-1].world, summary)
-    claims = list(merge_events([*claims, *_caption_quorum_losses(pairs, narrative)]))
-    events = replay.attach_views(claims, narrative.last.time)
+    claims += _caption_quorum_losses(pairs, narrative)
+    events = replay.attach_views(list(merge_events(claims)), narrative.last.time)
     frames = list(_build_frames(pairs, narrative, lang))
     frames = _add_events(frames, [keyframe for keyframe, _ in pairs], events, narrative, lang)
-    return ClusterAnimation(tuple(_assign_durations(_add_stopped_instances(frames), lang)), summary or frames[-1].text)
+    frames = _add_stopped_instances(frames)
+    return ClusterAnimation(tuple(_assign_durations(frames, lang)), summary or frames[-1].text)
 
 
 def build_first_frame(before: World, steps: Sequence[Step], lang: str) -> AnimationFrame:
     """Build only the first frame of an animation. For a short command, the final state is used to avoid a replay."""
     narrative = build_narrative(before, steps)
-    for keyframe in select_keyframes(narrative.claims)[:1]:
-        step = steps[keyframe.step]
-        world = step.world
-        if keyframe.event_count is not None and world.time - keyframe.time >= LONG_GAP_MS:
-            start = steps[keyframe.step - 1].world if keyframe.step else before
-            world = replay_snapshots(start, step.input, [keyframe.event_count]).get(keyframe.event_count, world)
-        return next(_build_frames([(keyframe, build_cluster_view(world))], narrative, lang))
-    return AnimationFrame(narrative.last)
+    keyframes = select_keyframes(narrative.claims)
+    if not keyframes:
+        return AnimationFrame(narrative.last)
+    keyframe = keyframes[0]
+    step = steps[keyframe.step]
+    world = step.world
+    if keyframe.event_count is not None and world.time - keyframe.time >= LONG_GAP_MS:
+        start = steps[keyframe.step - 1].world if keyframe.step else before
+        snapshots = replay_snapshots(start, step.input, [keyframe.event_count])
+        world = snapshots.get(keyframe.event_count, world)
+    return next(_build_frames([(keyframe, build_cluster_view(world))], narrative, lang))
 
 
 def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
     """Drop intermediate keyframes that would require replaying too many events."""
     kept: list[Keyframe] = []
-    replayed: dict[int, int] = {}
+    replayed: dict[int, int] = {}  # The number of events to replay in each step.
     for keyframe in keyframes[:-1]:
         needed = replayed | {keyframe.step: keyframe.event_count or 0}
         if sum(needed.values()) <= MAX_REPLAYED_EVENTS:
@@ -189,33 +194,48 @@ def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
     return [*kept, *keyframes[-1:]]
 
 
+def _choose_snapshots(keyframes: Sequence[Keyframe], claims: Sequence[Claim]) -> set[tuple[int, int]]:
+    """Return the step and event count of each keyframe and, if the limits allow it, of each claim."""
+    required = {(keyframe.step, keyframe.event_count) for keyframe in keyframes if keyframe.event_count}
+    extended = required | {(claim.step, claim.event_count) for claim in claims if claim.event_count}
+    # Each step is replayed once, up to its last snapshot.
+    events_by_step = dict(sorted(extended))
+    if len(extended) <= MAX_EVENT_VIEWS and sum(events_by_step.values()) <= MAX_REPLAYED_EVENTS:
+        return extended
+    return required
+
+
 class _Replay:
     """The states of the cluster at the keyframes and, within the limits, at all other claims of a narrative."""
 
     def __init__(self, narrative: Narrative, keyframes: Sequence[Keyframe], claims: Sequence[Claim]) -> None:
         self._steps = steps = narrative.steps
-        last_in_step = {keyframe.step: keyframe for keyframe in keyframes}.values()
-        self._at_end = [
-            keyframe
-            for keyframe in last_in_step
-            if keyframe is keyframes[-1] or steps[keyframe.step].world.time - keyframe.time < STEP_END_MS
-        ]
-        wanted = {(item.step, item.event_count) for item in keyframes if item.event_count and item not in self._at_end}
-        extended = wanted | {(item.step, item.event_count) for item in claims[:-1] if item.event_count}
-        if len(extended) <= MAX_EVENT_VIEWS and sum(dict(sorted(extended)).values()) <= MAX_REPLAYED_EVENTS:
-            wanted = extended
-        self._worlds: dict[tuple[int, int | None], World] = {}
+        last_by_step = {keyframe.step: keyframe for keyframe in keyframes}
+        self._at_end: list[Keyframe] = []
+        """The keyframes that show the end of their step, and so need no replay."""
+        for keyframe in last_by_step.values():
+            if keyframe is keyframes[-1] or steps[keyframe.step].world.time - keyframe.time < STEP_END_MS:
+                self._at_end.append(keyframe)
         self._views = {id(steps[-1].world): (steps[-1].world, narrative.last)}
+        self._worlds: dict[tuple[int, int | None], World] = {}
+        """The states by step and event count, which is None for the end of the step."""
+
+        intermediate = [keyframe for keyframe in keyframes if keyframe not in self._at_end]
+        wanted = _choose_snapshots(intermediate, claims[:-1])
+        start = narrative.before
         for number, step in enumerate(steps):
-            start = steps[number - 1].world if number else narrative.before
-            counts = [count for index, count in wanted if index == number]
-            snapshots = replay_snapshots(start, step.input, counts) if counts else {}
-            self._worlds |= {(number, None): step.world} | {(number, key): world for key, world in snapshots.items()}
+            self._worlds[number, None] = step.world
+            if counts := [count for step_number, count in wanted if step_number == number]:
+                for count, world in replay_snapshots(start, step.input, counts).items():
+                    self._worlds[number, count] = world
+            start = step.world
 
     def _build_view(self, world: World) -> ClusterView:
+        """Return the view of a world, building it only once."""
         if id(world) not in self._views:
             self._views[id(world)] = world, build_cluster_view(world)  # The reference keeps the ID unique.
-        return self._views[id(world)][1]
+        _, view = self._views[id(world)]
+        return view
 
     def build_keyframe_view(self, keyframe: Keyframe) -> ClusterView:
         """Return the state to show for a keyframe."""
@@ -224,15 +244,22 @@ class _Replay:
 
     def attach_views(self, claims: Sequence[Claim], end: int) -> Iterator[tuple[Claim, ClusterView | None]]:
         """Pair chronological claims with their states, and insert the token timeouts between them."""
-        for claim, next_time in zip(claims, [*(other.time for other in claims[1:]), end], strict=False):
+        next_times = [claim.time for claim in claims[1:]] + [end]
+        for claim, next_time in zip(claims, next_times, strict=False):
             world = self._worlds.get((claim.step, claim.event_count))
             if claim is claims[-1]:
                 world = self._steps[-1].world
-            elif world and claim.key in ("fenced", "dc_elected"):  # The CIB records the result a moment later.
-                world = advance_world(world, min(MINOR_MERGE_MS, max(0, next_time - world.time - 1)))
-            yield claim, self._build_view(world) if world else None
-            if world and (loss := find_token_loss(world, self._build_view(world), next_time)):
-                yield loss[0], build_cluster_view(loss[1])
+            elif world is None:
+                yield claim, None
+                continue
+            elif claim.key in ("fenced", "dc_elected"):  # The CIB records the result a moment later.
+                until_next_claim = max(0, next_time - world.time - 1)
+                world = advance_world(world, min(MINOR_MERGE_MS, until_next_claim))
+            view = self._build_view(world)
+            yield claim, view
+            if token_loss := find_token_loss(world, view, next_time):
+                loss_claim, later_world = token_loss
+                yield loss_claim, build_cluster_view(later_world)
 
 
 def _add_events(
@@ -243,23 +270,33 @@ def _add_events(
     lang: str,
 ) -> list[AnimationFrame]:
     """Add each event to the first frame that shows its effect."""
-    world, times = narrative.steps[-1].world, [keyframe.time for keyframe in keyframes[:-1]]
-    logs, listed = LogIndex(narrative.before, world), defaultdict(list)
+    world = narrative.steps[-1].world
+    logs = LogIndex(narrative.before, world)
+    frame_times = [keyframe.time for keyframe in keyframes[:-1]]  # The last frame takes all later events.
+    events_by_frame = defaultdict(list)
     for claim, view in events:
-        clock = format_clock(world, claim.time)
         stated = mention_fence_delay(claim, view)
-        text, messages = format_sentence([stated], narrative.context, lang), tuple(list_messages([claim]))
-        event = AnimationEvent(claim.time, clock, text, logs.find_line(claim), view, messages, claim=stated)
-        listed[bisect_left(times, claim.time)].append(event)
-    return [replace(frame, events=tuple(listed[index])) for index, frame in enumerate(frames)]
+        event = AnimationEvent(
+            time=claim.time,
+            clock=format_clock(world, claim.time),
+            text=format_sentence([stated], narrative.context, lang),
+            log=logs.find_line(claim),
+            view=view,
+            messages=tuple(list_messages([claim])),
+            claim=stated,
+        )
+        events_by_frame[bisect_left(frame_times, claim.time)].append(event)
+    return [replace(frame, events=tuple(events_by_frame[index])) for index, frame in enumerate(frames)]
 
 
 def _caption_quorum_losses(pairs: Sequence[tuple[Keyframe, ClusterView]], narrative: Narrative) -> Iterator[Claim]:
     """Caption the keyframes at which nodes have lost quorum."""
-    for old, (keyframe, new) in zip([narrative.first, *(view for _, view in pairs)], pairs, strict=False):
-        for change in _caption_view_changes(old, new, keyframe, narrative):
-            if change.key == "quorum.lost":
-                yield replace(change, time=keyframe.time, step=keyframe.step, event_count=keyframe.event_count)
+    old = narrative.first
+    for keyframe, new in pairs:
+        if nodes := _list_quorum_losses(old, new, keyframe, narrative):
+            claim = Claim("quorum.lost", RESULT, nodes=nodes)
+            yield replace(claim, time=keyframe.time, step=keyframe.step, event_count=keyframe.event_count)
+        old = new
 
 
 def _drop_unchanged(
@@ -267,11 +304,16 @@ def _drop_unchanged(
 ) -> list[tuple[Keyframe, ClusterView]]:
     """Pair keyframes with their views, omitting those that show nothing new. The last view is the final one."""
     pairs: list[tuple[Keyframe, ClusterView]] = []
+    old = narrative.first
     for keyframe, new in zip(keyframes, views, strict=True):
-        old = pairs[-1][1] if pairs else narrative.first
-        if any(claim.key for claim in keyframe.claims) or _is_served(old) != _is_served(new):
+        has_text = any(claim.key for claim in keyframe.claims)
+        if has_text or _is_served(old) != _is_served(new):
             pairs.append((keyframe, new))
-    return [*pairs[:-1], (pairs[-1][0], narrative.last)] if pairs else []
+            old = new
+    if pairs:
+        last_keyframe, _ = pairs.pop()
+        pairs.append((last_keyframe, narrative.last))
+    return pairs
 
 
 def _is_served(view: ClusterView) -> bool:
@@ -284,16 +326,20 @@ def _build_frames(
 ) -> Iterator[AnimationFrame]:
     """Build a frame for each keyframe. Its text also covers changes to the client and to quorum."""
     old = narrative.first
-    for index, (keyframe, new) in enumerate(keyframes):
+    previous_time = None
+    for keyframe, new in keyframes:
         locations = locate_resources(new)
-        claims = [part for claim in keyframe.claims if claim.key for part in _reconcile(claim, locations)]
-        claims = [drop_outdated_count(claim, new) for claim in claims]
+        claims: list[Claim] = []
+        for claim in keyframe.claims:
+            if claim.key:
+                claims += [drop_outdated_count(part, new) for part in _reconcile(claim, locations)]
         changes = [replace(item, time=keyframe.time) for item in _caption_view_changes(old, new, keyframe, narrative)]
-        gap = keyframe.time - keyframes[index - 1][0].time if index else 0
+        gap = 0 if previous_time is None else keyframe.time - previous_time
         text, stated = _format_frame_text([*claims, *changes], gap, narrative.context, lang)
         messages = () if new is narrative.last else tuple(list_messages(claims))
         yield AnimationFrame(new, text, messages=messages, claims=tuple(stated))
         old = new
+        previous_time = keyframe.time
 
 
 def _reconcile(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterator[Claim]:
@@ -306,10 +352,13 @@ def _reconcile(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterato
         running_on = locations.get(name, frozenset())
         running = tuple(node for node in claim.nodes if node in running_on)
         stopped = tuple(node for node in claim.nodes if node not in running_on)
-        is_sole = claim.key == "also_started" and running_on <= {*running}
-        for key, nodes in (("failed_over" if is_sole else claim.key, running), ("ran_briefly", stopped)):
-            if nodes:
-                groups.setdefault((key, nodes), []).append(name)
+        key = claim.key
+        if key == "also_started" and running_on.issubset(running):
+            key = "failed_over"  # The frame no longer shows the other instance.
+        if running:
+            groups.setdefault((key, running), []).append(name)
+        if stopped:
+            groups.setdefault(("ran_briefly", stopped), []).append(name)
     for (key, nodes), names in groups.items():
         yield replace(claim, key=key, resources=tuple(names), nodes=nodes)
 
@@ -321,11 +370,9 @@ def _format_frame_text(
 
     def format_text(selected: Sequence[Claim]) -> str:
         text = format_sentences((claim for claim in claims if claim in selected), context, lang)
-        return (
-            translate("caption.later", lang, duration=format_duration(round(gap / 1000), lang), text=text)
-            if gap >= MIN_REPORTED_GAP_MS
-            else text
-        )
+        if gap < MIN_REPORTED_GAP_MS:
+            return text
+        return translate("caption.later", lang, duration=format_duration(round(gap / 1000), lang), text=text)
 
     ranked = sorted(claims, key=lambda claim: -claim.priority)
     stated = select_fitting(ranked[:1], ranked, lambda selected: measure_width(format_text(selected)) <= MAX_WIDTH)
@@ -335,29 +382,48 @@ def _format_frame_text(
 def _caption_view_changes(
     old: ClusterView, new: ClusterView, keyframe: Keyframe, narrative: Narrative
 ) -> Iterator[Claim]:
-    """Caption the differences between two views. Quorum is ignored for nodes that join, whose votes count later."""
-    joined = {node for item in keyframe.claims if item.key in ("joined", "cluster_formed") for node in item.nodes}
-    dead = [
-        {(item.node.name, item.resource.id) for item in view.instances if item.state == "dead"} for view in (old, new)
-    ]
+    """Caption the differences between two views: undetected failures, quorum, and the client's result."""
+    newly_dead = _find_dead_instances(new) - _find_dead_instances(old)
     members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
-    if any(node in members for node, _ in dead[1] - dead[0]):
-        yield Claim("undetected.workers" if new.client and new.client.is_served_by_workers else "undetected", HINT)
-    quorate = {node.name for node in old.nodes if node.quorate} - joined
-    # Pacemaker also reports no quorum while it starts, although the node has lost no member.
-    changes = (item for step in narrative.steps for item in step.records if isinstance(item, MembershipRecord))
-    quorate &= {change.node for change in changes if change.left and change.time <= new.time}
-    if lost := tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate):
-        yield Claim("quorum.lost", RESULT, nodes=lost)
+    if any(node in members for node, _ in newly_dead):
+        has_workers = new.client is not None and new.client.is_served_by_workers
+        yield Claim("undetected.workers" if has_workers else "undetected", HINT)
+    if nodes := _list_quorum_losses(old, new, keyframe, narrative):
+        yield Claim("quorum.lost", RESULT, nodes=nodes)
     if new.client is not None and _is_served(old) != _is_served(new):
         yield Claim(f"availability.{new.client.result}", HINT)
+
+
+def _find_dead_instances(view: ClusterView) -> set[tuple[str, str]]:
+    """Return the (node, resource) pairs that are only believed to run."""
+    return {(item.node.name, item.resource.id) for item in view.instances if item.state == "dead"}
+
+
+def _list_quorum_losses(
+    old: ClusterView, new: ClusterView, keyframe: Keyframe, narrative: Narrative
+) -> tuple[str, ...]:
+    """Return the nodes that have lost quorum between two views."""
+    quorate = {node.name for node in old.nodes if node.quorate}
+    for claim in keyframe.claims:
+        if claim.key in ("joined", "cluster_formed"):
+            quorate -= set(claim.nodes)  # Their votes count later.
+    # Pacemaker also reports no quorum while it starts, although the node has lost no member.
+    quorate &= _find_nodes_that_lost_members(narrative.steps, new.time)
+    return tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate)
+
+
+def _find_nodes_that_lost_members(steps: Sequence[Step], end: int) -> set[str]:
+    """Return the nodes that have seen another one leave by the time `end`, in milliseconds."""
+    changes = (record for step in steps for record in step.records if isinstance(record, MembershipRecord))
+    return {change.node for change in changes if change.left and change.time <= end}
 
 
 def _find_stopped(views: Sequence[ClusterView]) -> Iterator[tuple[InstanceView, ...]]:
     """Yield, for each view, the instances of earlier views whose resource is now stopped."""
     previous: tuple[InstanceView, ...] = ()
     for view in views:
-        present, inactive = {item.key for item in view.instances}, {resource.id for resource in view.inactive}
+        present = {item.key for item in view.instances}
+        inactive = {resource.id for resource in view.inactive}
         stopped = tuple(item for item in previous if item.key not in present and item.resource.id in inactive)
         previous = (*view.instances, *stopped)
         yield stopped
@@ -365,12 +431,15 @@ def _find_stopped(views: Sequence[ClusterView]) -> Iterator[tuple[InstanceView, 
 
 def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]:
     """Add stopped resources to the events and the intermediate frames, on the node where they last ran."""
-    in_events = _find_stopped([event.view or frame.view for frame in frames for event in frame.events])
-    in_frames = [*_find_stopped([frame.view for frame in frames[:-1]]), ()]
-    return [
-        replace(frame, stopped=stopped, events=tuple(replace(event, stopped=next(in_events)) for event in frame.events))
-        for frame, stopped in zip(frames, in_frames, strict=True)
-    ]
+    event_views = [event.view or frame.view for frame in frames for event in frame.events]
+    stopped_by_event = _find_stopped(event_views)
+    stopped_by_frame = list(_find_stopped([frame.view for frame in frames[:-1]]))
+    stopped_by_frame.append(())  # The last frame shows the current state only.
+    result = []
+    for frame, stopped in zip(frames, stopped_by_frame, strict=True):
+        events = tuple(replace(event, stopped=next(stopped_by_event)) for event in frame.events)
+        result.append(replace(frame, stopped=stopped, events=events))
+    return result
 
 
 def estimate_reading_time(text: str, lang: str) -> int:
@@ -380,7 +449,8 @@ def estimate_reading_time(text: str, lang: str) -> int:
 
 def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[AnimationFrame]:
     """Set each frame's duration to its reading time, scaled down if the animation would exceed its time limit."""
-    was_served, durations = True, []
+    was_served = True
+    durations = []
     for frame in frames:
         is_served = _is_served(frame.view)
         minimum = MIN_RECOVERY_FRAME_MS if is_served and not was_served else MIN_FRAME_MS

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
 from typing import Final
 
 from hasim.views.captions.claims import HINT, MINOR, RESULT, START_KEYS, STEP, Claim
@@ -18,6 +17,10 @@ MERGE_WINDOW_MS: Final = 3000
 """The simulated time within which similar claims are merged."""
 MAX_SEPARATE_STARTS: Final = 3
 """The maximum number of consecutive starts that get separate keyframes."""
+_SIMULTANEOUS_MS: Final = 50
+"""The simulated time within which any claims share a keyframe."""
+_REPETITION_PENALTY: Final = 3
+"""The priority that a keyframe loses if an earlier one has the same message keys."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,54 +52,66 @@ class Keyframe:
 
 def select_keyframes(claims: Sequence[Claim]) -> list[Keyframe]:
     """Return the keyframes in chronological order."""
-    return _limit_keyframes(_group_by_time(list(_drop_isolated_hints(_merge_similar(claims)))))
+    merged = _merge_similar(claims)
+    relevant = list(_drop_isolated_hints(merged))
+    return _limit_keyframes(_group_by_time(relevant))
 
 
 def _merge_similar(claims: Sequence[Claim]) -> list[Claim]:
     """Merge similar claims, but keep a few consecutive starts separate."""
     result: list[Claim] = []
-    starts: list[Claim] = []
+    starts: list[Claim] = []  # The current run of starts, which a minor claim does not interrupt.
     for claim in claims:
         if claim.key in START_KEYS and claim.priority == RESULT:
             starts.append(claim)
             result.append(claim)
             continue
         if claim.priority > MINOR:
-            result, starts = _merge_starts(result, starts), []
-        window = MINOR_MERGE_MS if claim.priority <= MINOR else MERGE_WINDOW_MS
-        near = [other for other in result if claim.time - other.time < window or other is result[-1]]
-        similar = next((other for other in reversed(near) if other.merge(claim)), None)
-        if similar is not None:
-            result = [other for other in result if other is not similar]
-        result.append((similar.merge(claim) if similar is not None else None) or claim)
+            result = _merge_starts(result, starts)
+            starts = []
+        result = _append_or_merge(result, claim)
     return _merge_starts(result, starts)
+
+
+def _append_or_merge(claims: Sequence[Claim], claim: Claim) -> list[Claim]:
+    """Return the claims followed by `claim`, which absorbs the last similar one that is recent or adjacent."""
+    window = MINOR_MERGE_MS if claim.priority <= MINOR else MERGE_WINDOW_MS
+    for earlier in reversed(claims):
+        is_near = claim.time - earlier.time < window or earlier is claims[-1]
+        if is_near and (merged := earlier.merge(claim)):
+            others = [other for other in claims if other is not earlier]
+            return [*others, merged]
+    return [*claims, claim]
 
 
 def _merge_starts(claims: list[Claim], starts: Sequence[Claim]) -> list[Claim]:
     """Replace a long run of starts with one claim per node, at the position of the last start."""
     if len(starts) <= MAX_SEPARATE_STARTS:
         return claims
-    merged: dict[tuple[str, ...], Claim] = {}
-    for claim in starts:
-        old = merged.get((claim.key, *claim.nodes))
-        merged[claim.key, *claim.nodes] = (old.merge(claim) if old is not None else None) or claim
-    replacements = [
-        replace(claim, time=starts[-1].time, step=starts[-1].step, event_count=starts[-1].event_count)
-        for claim in merged.values()
-    ]
-    if len(replacements) > MAX_SEPARATE_STARTS:
-        names = dict.fromkeys(name for claim in starts for name in claim.resources)
-        nodes = sorted({node for claim in starts for node in claim.nodes})
-        replacements = [
-            replace(starts[-1], key="started", resources=tuple(names), nodes=tuple(nodes), is_spread=len(nodes) > 1)
-        ]
     result: list[Claim] = []
     for claim in claims:
         if claim is starts[-1]:
-            result += replacements
-        elif not any(claim is other for other in starts):
+            result += _summarize_starts(starts)
+        elif not any(claim is start for start in starts):
             result.append(claim)
     return result
+
+
+def _summarize_starts(starts: Sequence[Claim]) -> list[Claim]:
+    """Return one claim for each kind of start on each node or, if those are too many, one claim for all."""
+    last = starts[-1]
+    merged: dict[tuple[str, tuple[str, ...]], Claim] = {}
+    for start in starts:
+        group = (start.key, start.nodes)
+        if group in merged:
+            merged[group] = merged[group].merge(start) or start
+        else:
+            merged[group] = start
+    if len(merged) <= MAX_SEPARATE_STARTS:
+        return [replace(each, time=last.time, step=last.step, event_count=last.event_count) for each in merged.values()]
+    names = dict.fromkeys(name for start in starts for name in start.resources)
+    nodes = sorted({node for start in starts for node in start.nodes})
+    return [replace(last, key="started", resources=tuple(names), nodes=tuple(nodes), is_spread=len(nodes) > 1)]
 
 
 def _drop_isolated_hints(claims: Sequence[Claim]) -> Iterator[Claim]:
@@ -112,40 +127,60 @@ def _drop_isolated_hints(claims: Sequence[Claim]) -> Iterator[Claim]:
 def _group_by_time(claims: Sequence[Claim]) -> list[Keyframe]:
     """Group simultaneous claims into keyframes. Minor claims are added to an adjacent keyframe or dropped."""
     keyframes: list[Keyframe] = []
-    pending_stop: Claim | None = None
+    unshown_stop: Claim | None = None
     for index, claim in enumerate(claims):
-        last = keyframes[-1] if keyframes else None
-        gap = claim.time - last.time if last is not None else LONG_GAP_MS
+        is_near_last = bool(keyframes) and claim.time - keyframes[-1].time < MINOR_MERGE_MS
         if claim.priority > MINOR:
-            pending_stop = None
-            if last is not None and (gap < 50 or (last.priority <= MINOR and gap < MINOR_MERGE_MS)):
-                major = tuple(other for other in last.claims if other.priority > MINOR)
-                keyframes[-1] = Keyframe((*major, claim))
+            _add_major_claim(keyframes, claim)
+            unshown_stop = None
+        elif claim.key:  # A stop is shown only if it is slow or affects clients.
+            if not is_near_last and _is_followed_by_pause(claims, index):
+                keyframes.append(Keyframe((claim,)))
+                unshown_stop = None
             else:
-                keyframes.append(Keyframe((claim,)))
-        elif claim.key:  # Show a stop only if it is slow or affects clients.
-            pending_stop = claim
-            next_time = claims[index + 1].time if index + 1 < len(claims) else claim.time
-            if gap >= MINOR_MERGE_MS and next_time - claim.time >= LONG_GAP_MS and claims[index + 1].key:
-                keyframes.append(Keyframe((claim,)))
-                pending_stop = None
-        elif last is not None and gap < MINOR_MERGE_MS:
-            keyframes[-1] = Keyframe((*last.claims, claim))
+                unshown_stop = claim
+        # What remains is a claim without text, which marks a failed request of the client.
+        elif is_near_last:
+            keyframes[-1] = Keyframe((*keyframes[-1].claims, claim))
+        elif unshown_stop is not None:
+            keyframes.append(Keyframe((unshown_stop, claim)))
+            unshown_stop = None
         else:
-            keyframes.append(Keyframe((pending_stop, claim) if pending_stop is not None else (claim,)))
-            pending_stop = None
+            keyframes.append(Keyframe((claim,)))
     return keyframes
+
+
+def _add_major_claim(keyframes: list[Keyframe], claim: Claim) -> None:
+    """Add a claim to the last keyframe, where it replaces any minor claims, or else to a new one."""
+    if keyframes:
+        last = keyframes[-1]
+        window = MINOR_MERGE_MS if last.priority <= MINOR else _SIMULTANEOUS_MS
+        if claim.time - last.time < window:
+            major = [other for other in last.claims if other.priority > MINOR]
+            keyframes[-1] = Keyframe((*major, claim))
+            return
+    keyframes.append(Keyframe((claim,)))
+
+
+def _is_followed_by_pause(claims: Sequence[Claim], index: int) -> bool:
+    """Return whether the claim after the one at `index` has a text and comes after a long gap."""
+    if index + 1 == len(claims):
+        return False
+    following = claims[index + 1]
+    return bool(following.key) and following.time - claims[index].time >= LONG_GAP_MS
 
 
 def _limit_keyframes(keyframes: list[Keyframe]) -> list[Keyframe]:
     """Keep at most `MAX_KEYFRAMES`, dropping low-priority and repeated keyframes first, then closely spaced ones."""
     while len(keyframes) > MAX_KEYFRAMES:
-        gaps = [0, *(b.time - a.time for a, b in pairwise(keyframes))]
-        keys = [tuple(claim.key for claim in keyframe.claims) for keyframe in keyframes]
-        rank = {
-            index: (keyframe.priority - 3 * (keys[index] in keys[:index]), gaps[index])
-            for index, keyframe in enumerate(keyframes[:-1])
-            if index
-        }
-        del keyframes[min(rank, key=lambda index: rank[index])]
+        keys = [[claim.key for claim in keyframe.claims] for keyframe in keyframes]
+        ranks: dict[int, tuple[int, int]] = {}
+        for index in range(1, len(keyframes) - 1):  # The first and the last keyframe always stay.
+            priority = keyframes[index].priority
+            if keys[index] in keys[:index]:
+                priority -= _REPETITION_PENALTY
+            gap = keyframes[index].time - keyframes[index - 1].time
+            ranks[index] = (priority, gap)
+        least_important = min(ranks, key=lambda index: ranks[index])
+        del keyframes[least_important]
     return keyframes

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from hasim.simulator.linux.time_formats import to_local_time
@@ -36,7 +36,8 @@ _SEARCH_OFFSETS_MS: Final = (0, 1000, -1000)
 
 def format_clock(world: World, time: int) -> str:
     """Format a time, in milliseconds since the start of the session, as the machines' clocks show it."""
-    return f"{to_local_time(world.now - (world.time - time) / 1000, world.timezone):%H:%M:%S}"
+    seconds_ago = (world.time - time) / 1000
+    return f"{to_local_time(world.now - seconds_ago, world.timezone):%H:%M:%S}"
 
 
 class LogIndex:
@@ -51,18 +52,29 @@ class LogIndex:
 
     def find_line(self, claim: Claim) -> str:
         """Return the line that reports a claim's event, or "" if there is none."""
-        names = {"resource": claim.resources, "node": claim.nodes, "name": (str(claim.values.get("name")),)}
-        fields = {field: f"({'|'.join(map(re.escape, values))})" for field, values in names.items()}
-        for pattern in _PATTERNS.get(claim.key) or _PATTERNS.get(claim.key.partition(".")[0], ()):
-            search = re.compile(pattern.format(**fields)).search
+        fields = {
+            "resource": _match_any(claim.resources),
+            "node": _match_any(claim.nodes),
+            "name": _match_any([str(claim.values.get("name"))]),
+        }
+        general_key, _, _ = claim.key.partition(".")
+        for template in _PATTERNS.get(claim.key) or _PATTERNS.get(general_key, ()):
+            pattern = re.compile(template.format(**fields))
             for offset in _SEARCH_OFFSETS_MS:
-                lines = self._lines.get(format_clock(self._world, claim.time + offset), ())
-                if line := next(filter(search, lines), ""):
-                    return line
+                clock = format_clock(self._world, claim.time + offset)
+                for line in self._lines.get(clock, ()):
+                    if pattern.search(line):
+                        return line
         return ""
 
 
+def _match_any(names: Iterable[str]) -> str:
+    """Return a regular expression that matches any of the names."""
+    return "(" + "|".join(map(re.escape, names)) + ")"
+
+
 def _read_new_lines(before: World, after: World) -> Iterator[str]:
+    """Yield the lines that each machine has added to its journal and its Corosync logs."""
     rings = (stack.corosync for world in (before, after) for stack in world.stacks.values())
     paths = sorted({ring.conf.logfile for ring in rings if ring and ring.conf.logfile})
     for name, machine in after.machines.items():

@@ -56,15 +56,26 @@ class Claim:
     @classmethod
     def from_effect(cls, effect: Effect, step: int) -> Claim:
         """Create the claim of what the input of step number `step` changed."""
-        subject = effect.resources, effect.nodes, effect.values
-        return cls(effect.kind, CAUSE, *subject, effect.time, step, effect.event_count, side=effect.side)
+        return cls(
+            key=effect.kind,
+            priority=CAUSE,
+            resources=effect.resources,
+            nodes=effect.nodes,
+            values=effect.values,
+            time=effect.time,
+            step=step,
+            event_count=effect.event_count,
+            side=effect.side,
+        )
 
     def format_fields(self, context: CaptionContext, lang: str) -> dict[str, Any]:
         """Return the fields of the message. `count` selects its plural form."""
-        values = {
-            name: format_nodes(value, lang, context.max_names) if isinstance(value, tuple) else abbreviate(str(value))
-            for name, value in self.values.items()
-        }
+        values = {}
+        for name, value in self.values.items():
+            if isinstance(value, tuple):
+                values[name] = format_nodes(value, lang, context.max_names)
+            else:
+                values[name] = abbreviate(str(value))
         if "seconds" in self.values:
             values["duration"] = format_duration(float(self.values["seconds"]), lang)
         nodes = format_nodes(self.nodes, lang, context.max_names)
@@ -89,5 +100,6 @@ class Claim:
         is_link = self.key.startswith(("fault.cut", "fault.heal"))
         if self.nodes != other.nodes and (is_link or self.resources != other.resources):
             return None
-        resources, nodes = dict.fromkeys((*self.resources, *other.resources)), {*self.nodes, *other.nodes}
+        resources = dict.fromkeys((*self.resources, *other.resources))
+        nodes = {*self.nodes, *other.nodes}
         return replace(other, resources=tuple(resources), nodes=tuple(sorted(nodes)))

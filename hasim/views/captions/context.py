@@ -57,6 +57,7 @@ def abbreviate(text: str) -> str:
 
 
 def _format_names(names: Iterable[str], noun: str, lang: str, max_names: int) -> str:
+    """Return a list of the distinct names or, if there are more than `max_names`, their number."""
     unique = [abbreviate(name) for name in dict.fromkeys(names)]
     if len(unique) > max_names:
         return translate(f"caption.names.{noun}", lang, count=len(unique))
@@ -67,11 +68,18 @@ def _format_names(names: Iterable[str], noun: str, lang: str, max_names: int) ->
 
 def build_caption_context(*sources: World | Cib) -> CaptionContext:
     """Build the context from worlds or CIBs. Later sources take precedence."""
-    cibs = [get_current_cib(source) if isinstance(source, World) else source for source in sources]
-    constraints = (element for cib in cibs if cib is not None for element in cib.constraints.walk())
-    primitives = [resource for cib in cibs if cib is not None for resource in list_primitives(cib)]
-    return CaptionContext(
-        {resource.id: resource.kind for resource in primitives},
-        {resource.id: resource.parents[-1].id for resource in primitives if resource.parents},
-        frozenset(element.get("attribute") or "" for element in constraints if element.tag == "expression"),
-    )
+    kinds: dict[str, str] = {}
+    groups: dict[str, str] = {}
+    attributes: set[str] = set()
+    for source in sources:
+        cib = get_current_cib(source) if isinstance(source, World) else source
+        if cib is None:
+            continue
+        for primitive in list_primitives(cib):
+            kinds[primitive.id] = primitive.kind
+            if primitive.parents:
+                groups[primitive.id] = primitive.parents[-1].id
+        for element in cib.constraints.walk():
+            if element.tag == "expression":
+                attributes.add(element.get("attribute") or "")
+    return CaptionContext(kinds, groups, frozenset(attributes))

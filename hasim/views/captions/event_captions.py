@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.replay.history.effects import classify_reset
@@ -21,6 +21,14 @@ Partitions = frozenset[frozenset[str]]
 """The groups of nodes that can reach each other."""
 SAME_CHANGE_MS = 100
 """The time window within which membership events belong to the same change."""
+
+
+class _LostInstance(NamedTuple):
+    """A resource that ran on `node` when the node `observer` lost contact with it."""
+
+    resource: str
+    node: str
+    observer: str
 
 
 class MembershipTracker:
@@ -59,26 +67,38 @@ class MembershipTracker:
 
         The key is "" if a node was only briefly absent. `leaving` are the nodes that announced a shutdown.
         """
-        before, lost = self.partitions, set[str]()
+        before = self.partitions
+        departed: set[str] = set()
         for record in events:
-            lost |= set(record.left)
+            departed.update(record.left)
             self.members[record.node] = frozenset(record.members)
-        lost -= {record.node for record in events}
+        # A node that reports a membership of its own is still running, in another partition.
+        lost = departed - {record.node for record in events}
         for node in lost:
             self.remove(node)
-        after = self.partitions
-        partitions = sorted(tuple(sorted(part)) for part in after)
+        partitions = sorted(tuple(sorted(part)) for part in self.partitions)
         if lost:
-            return ("node_left" if lost <= set(leaving) else "contact_lost"), tuple(sorted(lost)), partitions
-        if len(after) > 1 and any(record.left for record in events):
+            key = "node_left" if lost.issubset(leaving) else "contact_lost"
+            return key, tuple(sorted(lost)), partitions
+        if len(partitions) > 1 and departed:
             return "split", (), partitions
         ring = max((self.members[record.node] for record in events), key=len)
-        largest = max((part & ring for part in before), key=lambda part: (len(part), sorted(part)), default=frozenset())
-        if ring == largest:
-            return "", (), partitions
-        is_new = not largest or (len(largest) == 1 and any(part & (ring - largest) for part in before))
-        key, nodes = ("cluster_formed", ring) if is_new else ("joined", ring - largest)
+        key, nodes = _classify_join(before, ring)
         return key, tuple(sorted(nodes)), partitions
+
+
+def _classify_join(before: Partitions, ring: frozenset[str]) -> tuple[str, frozenset[str]]:
+    """Return the message key and the nodes for a membership `ring` that has formed. The key is "" if it is not new."""
+    # The others are said to join the largest group that was already together.
+    groups = [partition & ring for partition in before]
+    largest = max(groups, key=lambda group: (len(group), sorted(group)), default=frozenset())
+    newcomers = ring - largest
+    if not newcomers:
+        return "", newcomers
+    were_all_alone = len(largest) == 1 and any(partition & newcomers for partition in before)
+    if not largest or were_all_alone:
+        return "cluster_formed", ring
+    return "joined", newcomers
 
 
 class EventCaptioner:
@@ -87,54 +107,55 @@ class EventCaptioner:
     def __init__(self, before: World, context: CaptionContext, view: ClusterView) -> None:
         self.context = context
         self.membership = MembershipTracker(before)
-        self.running: dict[str, set[str]] = {}
-        for instance in view.instances:
-            self.running.setdefault(instance.resource.id, set()).add(instance.node.name)
-        self.last_nodes = {name: frozenset(nodes) for name, nodes in self.running.items()}
-        for instance in view.instances:
-            if instance.state == "dead":
-                self.running[instance.resource.id].discard(instance.node.name)
+        self.nodes = [node.name for node in view.nodes]
         self.has_dc = any(node.dc for node in view.nodes)
         self.thresholds: Mapping[str, int | None] = {}
         """The migration thresholds that are known to apply during the current step."""
-        self.nodes = [node.name for node in view.nodes]
-        self.failures = {
-            (item.resource.id, item.node.name) for item in view.instances if item.state in ("dead", "failed")
-        }
+        self.running: dict[str, set[str]] = {}
+        """The nodes on which each resource runs."""
+        self.last_nodes: dict[str, set[str]] = {}
+        """The nodes on which each resource last ran, even if it has since stopped or died."""
+        self.failures: set[tuple[str, str]] = set()
         """The (resource, node) pairs whose failure the cluster is recovering from."""
-        self.lost = {
-            (item.resource.id, item.node.name, node.name)
-            for item in view.instances
-            for node in view.nodes
-            if item.node.state in ("off", "booting", "unclean") or item.node.partition != node.partition
-        }
-        """The (resource, node, other) triples in which `other` has lost the node while the resource ran there."""
+        self.lost: set[_LostInstance] = set()
         self.last_kill: tuple[int, str, str] | None = None
         self.leaving: set[str] = set()
         self.fenced_nodes: set[str] = set()
         self.rebooting: set[str] = set()  # Nodes that were reset or fenced and have not been seen since.
         self.operations = {(item.id, node) for item in view.resources for node in item.pending}
         """The (resource, node) pairs with an operation in progress."""
+        for instance in view.instances:
+            name, node = instance.resource.id, instance.node
+            self.last_nodes.setdefault(name, set()).add(node.name)
+            self.running.setdefault(name, set())
+            if instance.state != "dead":
+                self.running[name].add(node.name)
+            if instance.state in ("dead", "failed"):
+                self.failures.add((name, node.name))
+            for observer in view.nodes:
+                if node.state in ("off", "booting", "unclean") or node.partition != observer.partition:
+                    self.lost.add(_LostInstance(name, node.name, observer.name))
 
     def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Claim]:
         """Caption the events of one step."""
-        consumed = 0
+        membership_end = 0
         for index, record in enumerate(events):
-            last = index
             if isinstance(record, records.MembershipRecord):
-                if index < consumed:
-                    continue
-                last = self._find_membership_end(events, index)
-                consumed = last + 1
-                change = [event for event in events[index:consumed] if isinstance(event, records.MembershipRecord)]
+                if index < membership_end:
+                    continue  # All nodes report the same change, which was captioned at its first event.
+                membership_end = self._find_membership_end(events, index) + 1
+                change = [each for each in events[index:membership_end] if isinstance(each, records.MembershipRecord)]
                 if self.membership.apply_resumption(change):
                     continue
                 claim = self._caption_membership(change)
+                event_count = membership_end
+            elif handler := _HANDLERS.get(type(record)):
+                claim = handler(self, record)
+                event_count = index + 1
             else:
-                handler = _HANDLERS.get(type(record))
-                claim = handler(self, record) if handler is not None else None
+                continue
             if claim is not None:
-                yield replace(claim, time=record.time, step=step, event_count=last + 1)
+                yield replace(claim, time=record.time, step=step, event_count=event_count)
 
     def _find_membership_end(self, events: Sequence[EventRecord], first: int) -> int:
         """Return the index of the last membership event of the change that starts at `first`."""
@@ -147,26 +168,36 @@ class EventCaptioner:
         return last
 
     def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Claim | None:
+        """Track and caption one change of membership."""
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
         for record in events:
-            self.lost = {item for item in self.lost if item[2] != record.node or item[1] not in record.members}
-            self.lost |= {
-                (name, node, record.node) for name, on in self.running.items() for node in on.intersection(record.left)
-            }
-        if not key or (key == "contact_lost" and set(nodes) <= self.fenced_nodes):
+            self._track_lost_instances(record)
+        if not key:
             return None
         if key == "split":
             return _caption_split(partitions)
         values: dict[str, Any] = {}
         if key == "contact_lost":
-            values = {"others": nodes}
-            nodes = tuple(sorted({record.node for record in events if set(nodes) <= set(record.left)}))
-            if not nodes:
+            lost = set(nodes)
+            observers = {record.node for record in events if lost.issubset(record.left)}
+            if lost <= self.fenced_nodes or not observers:
                 return None
+            # The subject of this message is the nodes that noticed the loss.
+            values = {"others": nodes}
+            nodes = tuple(sorted(observers))
         self.leaving -= set(nodes)
         self.fenced_nodes -= set(nodes)
-        self.rebooting -= set(nodes) if key in ("joined", "cluster_formed") else set()
+        if key in ("joined", "cluster_formed"):
+            self.rebooting -= set(nodes)
         return Claim(key, HINT if key == "node_left" else STEP, (), nodes, values)
+
+    def _track_lost_instances(self, record: records.MembershipRecord) -> None:
+        """Update the instances that the reporting node has lost contact with."""
+        observer = record.node
+        self.lost -= {item for item in self.lost if item.observer == observer and item.node in record.members}
+        for name, nodes in self.running.items():
+            for node in nodes.intersection(record.left):
+                self.lost.add(_LostInstance(name, node, observer))
 
     def on_killed(self, record: records.KillRecord) -> Claim | None:
         """Caption a killed process, unless an agent may have killed it during an operation."""
@@ -176,10 +207,13 @@ class EventCaptioner:
         if kill == self.last_kill or (is_server and is_busy):
             return None
         self.last_kill = kill
-        values = {"process": record.process}
-        return Claim(
-            "died" if record.died else "killed" if is_server else "killed.daemon", CAUSE, (), (record.node,), values
-        )
+        if record.died:
+            key = "died"
+        elif is_server:
+            key = "killed"
+        else:
+            key = "killed.daemon"
+        return Claim(key, CAUSE, (), (record.node,), {"process": record.process})
 
     def on_fault(self, record: records.FaultRecord) -> Claim | None:
         """Track a node failure, and caption a crash. The claims of injected faults come from their effects."""
@@ -204,7 +238,12 @@ class EventCaptioner:
             return None
         self.failures.add((name, record.node))
         limit = self.thresholds.get(name)
-        key = "detected.no_threshold" if not limit else "detected" if count < limit else "detected.threshold"
+        if not limit:
+            key = "detected.no_threshold"
+        elif count < limit:
+            key = "detected"
+        else:
+            key = "detected.threshold"
         return Claim(key, RESULT, (name,), (record.node,), {"failures": count, "limit": limit})
 
     def on_attribute(self, record: records.AttributeRecord) -> Claim | None:
@@ -221,7 +260,8 @@ class EventCaptioner:
 
         A rebooting node that is elected before it has seen another node is reported as up again.
         """
-        is_first, self.has_dc = not self.has_dc, True
+        is_first = not self.has_dc
+        self.has_dc = True
         if record.node in self.rebooting:
             self.rebooting.remove(record.node)
             return Claim("rebooted", STEP, (), (record.node,))
@@ -266,21 +306,31 @@ class EventCaptioner:
         """Caption a failed operation or a successful start, migration or promotion."""
         name, task = record.resource, record.operation
         self.operations.discard((name, record.node))
-        if task == "stop" and not record.failed:
-            self.running.get(name, set()).discard(record.node)
         if record.failed:
-            if task != "monitor" or record.rc not in PROBE_STATES:
-                self.failures.add((name, record.node))
-            if task not in REPORTED_OPERATIONS:
-                return None
-            has_own_message = task in ("start", "stop")
-            key, values = (f"failed.{task}", {}) if has_own_message else ("failed.other", {"task": task})
-            return Claim(key, RESULT, (name,), (record.node,), values)
-        if task in ("start", "migrate_from"):
-            key = self._classify_start(name, record.node)
-            key = "migrated" if task == "migrate_from" else key
-            return Claim(key, HINT if self.context.is_background(name) else RESULT, (name,), (record.node,))
-        return Claim("promoted", RESULT, (name,), (record.node,)) if task == "promote" else None
+            return self._caption_failed_operation(record)
+        if task == "stop":
+            self.running.get(name, set()).discard(record.node)
+        elif task == "promote":
+            return Claim("promoted", RESULT, (name,), (record.node,))
+        elif task in ("start", "migrate_from"):
+            key = self._classify_start(name, record.node)  # This also tracks the start of a migrated resource.
+            if task == "migrate_from":
+                key = "migrated"
+            priority = HINT if self.context.is_background(name) else RESULT
+            return Claim(key, priority, (name,), (record.node,))
+        return None
+
+    def _caption_failed_operation(self, record: records.OperationRecord) -> Claim | None:
+        """Track a failure, and caption it if it is one of the `REPORTED_OPERATIONS`."""
+        name, task = record.resource, record.operation
+        is_healthy = task == "monitor" and record.rc in PROBE_STATES
+        if not is_healthy:
+            self.failures.add((name, record.node))
+        if task in ("start", "stop"):
+            return Claim(f"failed.{task}", RESULT, (name,), (record.node,))
+        if task in REPORTED_OPERATIONS:
+            return Claim("failed.other", RESULT, (name,), (record.node,), {"task": task})
+        return None
 
     def _classify_start(self, name: str, node: str) -> str:
         """Track a start and return its message key.
@@ -288,11 +338,12 @@ class EventCaptioner:
         A move is a failover only if the previous node was lost, or if the resource or its group failed there.
         """
         elsewhere = self.running.get(name, set()) - {node}
-        before = self.last_nodes.get(name, frozenset())
+        before = self.last_nodes.get(name, set())
+        is_lost = any(_LostInstance(name, old, observer=node) in self.lost for old in before)
+
         self.running.setdefault(name, set()).add(node)
-        self.last_nodes[name] = frozenset((node,))
-        is_lost = any((name, old, node) in self.lost for old in before)
-        self.lost = {item for item in self.lost if item[0] != name}
+        self.last_nodes[name] = {node}
+        self.lost = {item for item in self.lost if item.resource != name}
         self.failures.discard((name, node))
         if node in before:
             return "restarted"
@@ -306,10 +357,11 @@ class EventCaptioner:
     def _mark_off(self, node: str) -> None:
         """Record that a node no longer runs any resources."""
         self.membership.remove(node)
-        self.operations = {item for item in self.operations if item[1] != node}
+        self.operations = {(name, host) for name, host in self.operations if host != node}
         for name, nodes in self.running.items():
-            self.lost.update((name, node, other) for other in self.nodes if node in nodes)
-            nodes.discard(node)
+            if node in nodes:
+                nodes.remove(node)
+                self.lost.update(_LostInstance(name, node, observer) for observer in self.nodes)
 
     def on_cleanup(self, record: records.CleanupRecord) -> Claim:
         """Caption a cleanup or a refresh, both of which delete the history of a resource."""
@@ -329,10 +381,11 @@ def drop_outdated_count(claim: Claim, view: ClusterView) -> Claim:
     """Remove the fail count from the claim of a failure if the view next to it shows another count."""
     if "failures" not in claim.values or claim.key.endswith(".threshold"):
         return claim
-    counts = {
-        item.fail_counts.get(node) for item in view.resources if item.id in claim.resources for node in claim.nodes
-    }
-    return claim if counts == {claim.values["failures"]} else replace(claim, key="failure.no_count", values={})
+    resources = [resource for resource in view.resources if resource.id in claim.resources]
+    shown_counts = {resource.fail_counts.get(node) for resource in resources for node in claim.nodes}
+    if shown_counts == {claim.values["failures"]}:
+        return claim
+    return replace(claim, key="failure.no_count", values={})
 
 
 def caption_misplaced_server(view: ClusterView) -> Claim | None:

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
-from typing import Final
+from typing import Final, NamedTuple
 
 from hasim.i18n import join_sentences
 from hasim.i18n.display import measure_width
@@ -56,6 +56,26 @@ MONITOR_KEYS: Final = {
     "detected.threshold": "failure.threshold",
 }
 """The keys of the shorter messages that headlines use for failed monitors."""
+
+
+class _Layout(NamedTuple):
+    """Whether results on different nodes share a clause, and how many names are listed before they are counted."""
+
+    across_nodes: bool
+    max_names: int
+
+
+_LAYOUTS: Final = (_Layout(False, MAX_NAMES), _Layout(True, MAX_NAMES), _Layout(True, 2), _Layout(True, 1))
+"""The layouts to try, from the most detailed to the most compact."""
+
+
+class _Flaws(NamedTuple):
+    """What is wrong with a candidate for the headline, starting with the worst. The smallest value wins."""
+
+    is_too_long: bool
+    counts_all_names: bool
+    omitted_resources: int
+    omitted_causes: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,26 +124,44 @@ def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
 def compose_headline(narrative: Narrative, lang: str) -> Headline:
     """Return the most detailed headline that fits and has all essential clauses, falling back to the most compact."""
     episode = find_last_episode(narrative)
-    causes, results, is_abridged = _list_causes(episode), list_results(episode, narrative), episode is not narrative
+    is_abridged = episode is not narrative
+    causes = _list_causes(episode)
+    results = list_results(episode, narrative)
     if not causes and not results:
         return Headline("", (), ())
     has_input = any(claim.priority == CAUSE for claim in episode.claims)
     if has_input and not is_abridged and not is_only_monitoring(Simulation(narrative.before)):
         # The cluster was still reacting to something else, which may be the real cause.
         results = [restate_start(result) for result in results]
-    impact, candidates = find_client_impact(narrative, with_downtime=not is_abridged), []
-    if impact and impact.key == "impact.down" and not results and not ((old := narrative.first.client) and old.served):
+    impact = find_client_impact(narrative, with_downtime=not is_abridged)
+    old_client = narrative.first.client
+    was_served = old_client is not None and old_client.served
+    if impact and impact.key == "impact.down" and not results and not was_served:
         impact = None  # Next to the causes alone, an older outage would read as their result.
+    return _choose_layout(Headline("", causes, results, impact, is_abridged), episode, lang)
+
+
+def _choose_layout(full: Headline, episode: Narrative, lang: str) -> Headline:
+    """Fit the claims of `full` in each wording and layout, and return the first headline with the least flaws."""
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
-    layouts = ((False, MAX_NAMES), (True, MAX_NAMES), (True, 2), (True, 1))
-    for wording, (across_nodes, max_names) in product((results, unify_moves(results)), layouts):
-        merged = merge_results(wording, across_nodes=across_nodes)
-        context = replace(narrative.context, max_names=max_names)
-        headline = _fit_headline(Headline("", causes, merged, impact, is_abridged), starts, context, lang)
-        omitted = sum(len(result.resources) for result in merged if result not in headline.results)
-        essential = sum(cause.priority >= RESULT for cause in headline.causes)
-        candidates.append(((measure_width(headline.text) > MAX_WIDTH, max_names == 1, omitted, -essential), headline))
-    return min(candidates, key=lambda candidate: candidate[0])[1]
+    candidates: dict[_Flaws, Headline] = {}
+    for results, layout in product((full.results, unify_moves(full.results)), _LAYOUTS):
+        merged = merge_results(results, across_nodes=layout.across_nodes)
+        context = replace(episode.context, max_names=layout.max_names)
+        headline = _fit_headline(replace(full, results=merged), starts, context, lang)
+        flaws = _Flaws(
+            is_too_long=measure_width(headline.text) > MAX_WIDTH,
+            counts_all_names=layout.max_names == 1,
+            omitted_resources=sum(len(result.resources) for result in merged if result not in headline.results),
+            omitted_causes=len(_select_essential(full.causes)) - len(_select_essential(headline.causes)),
+        )
+        candidates.setdefault(flaws, headline)
+    return candidates[min(candidates)]
+
+
+def _select_essential(claims: Sequence[Claim]) -> list[Claim]:
+    """Return the claims that take precedence over the remark about the website."""
+    return [claim for claim in claims if claim.priority >= RESULT]
 
 
 def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionContext, lang: str) -> Headline:
@@ -131,46 +169,56 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
 
     A resource with one of its `starts` before the first selected cause is only said to be running.
     """
-    causes, results = full.causes, full.results
 
     def compose(selected: Sequence[Claim], remark: str = "") -> Headline:
-        selected = _add_rejoins(selected, results)
-        first, second = ([item for item in items if item in selected] for items in (causes, results))
-        if first and not first[0].key.startswith("fail"):  # Merged failures are dated at the last one.
-            early = {name for start in starts if start.time < first[0].time for name in start.resources}
-            second = [item if early.isdisjoint(item.resources) else restate_start(item) for item in second]
-        sentences = [
-            format_sentence(first, context, lang, "" if second else remark, is_abridged=full.is_abridged),
-            format_sentence(second, context, lang, remark),
-        ]
-        return Headline(
-            join_sentences(sentences, lang), first, second, full.impact if remark else None, full.is_abridged
-        )
+        selected = _add_rejoins(selected, full.results)
+        causes = [cause for cause in full.causes if cause in selected]
+        results = [result for result in full.results if result in selected]
+        if causes and not causes[0].key.startswith("fail"):  # Merged failures are dated at the last one.
+            started_earlier = {name for start in starts if start.time < causes[0].time for name in start.resources}
+            for index, result in enumerate(results):
+                if started_earlier.intersection(result.resources):
+                    results[index] = restate_start(result)
+        # The remark ends the last sentence.
+        first = format_sentence(causes, context, lang, "" if results else remark, is_abridged=full.is_abridged)
+        second = format_sentence(results, context, lang, remark)
+        impact = full.impact if remark else None
+        return Headline(join_sentences([first, second], lang), causes, results, impact, full.is_abridged)
 
     def fits(selected: Sequence[Claim], remark: str = "") -> bool:
         headline = compose(selected, remark)
-        longest = max(len(headline.causes), len(headline.results))
-        is_simple = len(headline.causes) + len(headline.results) <= MAX_CLAUSES and longest <= MAX_CLAUSES_PER_SENTENCE
+        clause_counts = len(headline.causes), len(headline.results)
+        is_simple = sum(clause_counts) <= MAX_CLAUSES and max(clause_counts) <= MAX_CLAUSES_PER_SENTENCE
         return is_simple and measure_width(headline.text) <= MAX_WIDTH
 
     # Prefer the later of two equal causes, because it may have reverted the earlier one.
     # A failover precedes the other results of its priority.
-    ranked = sorted([*results, *reversed(causes)], key=lambda claim: (-claim.priority, claim.key != "failed_over"))
-    main = [next(item for item in ranked if item in items) for items in (causes, results) if items]
+    ranked = [*full.results, *reversed(full.causes)]
+    ranked.sort(key=lambda claim: (-claim.priority, claim.key != "failed_over"))
+    ranked_causes = [claim for claim in ranked if claim in full.causes]
+    ranked_results = [claim for claim in ranked if claim in full.results]
+    main = ranked_causes[:1] + ranked_results[:1]
     if main[0].side and not fits(main):
         main = main[:1]
-    essential = select_fitting(main, [item for item in ranked if item.priority >= RESULT], fits)
+    essential = select_fitting(main, _select_essential(ranked), fits)
     impact = full.impact.format(context, lang) if full.impact else ""
     remark = impact if fits(essential, impact) else ""
-    return compose(select_fitting(essential, ranked, partial(fits, remark=remark)), remark)
+    selected = select_fitting(essential, ranked, partial(fits, remark=remark))
+    return compose(selected, remark)
 
 
 def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Claim]:
     """Add the return of a node that the selected claims both take down and start a resource on."""
-    down = {node for claim in selected if claim.key.startswith(DOWN_KEYS) for node in claim.nodes}
-    hosts = {node for claim in selected if claim in results and claim.resources for node in claim.nodes}
-    rejoins = (claim for claim in results if claim.key in ("joined", "cluster_formed"))
-    return [*selected, *(claim for claim in rejoins if down & hosts & set(claim.nodes))]
+    down: set[str] = set()
+    hosts: set[str] = set()
+    for claim in selected:
+        if claim.key.startswith(DOWN_KEYS):
+            down.update(claim.nodes)
+        if claim in results and claim.resources:
+            hosts.update(claim.nodes)
+    returned = down & hosts
+    joins = [claim for claim in results if claim.key in ("joined", "cluster_formed")]
+    return [*selected, *(join for join in joins if returned.intersection(join.nodes))]
 
 
 def _list_causes(narrative: Narrative) -> list[Claim]:
@@ -178,25 +226,32 @@ def _list_causes(narrative: Narrative) -> list[Claim]:
     causes: list[Claim] = []
     running = {resource.id: resource.running for resource in narrative.last.resources}
     for event in _rank_events(narrative):
-        claim = event
+        combined = event
         for earlier in tuple(causes):
             key = _find_combined_key(earlier, event)
+            if not key:
+                continue
             if key == "failure.restart" and event.nodes[0] in running.get(event.resources[0], ()):
                 continue  # A later attempt succeeded.
             if key.endswith(".links") and earlier is not causes[-1]:
-                continue
+                continue  # The faults of two links are combined only if nothing came between them.
             if key == "fenced.stop_failed":
-                claim = replace(claim, resources=tuple(dict.fromkeys((*claim.resources, *earlier.resources))))
-            if key:
-                causes.remove(earlier)
-                claim = replace(claim, key=key, priority=max(earlier.priority, claim.priority))
-        causes.append(claim)
-    merged: list[Claim] = []
-    for cause in (
-        drop_outdated_count(cause, narrative.last) for cause in causes
-    ):  # Only neighbors are merged, which preserves the order.
-        if merged and (both := merged[-1].merge(cause) or _count_constraints(merged[-1], cause)):
-            merged[-1] = replace(both, priority=max(merged[-1].priority, cause.priority))
+                resources = dict.fromkeys((*combined.resources, *earlier.resources))
+                combined = replace(combined, resources=tuple(resources))
+            causes.remove(earlier)
+            combined = replace(combined, key=key, priority=max(earlier.priority, combined.priority))
+        causes.append(combined)
+    return _merge_neighbors([drop_outdated_count(cause, narrative.last) for cause in causes])
+
+
+def _merge_neighbors(causes: Sequence[Claim]) -> list[Claim]:
+    """Merge similar causes. Only neighbors are merged, which preserves the order."""
+    merged = list(causes[:1])
+    for cause in causes[1:]:
+        previous = merged[-1]
+        both = previous.merge(cause) or _count_constraints(previous, cause)
+        if both:
+            merged[-1] = replace(both, priority=max(previous.priority, cause.priority))
         else:
             merged.append(cause)
     return merged
@@ -212,67 +267,97 @@ def _count_constraints(earlier: Claim, later: Claim) -> Claim | None:
 
 def _rank_events(narrative: Narrative) -> Iterator[Claim]:
     """Yield the claims that may explain the result. A symptom counts as a cause only if nothing precedes it."""
-    has_cause = has_started = False
+    has_cause = False
+    has_started = False
     down: set[str] = set()
-    triggers = (trigger for episode in narrative.episodes for trigger in episode.triggers)
-    attribute_triggers = {trigger.time for trigger in triggers if trigger.kind == "attribute"}
+    attribute_trigger_times: set[int] = set()
+    for episode in narrative.episodes:
+        attribute_trigger_times.update(trigger.time for trigger in episode.triggers if trigger.kind == "attribute")
     for claim in narrative.claims:
         key = MONITOR_KEYS.get(claim.key, claim.key)
-        is_secondary = has_cause and any(map(narrative.context.is_background, claim.resources))
-        has_started = has_started or key in START_KEYS
-        if key == "attribute" and claim.time in attribute_triggers:
+        if key in START_KEYS:
+            has_started = True
+        priority: int | None
+        if key == "attribute" and claim.time in attribute_trigger_times:
             priority = CAUSE
         elif key == "attribute" and has_started:
-            continue  # An agent sets its attributes when it starts.
-        elif claim.priority == CAUSE:
-            priority = STEP if key.startswith(SETTING_KEYS) else CAUSE
-        elif claim.resources and down.issuperset(claim.resources):
-            continue  # Skip the connection to a remote node that is off.
-        elif key == "fenced.confirmed" and down.issuperset(claim.nodes):
-            priority = HINT
-        elif key == "fenced" and has_cause:
-            priority = ESSENTIAL
-        elif key.startswith(REACTION_KEYS) or claim.key in MONITOR_KEYS:
-            if is_secondary:
-                priority = MINOR
-            elif has_cause:
-                priority = REACTION if key.startswith(REACTION_KEYS) else HINT
-            else:
-                priority = CAUSE
-        elif key.startswith("split") or (key in ("contact_lost", "node_left", "attribute") and not has_cause):
-            priority = MINOR if has_cause else CAUSE
+            priority = None  # An agent sets its attributes when it starts.
         else:
+            priority = _rank_event(claim, narrative.context, down, has_cause)
+        if priority is None:
             continue
         if key.startswith(DOWN_KEYS) and not key.startswith("fenced"):
             down.update(claim.nodes)
-        has_cause = has_cause or (priority == CAUSE and key not in ("maintenance.off", "managed"))
+        if priority == CAUSE and key not in ("maintenance.off", "managed"):
+            has_cause = True
         yield replace(claim, key=key, priority=priority)
+
+
+def _rank_event(claim: Claim, context: CaptionContext, down: set[str], has_cause: bool) -> int | None:
+    """Return the priority of a claim in the headline, or None to leave it out.
+
+    `down` are the nodes that went down earlier, and `has_cause` is whether an earlier claim counts as a cause.
+    """
+    key = claim.key
+    if claim.priority == CAUSE:
+        return STEP if key.startswith(SETTING_KEYS) else CAUSE
+    if claim.resources and down.issuperset(claim.resources):
+        return None  # Skip the connection to a remote node that is off.
+    if key == "fenced.confirmed" and down.issuperset(claim.nodes):
+        return HINT
+    if has_cause:
+        return _rank_consequence(claim, context)
+    is_symptom = key in ("contact_lost", "node_left", "attribute", *MONITOR_KEYS)
+    if is_symptom or key.startswith((*REACTION_KEYS, "split")):
+        return CAUSE
+    return None
+
+
+def _rank_consequence(claim: Claim, context: CaptionContext) -> int | None:
+    """Return the priority of an event that follows a cause, or None to leave it out."""
+    is_background = any(map(context.is_background, claim.resources))
+    if claim.key == "fenced":
+        return ESSENTIAL
+    if claim.key.startswith(REACTION_KEYS):
+        return MINOR if is_background else REACTION
+    if claim.key in MONITOR_KEYS:
+        return MINOR if is_background else HINT
+    if claim.key.startswith("split"):
+        return MINOR
+    return None
 
 
 def _find_combined_key(earlier: Claim, later: Claim) -> str:
     """Return the message key that combines two claims, or an empty string."""
-    is_same_resource = earlier.resources == later.resources
-    is_same_object = is_same_resource and earlier.nodes == later.nodes
-    if is_same_object and (earlier.key, later.key) == ("software.stopped", "software.started"):
+    keys = (earlier.key, later.key)
+    is_same_node = earlier.nodes == later.nodes
+    is_same_object = is_same_node and earlier.resources == later.resources
+    if is_same_object and keys == ("software.stopped", "software.started"):
         return "software.restarted"
     if is_same_object and earlier.key.startswith("failure") and later.key == "failed.start":
         return "failure.restart"
-    if (earlier.key, later.key) == ("failed.stop", "fenced") and earlier.nodes == later.nodes:
+    if is_same_node and keys == ("failed.stop", "fenced"):
         return "fenced.stop_failed"
     is_same_fault = earlier.key == later.key and set(earlier.nodes) == set(later.nodes)
     if is_same_fault and later.key.endswith(".link") and earlier.values != later.values:
-        return f"{later.key}s"
+        return f"{later.key}s"  # The same fault on two links has a key that ends in ".links".
+    return later.key if _is_superseded(earlier, later) else ""
+
+
+def _is_superseded(earlier: Claim, later: Claim) -> bool:
+    """Return whether the later claim makes the earlier one unnecessary."""
+    is_same_node = earlier.nodes == later.nodes
+    is_same_resource = earlier.resources == later.resources
+    is_same_object = is_same_node and is_same_resource
     if later.key.startswith("failure"):
-        is_covered = (is_same_object and earlier.key.startswith("failure")) or (
-            earlier.key in ("killed", "killed.resource") and earlier.nodes == later.nodes
-        )
-    elif earlier.key == "fencing.failed" and later.key in ("fenced", "fenced.confirmed"):
-        is_covered = is_same_object
-    elif later.key.startswith("split"):
-        is_covered = earlier.key.startswith(("fault.cut", "split"))
-    elif earlier.key == "cleared" and later.key in ("move_requested", "ban"):
-        is_covered = is_same_resource
-    else:
-        is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("constraint.removed", "constraint.added")
-        is_covered = is_repeated and is_same_object and (earlier.values, earlier.side) == (later.values, later.side)
-    return later.key if is_covered else ""
+        if earlier.key in ("killed", "killed.resource"):
+            return is_same_node
+        return is_same_object and earlier.key.startswith("failure")
+    if earlier.key == "fencing.failed" and later.key in ("fenced", "fenced.confirmed"):
+        return is_same_object
+    if later.key.startswith("split"):
+        return earlier.key.startswith(("fault.cut", "split"))
+    if earlier.key == "cleared" and later.key in ("move_requested", "ban"):
+        return is_same_resource
+    is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("constraint.removed", "constraint.added")
+    return is_repeated and is_same_object and (earlier.values, earlier.side) == (later.values, later.side)

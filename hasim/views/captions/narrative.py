@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import dropwhile
 from typing import Final
 
-from hasim.replay.history.effects import list_effects
+from hasim.replay.history.effects import Effect, list_effects
 from hasim.replay.history.episodes import Episode, list_episodes
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.stack import World
@@ -36,80 +36,123 @@ class Narrative:
 
 def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     """Caption all inputs and events of one or more steps."""
-    context, first = build_caption_context(before, steps[-1].world), build_cluster_view(before)
+    context = build_caption_context(before, steps[-1].world)
+    first = build_cluster_view(before)
     last = build_cluster_view(steps[-1].world)
-    captioner, world = EventCaptioner(before, context, first), before
+    captioner = EventCaptioner(before, context, first)
     claims: list[Claim] = []
-    shutdowns: list[Claim] = []
+    world = before
     for number, (step, effects) in enumerate(zip(steps, list_effects(before, steps), strict=True)):
-        causes = []
-        for effect in effects:
-            if effect.kind == "machine.restarted" and effect.nodes[0] in captioner.rebooting:
-                continue  # The user did not request this restart.
-            if effect.is_transient and effect.kind != "move_requested":
-                continue  # Only a request for a move stays true after its constraint is gone.
-            causes.append(Claim.from_effect(effect, number))
-        captioner.leaving |= {node for claim in causes if claim.key in SHUTDOWN_KEYS for node in claim.nodes}
-        if any(cause.time == world.time and not cause.key.startswith(("fault", "killed")) for cause in causes):
-            captioner.failures.clear()  # The command may be the reason for the next move.
+        for cause in _caption_effects(effects, number, captioner.rebooting):
+            claims.append(cause)
+            if cause.key in SHUTDOWN_KEYS:
+                captioner.leaving.update(cause.nodes)
+            if cause.time == world.time and not cause.key.startswith(("fault", "killed")):
+                captioner.failures.clear()  # The command may be the reason for the next move.
         if any(isinstance(record, FailCountRecord) for record in step.records):
             old = build_cluster_view(world) if number else first
             new = last if step is steps[-1] else build_cluster_view(step.world)
-            limits = {resource.id: resource.threshold for resource in old.resources}
-            captioner.thresholds = {
-                item.id: item.threshold
-                for item in new.resources
-                if limits.get(item.id, item.threshold) == item.threshold
-            }
-        claims += causes
+            captioner.thresholds = _find_unchanged_thresholds(old, new)
         claims += captioner.caption_events(step.records, number)
-        for count, record in enumerate(step.records, 1):
-            if isinstance(record, AttributeRecord) and record.name == "shutdown" and record.value:
-                shutdowns.append(Claim("", CAUSE, (), (record.node,), time=record.time, step=number, event_count=count))
         world = step.world
     rebooted = tuple(sorted(name for name in captioner.rebooting if world.machines[name].on))
     if rebooted:  # These nodes are not running the cluster software, or they would have rejoined.
         claims.append(Claim("rebooted", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
-    claims = sorted((_move_to_shutdown(claim, shutdowns) for claim in claims), key=lambda claim: claim.time)
+    shutdowns = list(_list_shutdowns(steps))
+    claims = [_move_to_shutdown(claim, shutdowns) for claim in claims]
+    claims.sort(key=lambda claim: claim.time)
     return Narrative(before, steps, claims, first, last, context, list_episodes(before, steps))
+
+
+def _caption_effects(effects: Iterable[Effect], step: int, rebooting: Collection[str]) -> Iterator[Claim]:
+    """Yield the claims of what the user changed in step number `step`."""
+    for effect in effects:
+        if effect.kind == "machine.restarted" and effect.nodes[0] in rebooting:
+            continue  # The user did not request this restart.
+        if effect.is_transient and effect.kind != "move_requested":
+            continue  # Only a request for a move stays true after its constraint is gone.
+        yield Claim.from_effect(effect, step)
+
+
+def _find_unchanged_thresholds(old: ClusterView, new: ClusterView) -> dict[str, int | None]:
+    """Return the migration thresholds of the resources that are new or have the same one in both views."""
+    old_thresholds = {resource.id: resource.threshold for resource in old.resources}
+    return {
+        resource.id: resource.threshold
+        for resource in new.resources
+        if resource.id not in old_thresholds or old_thresholds[resource.id] == resource.threshold
+    }
+
+
+def _list_shutdowns(steps: Sequence[Step]) -> Iterator[Claim]:
+    """Yield a claim without text for each moment at which a node announced its shutdown."""
+    for number, step in enumerate(steps):
+        for count, record in enumerate(step.records, 1):
+            if isinstance(record, AttributeRecord) and record.name == "shutdown" and record.value:
+                yield Claim("", CAUSE, (), (record.node,), time=record.time, step=number, event_count=count)
 
 
 def find_last_episode(narrative: Narrative) -> Narrative:
     """Return the part of a narrative from the last cause that followed a visible reaction, or else all of it."""
-    last, has_reacted = None, False
-    for episode in narrative.episodes:
-        # A failure or a reset is told together with the input that may have led to it.
-        is_symptom = all(each.time < episode.start or each.kind.startswith(SYMPTOMS) for each in episode.triggers[:1])
-        if has_reacted and not is_symptom:
-            last, has_reacted = episode, False
-        changed = (outcome.resource for outcome in episode.outcomes)
-        has_reacted = has_reacted or bool(episode.fencings) or not all(map(narrative.context.is_background, changed))
-    if last is None:
+    episode = _find_last_new_cause(narrative)
+    if episode is None:
         return narrative
-    before, steps = last.before, narrative.steps
-    number = next((count for count, step in enumerate(steps, 1) if step.world is before), 0)
-    claims = [claim for claim in narrative.claims if claim.step >= number and claim.time >= last.start]
-    if last.triggers[0].kind != "attribute":  # The previous reaction can end just after the next input has begun.
-        claims = list(dropwhile(lambda claim: claim.priority != CAUSE, claims)) or claims
-    # An episode can begin in the middle of a command line.
-    earlier = [record for record in steps[number].records if record.time < last.start]
-    if ends := [count for count, record in enumerate(earlier, 1) if isinstance(record, TransitionEndRecord)]:
-        before = replay_snapshots(before, steps[number].input, ends[-1:]).get(ends[-1], before)
-    return replace(narrative, before=before, steps=steps[number:], claims=claims, first=build_cluster_view(before))
+    steps = narrative.steps
+    first_step = next((count for count, step in enumerate(steps, 1) if step.world is episode.before), 0)
+    claims = [claim for claim in narrative.claims if claim.step >= first_step and claim.time >= episode.start]
+    if episode.triggers[0].kind != "attribute":  # The previous reaction can end just after the next input has begun.
+        from_first_cause = list(dropwhile(lambda claim: claim.priority != CAUSE, claims))
+        claims = from_first_cause or claims
+    before = _replay_to_episode(episode, steps[first_step])
+    return replace(narrative, before=before, steps=steps[first_step:], claims=claims, first=build_cluster_view(before))
+
+
+def _find_last_new_cause(narrative: Narrative) -> Episode | None:
+    """Return the last episode that has a cause of its own and follows a visible reaction, if there is one."""
+    last = None
+    has_reacted = False
+    for episode in narrative.episodes:
+        if has_reacted and not _is_symptom(episode):
+            last = episode
+            has_reacted = False
+        has_visible_outcome = any(not narrative.context.is_background(each.resource) for each in episode.outcomes)
+        if episode.fencings or has_visible_outcome:
+            has_reacted = True
+    return last
+
+
+def _is_symptom(episode: Episode) -> bool:
+    """Return whether an episode is told together with the input that may have led to it, as a failure or reset is."""
+    if not episode.triggers:
+        return True
+    trigger = episode.triggers[0]
+    return trigger.time < episode.start or trigger.kind.startswith(SYMPTOMS)
+
+
+def _replay_to_episode(episode: Episode, step: Step) -> World:
+    """Return the state before an episode, which can begin in the middle of the command line of `step`."""
+    earlier = [record for record in step.records if record.time < episode.start]
+    transition_ends = [count for count, record in enumerate(earlier, 1) if isinstance(record, TransitionEndRecord)]
+    if not transition_ends:
+        return episode.before
+    event_count = transition_ends[-1]
+    return replay_snapshots(episode.before, step.input, [event_count]).get(event_count, episode.before)
 
 
 def _move_to_shutdown(claim: Claim, shutdowns: Sequence[Claim]) -> Claim:
     """Change the time of a reboot or shutdown claim to the moment when the node announced its shutdown."""
     # A machine can go down in a later step than the command, whereas a service stops before its command returns.
-    steps = {
-        "machine.restarted": (claim.step - 1, claim.step),
-        "machine.off": (claim.step - 1, claim.step),
-        "software.stopped": (claim.step,),
-    }
-    matches = (item for item in shutdowns if item.nodes == claim.nodes and item.step in steps.get(claim.key, ()))
-    if (shutdown := max(matches, key=lambda item: item.step, default=None)) is None:
+    if claim.key in ("machine.restarted", "machine.off"):
+        steps = [claim.step - 1, claim.step]
+    elif claim.key == "software.stopped":
+        steps = [claim.step]
+    else:
         return claim
-    return replace(claim, time=shutdown.time, step=shutdown.step, event_count=shutdown.event_count)
+    matches = [shutdown for shutdown in shutdowns if shutdown.nodes == claim.nodes and shutdown.step in steps]
+    if not matches:
+        return claim
+    latest = max(matches, key=lambda shutdown: shutdown.step)
+    return replace(claim, time=latest.time, step=latest.step, event_count=latest.event_count)
 
 
 def locate_resources(view: ClusterView) -> dict[str, frozenset[str]]:

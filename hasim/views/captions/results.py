@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import combinations, takewhile
-from typing import Final
+from typing import Final, NamedTuple
 
 from hasim.i18n.display import format_seconds
 from hasim.simulator.stack import Simulation, World
@@ -40,8 +40,18 @@ DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
 PROMOTED_ROLES: Final = ("Promoted", "Master")
-ResourceStatus = tuple[str, tuple[str, ...]]
-"""A resource's status as a pair of a message key ("running" or "pending") and the nodes to which it applies."""
+_DUPLICATE_KEYS: Final = ("result.split_brain", "result.multiple_active")
+_MAY_MOVE_KEYS: Final = ("fault", "move_requested", "ban", "cleared", "cleanup", "constraint", "node.standby")
+"""The key prefixes of the events after which a resource may move."""
+_JOIN_KEYS: Final = ("joined", "cluster_formed")
+_RESTART_KEYS: Final = ("rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
+
+
+class ResourceStatus(NamedTuple):
+    """A resource's status: "running", "pending" or a message key, and the nodes to which it applies."""
+
+    key: str
+    nodes: tuple[str, ...] = ()
 
 
 def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
@@ -53,22 +63,33 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
     results = [*_list_promotions(episode), *_list_resource_results(episode), *_list_node_results(episode)]
     if episode is not narrative:
         named = {name for result in results for name in result.resources}
-        results += [
-            replace(_restate_earlier(item), time=narrative.last.time)
-            for item in _list_resource_results(narrative)
-            if item.priority > MINOR and named.isdisjoint(item.resources)
-        ]
-    damage = {(claim.key, claim.nodes): claim for claim in narrative.claims if claim.key in DAMAGE_KEYS}
-    results += [replace(claim, priority=DAMAGE) for claim in damage.values()]
+        for earlier in _list_resource_results(narrative):
+            if earlier.priority > MINOR and named.isdisjoint(earlier.resources):
+                results.append(replace(_restate_earlier(earlier), time=narrative.last.time))
+    results += _list_damage(narrative)
     if narrative.claims and (misplaced := caption_misplaced_server(narrative.last)):
-        results = [*(item for item in results if item.key not in ("started", "result.running")), misplaced]
+        results = [result for result in results if result.key not in ("started", "result.running")]
+        results.append(misplaced)
+    if not results:
+        return _explain_no_change(episode, narrative)
     # Clones and fence devices are mentioned only if nothing else has changed.
-    results = [claim for claim in results if claim.priority > MINOR] or results
-    if not results and _has_spare_link(episode):
+    major = [result for result in results if result.priority > MINOR]
+    return sorted(major or results, key=lambda claim: claim.time)
+
+
+def _list_damage(narrative: Narrative) -> list[Claim]:
+    """Return the last claim of each kind of data corruption on each set of nodes."""
+    latest = {(claim.key, claim.nodes): claim for claim in narrative.claims if claim.key in DAMAGE_KEYS}
+    return [replace(claim, priority=DAMAGE) for claim in latest.values()]
+
+
+def _explain_no_change(episode: Narrative, narrative: Narrative) -> list[Claim]:
+    """Return a claim that nothing has changed, if a change was to be expected."""
+    if _has_spare_link(episode):
         return [Claim("result.redundant", HINT, time=narrative.last.time)]
-    if not results and _has_placement_stayed(narrative):
+    if _has_placement_stayed(narrative):
         return [Claim("result.unchanged", HINT, time=narrative.last.time)]
-    return sorted(results, key=lambda claim: claim.time)
+    return []
 
 
 def restate_start(result: Claim) -> Claim:
@@ -80,10 +101,16 @@ def restate_start(result: Claim) -> Claim:
 
 def unify_moves(results: Sequence[Claim]) -> list[Claim]:
     """Restate live migrations and the other moves to the same nodes as plain moves, so that they share one clause."""
-    keys = ("migrated", "moved", "failed_over")
-    migrated, moved, failed_over = ({item.nodes for item in results if item.key == key} for key in keys)
-    shared = migrated & (moved | failed_over)
-    return [replace(item, key="moved") if item.key in keys and item.nodes in shared else item for item in results]
+    migration_targets = {result.nodes for result in results if result.key == "migrated"}
+    other_targets = {result.nodes for result in results if result.key in ("moved", "failed_over")}
+    shared_targets = migration_targets & other_targets
+    unified = []
+    for result in results:
+        if result.key in ("migrated", "failed_over") and result.nodes in shared_targets:
+            unified.append(replace(result, key="moved"))
+        else:
+            unified.append(result)
+    return unified
 
 
 def _restate_earlier(result: Claim) -> Claim:
@@ -95,108 +122,161 @@ def merge_results(results: Sequence[Claim], *, across_nodes: bool) -> list[Claim
     """Merge equivalent results for the same nodes or, with `across_nodes`, for any nodes."""
     groups: dict[object, list[Claim]] = {}
     for result in results:
-        any_nodes = across_nodes and result.key not in DAMAGE_KEYS
-        groups.setdefault((result.key, any_nodes or result.nodes), []).append(result)
-    merged = []
-    for group in groups.values():
-        is_spread = any(result.nodes != group[0].nodes for result in group)
-        merged.append(
-            replace(
-                group[-1],
-                key=group[0].key + (".spread" if is_spread and group[0].key in SPREAD_KEYS else ""),
-                resources=tuple(dict.fromkeys(name for result in group for name in result.resources)),
-                nodes=tuple(dict.fromkeys(node for result in group for node in result.nodes)),
-                is_spread=is_spread,
-            )
-        )
-    return sorted(merged, key=lambda claim: claim.time)
+        if across_nodes and result.key not in DAMAGE_KEYS:
+            groups.setdefault(result.key, []).append(result)
+        else:
+            groups.setdefault((result.key, result.nodes), []).append(result)
+    return sorted(map(_merge_group, groups.values()), key=lambda claim: claim.time)
+
+
+def _merge_group(group: Sequence[Claim]) -> Claim:
+    """Return one claim with the resources and nodes of results that have the same key."""
+    key = group[0].key
+    is_spread = any(result.nodes != group[0].nodes for result in group)
+    if is_spread and key in SPREAD_KEYS:
+        key += ".spread"
+    resources = dict.fromkeys(name for result in group for name in result.resources)
+    nodes = dict.fromkeys(node for result in group for node in result.nodes)
+    return replace(group[-1], key=key, resources=tuple(resources), nodes=tuple(nodes), is_spread=is_spread)
 
 
 def _find_unclean_nodes(world: World) -> set[str]:
-    return {
-        name for status in read_statuses(world).values() for name, state in status.nodes.items() if state == "unclean"
-    }
+    """Return the nodes that any node reports as UNCLEAN."""
+    unclean: set[str] = set()
+    for status in read_statuses(world).values():
+        unclean.update(name for name, state in status.nodes.items() if state == "unclean")
+    return unclean
 
 
 def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[str]) -> ResourceStatus:
+    """Return the status of a resource. `unclean` are the nodes that are UNCLEAN in `view`."""
     states = resource.classify_instances()
     active = tuple(node for node, state in states.items() if node in resource.running or state == "running")
-    dead = tuple(node for node, state in states.items() if state == "dead")
     if not ROLE_OPERATIONS.isdisjoint(resource.pending.values()):
-        return "pending", active
+        return ResourceStatus("pending", active)
     if resource.cloned:
-        return "running", active
+        return ResourceStatus("running", active)
     if len(active) > 1:
-        partitions = {node.partition for node in view.nodes if node.name in active}
-        return "result.split_brain" if len(partitions - {0}) > 1 else "result.multiple_active", active
-    if failed := tuple(sorted(node for node in resource.blocked if resource.fail_counts.get(node))):
-        return "result.blocked", failed
+        is_split = _count_partitions(view, active) > 1
+        return ResourceStatus("result.split_brain" if is_split else "result.multiple_active", active)
+    if failed := sorted(node for node in resource.blocked if resource.fail_counts.get(node)):
+        return ResourceStatus("result.blocked", tuple(failed))
     if active:
-        return "running", active
+        return ResourceStatus("running", active)
+    dead = [node for node, state in states.items() if state == "dead"]
+    return _classify_absence(dead, unclean)
+
+
+def _count_partitions(view: ClusterView, names: Sequence[str]) -> int:
+    """Return the number of partitions that contain the nodes, or 0 if the cluster is not split."""
+    return len({node.partition for node in view.nodes if node.name in names and node.partition})
+
+
+def _classify_absence(dead: Sequence[str], unclean: set[str]) -> ResourceStatus:
+    """Return the status of a resource that runs nowhere, although the cluster believes it to run on `dead`."""
     if waiting := tuple(node for node in dead if node in unclean):
-        return "result.awaiting_fencing", waiting
-    return "result.undetected" if dead else "result.inactive", ()
+        return ResourceStatus("result.awaiting_fencing", waiting)
+    return ResourceStatus("result.undetected" if dead else "result.inactive")
 
 
 def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
     """Yield one claim for each resource whose status changed or that was started."""
     first, last = narrative.first, narrative.last
-    was_unclean, unclean = _find_unclean_nodes(narrative.before), _find_unclean_nodes(narrative.steps[-1].world)
-    before = {resource.id: _classify_resource(resource, first, was_unclean) for resource in first.resources}
-    starts: dict[str, list[Claim]] = {}
+    was_unclean = _find_unclean_nodes(narrative.before)
+    unclean = _find_unclean_nodes(narrative.steps[-1].world)
+    old_statuses = {resource.id: _classify_resource(resource, first, was_unclean) for resource in first.resources}
+    starts_by_resource: dict[str, list[Claim]] = {}
     for claim in narrative.claims:
         if claim.key in START_KEYS:
-            starts.setdefault(claim.resources[0], []).append(claim)
-    members = {node.name for node in last.nodes if node.state in MEMBER_STATES}
+            starts_by_resource.setdefault(claim.resources[0], []).append(claim)
+
     for resource in last.resources:
-        name, (key, nodes) = resource.id, _classify_resource(resource, last, unclean)
-        old_key, old_nodes = before.get(name, ("result.inactive", ()))
-        if key == "pending" or ((key, nodes) == (old_key, old_nodes) and name not in starts):
+        old = old_statuses.get(resource.id, ResourceStatus("result.inactive"))
+        new = _classify_resource(resource, last, unclean)
+        starts = starts_by_resource.get(resource.id, [])
+        if new.key == "pending" or (new == old and not starts):
             continue
-        own_starts = starts.get(name, [])
-        time = own_starts[-1].time if own_starts and key == "running" else last.time
-        make = partial(Claim, resources=(name,), time=time)
-        if narrative.context.is_background(name) or resource.cloned:
-            started = {node for start in own_starts for node in start.nodes}
-            if here := tuple(node for node in nodes if node in started and node in resource.running):
-                is_restart = not resource.cloned and {start.key for start in own_starts} == {"restarted"}
-                yield make("restarted" if is_restart and here == old_nodes else "started", MINOR, nodes=here)
-            elif stopped := tuple(node for node in old_nodes if node in members and node not in nodes):
-                yield make("result.stopped", MINOR, nodes=stopped)
-        elif key != "running":
-            yield make(key, CAUSE if key in PROBLEM_KEYS else RESULT, nodes=nodes)
-        elif old_key in ("result.split_brain", "result.multiple_active"):
-            # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
-            has_ended = any(claim.key == "stops" or claim.key.startswith(LOSS_KEYS) for claim in narrative.claims)
-            yield make("result.single" if has_ended else "result.running", RESULT, nodes=nodes)
-        elif nodes == old_nodes and _was_duplicated(narrative, own_starts, nodes):
-            yield make("result.single", RESULT, nodes=nodes)
-        elif own_starts or nodes != old_nodes:
-            start_key = "started" if old_key == "result.inactive" else _name_start(own_starts, nodes == old_nodes)
-            is_elsewhere = old_key == "running" and nodes != old_nodes
-            yield make("started" if start_key == "restarted" and is_elsewhere else start_key, RESULT, nodes=nodes)
+        time = starts[-1].time if starts and new.key == "running" else last.time
+        make = partial(Claim, resources=(resource.id,), time=time)
+        if narrative.context.is_background(resource.id) or resource.cloned:
+            if change := _find_background_change(resource, old, new, starts, last):
+                yield make(change.key, MINOR, nodes=change.nodes)
+        elif new.key in PROBLEM_KEYS:
+            yield make(new.key, CAUSE, nodes=new.nodes)
+        elif key := _name_change(narrative, old, new, starts):
+            yield make(key, RESULT, nodes=new.nodes)
+
+
+def _find_background_change(
+    resource: ResourceView, old: ResourceStatus, new: ResourceStatus, starts: Sequence[Claim], view: ClusterView
+) -> ResourceStatus | None:
+    """Return where a clone or fence device has started or, failing that, on which members it has stopped."""
+    start_nodes = {node for start in starts for node in start.nodes}
+    started_on = tuple(node for node in new.nodes if node in start_nodes and node in resource.running)
+    if started_on:
+        has_only_restarts = all(start.key == "restarted" for start in starts)
+        is_restart = has_only_restarts and not resource.cloned and started_on == old.nodes
+        return ResourceStatus("restarted" if is_restart else "started", started_on)
+    return _find_stops(old, new, view)
+
+
+def _find_stops(old: ResourceStatus, new: ResourceStatus, view: ClusterView) -> ResourceStatus | None:
+    """Return the cluster members on which a resource no longer runs, if there are any."""
+    members = {node.name for node in view.nodes if node.state in MEMBER_STATES}
+    stopped_on = tuple(node for node in old.nodes if node in members and node not in new.nodes)
+    return ResourceStatus("result.stopped", stopped_on) if stopped_on else None
+
+
+def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus, starts: Sequence[Claim]) -> str:
+    """Return the message key for a resource that went from `old` to `new`, or "" if there is nothing to say."""
+    if new.key != "running":
+        return new.key
+    if old.key in _DUPLICATE_KEYS:
+        # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
+        has_ended = any(claim.key == "stops" or claim.key.startswith(LOSS_KEYS) for claim in narrative.claims)
+        return "result.single" if has_ended else "result.running"
+    is_same_node = new.nodes == old.nodes
+    if is_same_node and _was_duplicated(narrative, starts, new.nodes):
+        return "result.single"
+    if is_same_node and not starts:
+        return ""
+    if old.key == "result.inactive":
+        return "started"
+    key = _name_start(starts, is_same_node)
+    if key == "restarted" and old.key == "running" and not is_same_node:
+        return "started"  # "Restarted" would suggest that it is still on its old node.
+    return key
 
 
 def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[str, ...]) -> bool:
     """Return whether a resource also ran elsewhere for a while, but never moved away from its node."""
     elsewhere = [start for start in starts if start.nodes != home]
-    if not elsewhere or len(elsewhere) == len(starts):
-        return bool(elsewhere)
-    earlier = (claim for claim in narrative.claims if claim.nodes == home and claim.time <= elsewhere[-1].time)
-    return not any(
-        claim.key.startswith(DOWN_KEYS) or (claim.key, claim.resources) == ("stops", starts[0].resources)
-        for claim in earlier
-    )
+    if not elsewhere:
+        return False
+    if len(elsewhere) == len(starts):
+        return True  # It is at home without having started there, so it has never left.
+    for claim in narrative.claims:
+        if claim.nodes == home and claim.time <= elsewhere[-1].time:
+            is_stop = claim.key == "stops" and claim.resources == starts[0].resources
+            if is_stop or claim.key.startswith(DOWN_KEYS):
+                return False
+    return True
 
 
 def _name_start(starts: Sequence[Claim], is_same_node: bool) -> str:
     """Return the message key for a resource that is running after these starts."""
     if is_same_node:
-        return "restarted" if {start.key for start in starts} <= {"restarted", "started"} else "result.returned"
-    # An earlier failover may have led to another node.
+        has_stayed = all(start.key in ("restarted", "started") for start in starts)
+        return "restarted" if has_stayed else "result.returned"
+    # Only the starts on the final node count, because an earlier failover may have led to another one.
     latest = takewhile(lambda start: start.nodes == starts[-1].nodes, reversed(starts))
-    keys = {"failed_over" if start.key == "also_started" else start.key for start in latest}
-    return next((key for key in ("failed_over", "moved", "migrated", "restarted") if key in keys), "started")
+    keys = {start.key for start in latest}
+    if "also_started" in keys:
+        return "failed_over"
+    for key in ("failed_over", "moved", "migrated", "restarted"):
+        if key in keys:
+            return key
+    return "started"
 
 
 def _list_promotions(narrative: Narrative) -> Iterator[Claim]:
@@ -210,50 +290,64 @@ def _list_promotions(narrative: Narrative) -> Iterator[Claim]:
 
 def _list_node_results(narrative: Narrative) -> Iterator[Claim]:
     """Yield the nodes that joined, rebooted, became UNCLEAN or ended up without quorum."""
-
-    def find_nodes(*keys: str) -> set[str]:
-        return {node for claim in narrative.claims if claim.key in keys for node in claim.nodes}
-
-    def find_time(*keys: str) -> int:
-        return max((claim.time for claim in narrative.claims if claim.key in keys), default=narrative.before.time)
-
-    nodes, old = narrative.last.nodes, {node.name: node for node in narrative.first.nodes}
-    members = [node for node in nodes if node.state in MEMBER_STATES and node.quorate is not None]
-    arrived = find_nodes("joined", "cluster_formed")
-    joined = tuple(
-        node.name
-        for node in members
-        if node.name in arrived and any(other is not node and other.partition == node.partition for other in members)
-    )
+    joined = _find_joins(narrative)
+    rebooted = _find_claimed_nodes(narrative, "rebooted")
     if joined:
-        is_whole = len(joined) == len(members) and not any(node.partition for node in members)
-        yield Claim(
-            "cluster_formed" if is_whole else "joined", STEP, nodes=joined, time=find_time("joined", "cluster_formed")
-        )
-    rebooted = find_nodes("rebooted") - set(joined)
+        yield joined
+        rebooted -= set(joined.nodes)
+    nodes = narrative.last.nodes
     if up := tuple(node.name for node in nodes if node.name in rebooted and node.state not in ("off", "booting")):
-        yield Claim("rebooted", HINT, nodes=up, time=find_time("rebooted"))
+        yield Claim("rebooted", HINT, nodes=up, time=_find_last_time(narrative, "rebooted"))
+    if unclean := _list_newly_unclean(narrative):
+        yield Claim("result.unclean", HINT, nodes=unclean, time=narrative.last.time)
+    if quorum_loss := _find_quorum_loss(narrative):
+        yield quorum_loss
+
+
+def _find_claimed_nodes(narrative: Narrative, *keys: str) -> set[str]:
+    """Return the nodes of all claims that have one of the keys."""
+    return {node for claim in narrative.claims if claim.key in keys for node in claim.nodes}
+
+
+def _find_last_time(narrative: Narrative, *keys: str) -> int:
+    """Return the time of the last claim that has one of the keys, or else the start of the narrative."""
+    return max((claim.time for claim in narrative.claims if claim.key in keys), default=narrative.before.time)
+
+
+def _find_joins(narrative: Narrative) -> Claim | None:
+    """Return the claim for the nodes that joined and still share a partition with another member, if any."""
+    members = [node for node in narrative.last.nodes if node.state in MEMBER_STATES and node.quorate is not None]
+    partitions = [node.partition for node in members]
+    arrived = _find_claimed_nodes(narrative, *_JOIN_KEYS)
+    joined = tuple(node.name for node in members if node.name in arrived and partitions.count(node.partition) > 1)
+    if not joined:
+        return None
+    is_whole = len(joined) == len(members) and not any(partitions)
+    time = _find_last_time(narrative, *_JOIN_KEYS)
+    return Claim("cluster_formed" if is_whole else "joined", STEP, nodes=joined, time=time)
+
+
+def _list_newly_unclean(narrative: Narrative) -> tuple[str, ...]:
+    """Return the absent nodes that became UNCLEAN and that no other result mentions."""
     unclean = _find_unclean_nodes(narrative.steps[-1].world) - _find_unclean_nodes(narrative.before)
     # The resources on these nodes are reported as waiting instead.
     unclean -= {item.node.name for item in narrative.last.instances if not item.resource.cloned}
     # A running node in another partition appears UNCLEAN only to the nodes outside that partition.
-    if absent := tuple(node.name for node in nodes if node.name in unclean and node.quorate is None):
-        yield Claim("result.unclean", HINT, nodes=absent, time=narrative.last.time)
-    inquorate = tuple(node.name for node in nodes if node.quorate is False)
-    if any(name not in old or old[name].quorate is not False for name in inquorate):
-        restarted = find_nodes(
-            "rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted"
-        )
-        has_lost = all(name in old and old[name].quorate and name not in restarted | arrived for name in inquorate)
-        if has_lost:
-            yield Claim(
-                "quorum.lost",
-                RESULT,
-                nodes=inquorate,
-                time=find_time("contact_lost", "node_left", "split", "split.multiple"),
-            )
-        else:
-            yield Claim("result.quorum", STEP, nodes=inquorate, time=narrative.last.time)
+    return tuple(node.name for node in narrative.last.nodes if node.name in unclean and node.quorate is None)
+
+
+def _find_quorum_loss(narrative: Narrative) -> Claim | None:
+    """Return the claim for the nodes without quorum, unless they all lacked it before."""
+    was_quorate = {node.name: node.quorate for node in narrative.first.nodes}
+    inquorate = tuple(node.name for node in narrative.last.nodes if node.quorate is False)
+    if all(was_quorate.get(name) is False for name in inquorate):
+        return None
+    # A node that has just started has not lost quorum. It has yet to gain it.
+    newcomers = _find_claimed_nodes(narrative, *_RESTART_KEYS, *_JOIN_KEYS)
+    if all(was_quorate.get(name) and name not in newcomers for name in inquorate):
+        time = _find_last_time(narrative, "contact_lost", "node_left", "split", "split.multiple")
+        return Claim("quorum.lost", RESULT, nodes=inquorate, time=time)
+    return Claim("result.quorum", STEP, nodes=inquorate, time=narrative.last.time)
 
 
 def _has_spare_link(narrative: Narrative) -> bool:
@@ -263,25 +357,18 @@ def _has_spare_link(narrative: Narrative) -> bool:
         return False
     sim = Simulation(narrative.steps[-1].world)
     nodes = [node.name for node in narrative.last.nodes if node.quorate is not None]
-    return len(nodes) > 1 and all(
-        any(is_link_up(sim, node, other, link) for link in range(count_links(sim, node)))
-        for node, other in combinations(nodes, 2)
-    )
+    for node, other in combinations(nodes, 2):
+        if not any(is_link_up(sim, node, other, link) for link in range(count_links(sim, node))):
+            return False
+    return len(nodes) > 1
 
 
 def _has_placement_stayed(narrative: Narrative) -> bool:
     """Return whether running resources stayed in place despite an event that could have moved them."""
     keys = {claim.key for claim in narrative.claims}
-    could_move = any(
-        key.startswith(
-            ("fault", "move_requested", "ban", "ban_removed", "cleared", "cleanup", "constraint", "node.standby")
-        )
-        for key in keys
-    )
-    before, after = (
-        {resource.id: resource.running for resource in view.resources if not resource.cloned}
-        for view in (narrative.first, narrative.last)
-    )
+    could_move = any(key.startswith(_MAY_MOVE_KEYS) for key in keys)
+    before = {resource.id: resource.running for resource in narrative.first.resources if not resource.cloned}
+    after = {resource.id: resource.running for resource in narrative.last.resources if not resource.cloned}
     is_busy = any(instance.state == "pending" for instance in narrative.last.instances)
     is_unchanged = before == after and keys.isdisjoint((*START_KEYS, "stops")) and not is_busy
     return could_move and is_unchanged and any(after.values())
@@ -298,5 +385,7 @@ def find_client_impact(narrative: Narrative, *, with_downtime: bool) -> Claim | 
         return None if len(new.servers) > 1 else Claim("impact.down", HINT)
     if old is not None and not old.served:
         return Claim("impact.restored", HINT)
-    seconds = measure_step_downtime(narrative.before, narrative.steps) if old and with_downtime else 0
+    if old is None or not with_downtime:
+        return None
+    seconds = measure_step_downtime(narrative.before, narrative.steps)
     return Claim("impact.downtime", HINT, values={"seconds": format_seconds(seconds)}) if seconds else None

@@ -39,25 +39,32 @@ def format_sentence(
 
     With `is_abridged`, the sentence starts by saying that other events came first.
     """
-    groups: list[list[str]] = []
-    previous = None
+    groups: list[list[str]] = []  # The clauses of a group share their subject.
+    previous_subject = None
     for number, claim in enumerate(claims, 1):
-        ending = "continued" if number < len(claims) else "state" if claim.key.startswith(STATE_KEYS) else "final"
-        clause = _complete_clause(claim.format(context, lang), lang, ending, remark if number == len(claims) else "")
+        if number < len(claims):
+            clause = _complete_clause(claim.format(context, lang), lang, "continued", "")
+        else:
+            ending = "state" if claim.key.startswith(STATE_KEYS) else "final"
+            clause = _complete_clause(claim.format(context, lang), lang, ending, remark)
         template = get_template(f"caption.{claim.key}", lang)
         field = "what" if claim.resources else "node"
         prefix = translate("caption.clause.subject", lang, subject=claim.format_fields(context, lang)[field])
-        is_subject = template.startswith(f"{{{field}}}") and clause.startswith(prefix)
-        subject = (claim.resources, claim.resources or claim.nodes) if is_subject else None
-        if subject is not None and subject == previous:
+        subject = None
+        if template.startswith("{" + field + "}") and clause.startswith(prefix):
+            subject = (field, claim.resources or claim.nodes)
+
+        if subject is not None and subject == previous_subject:
             groups[-1].append(clause.removeprefix(prefix).lstrip())
-        else:  # Names keep their case.
-            groups.append(
-                [clause if groups or is_abridged or template.startswith("{") else clause[:1].upper() + clause[1:]]
-            )
-        previous = subject
+        elif groups or is_abridged or template.startswith("{"):
+            groups.append([clause])  # It does not begin the sentence, or begins with a name, which keeps its case.
+        else:
+            groups.append([clause[:1].upper() + clause[1:]])
+        previous_subject = subject
     text = _join([_join(group, "same", lang) for group in groups], "last", lang)
-    return CJK_SPACE.sub("", translate("caption.abridged", lang, text=text) if is_abridged else text)
+    if is_abridged:
+        text = translate("caption.abridged", lang, text=text)
+    return CJK_SPACE.sub("", text)
 
 
 def _complete_clause(clause: str, lang: str, ending: str, remark: str) -> str:
@@ -69,9 +76,11 @@ def _complete_clause(clause: str, lang: str, ending: str, remark: str) -> str:
 
 
 def _join(clauses: Sequence[str], last_key: str, lang: str) -> str:
-    text = clauses[0] if clauses else ""
+    """Join clauses into one text. `last_key` selects the conjunction before the last one."""
+    if not clauses:
+        return ""
+    text = clauses[0]
     for number, clause in enumerate(clauses[1:], 2):
-        text = translate(
-            f"caption.clause.{last_key if number == len(clauses) else 'next'}", lang, text=text, clause=clause
-        )
+        key = last_key if number == len(clauses) else "next"
+        text = translate(f"caption.clause.{key}", lang, text=text, clause=clause)
     return text

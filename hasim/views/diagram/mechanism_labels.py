@@ -15,6 +15,7 @@ from hasim.views.diagram.data import (
     CountdownData,
     DeviceData,
     FactData,
+    FencingData,
     MechanismsData,
     PartitionData,
     SettingData,
@@ -30,40 +31,44 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     """Serialize the parts of a frame that explain the placement. Mechanisms that the cluster does not use are empty."""
     mechanisms = view.mechanisms
     groups = group_nodes(view)
-    is_split = sum(any(name in mechanisms.votes for name in group) for group in groups) > 1
     devices = [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
     devices += [_serialize_host(view, host, lang) for host in view.hosts]
     # If the row wraps, the devices whose wires matter most must stay next to the nodes.
     devices.sort(key=lambda device: device["icon"] in ("gateway", "other"))
-    dead = ((item.resource.id, item.node.name) for item in view.instances if item.state == "dead")
+    facts = {node.name: list(_list_facts(view, node, lang)) for node in view.nodes}
+    # An arrow would suggest that a manual confirmation powers the node off.
+    arrows = [_serialize_fencing(view, item, lang) for item in mechanisms.fencing if item.method != "manual"]
     return {
-        "links": [sorted(sorted(pair) for pair in cuts) for cuts in mechanisms.links],
-        "partitions": [_serialize_partition(view, group, is_split, lang) for group in groups]
-        if view.has_network
-        else None,
+        "links": [sorted(map(sorted, cuts)) for cuts in mechanisms.links],
+        "partitions": _serialize_partitions(view, groups, lang),
         "broken_links": _serialize_broken_links(view, groups, lang),
-        "facts": {node.name: facts for node in view.nodes if (facts := list(_list_facts(view, node, lang)))},
+        "facts": {name: lines for name, lines in facts.items() if lines},
         "devices": devices,
-        "fencing": [
-            {
-                "origin": item.origin,
-                "target": item.target,
-                "phase": item.phase,
-                "via": _find_address(view, item),
-                "request": translate("diagram.message.fence", lang, node=item.target)
-                if item.phase == "pending"
-                else "",
-            }
-            for item in mechanisms.fencing
-            if item.method != "manual"  # An arrow would suggest that a confirmation powers the node off.
-        ],
+        "fencing": arrows,
         "settings": serialize_settings(view, lang),
-        "monitors": {
-            str(Selection("resource", key)): serialize_countdown(mechanisms.monitors[key], lang)
-            for key in dead
-            if key in mechanisms.monitors
-        },
+        "monitors": _serialize_monitors(view, lang),
     }
+
+
+def _serialize_fencing(view: ClusterView, fencing: FencingView, lang: str) -> FencingData:
+    is_pending = fencing.phase == "pending"
+    return {
+        "origin": fencing.origin,
+        "target": fencing.target,
+        "phase": fencing.phase,
+        "via": _find_address(view, fencing),
+        "request": translate("diagram.message.fence", lang, node=fencing.target) if is_pending else "",
+    }
+
+
+def _serialize_monitors(view: ClusterView, lang: str) -> dict[str, CountdownData | None]:
+    """Return the countdown to the next monitor of each instance that has died undetected, by its selection."""
+    countdowns = {}
+    for instance in view.instances:
+        key = (instance.resource.id, instance.node.name)
+        if instance.state == "dead" and key in view.mechanisms.monitors:
+            countdowns[str(Selection("resource", key))] = serialize_countdown(view.mechanisms.monitors[key], lang)
+    return countdowns
 
 
 def serialize_settings(view: ClusterView, lang: str) -> list[SettingData]:
@@ -98,21 +103,31 @@ def serialize_countdown(countdown: Countdown | None, lang: str) -> CountdownData
     if countdown is None:
         return None
     text = translate(f"diagram.countdown.{countdown.kind}", lang, seconds=ceil(countdown.left / 1000))
-    return {"text": text, "fraction": round(min(1, countdown.left / max(1, countdown.total)), 2)}
+    fraction = min(1, countdown.left / max(1, countdown.total))
+    return {"text": text, "fraction": round(fraction, 2)}
+
+
+def _serialize_partitions(view: ClusterView, groups: Sequence[list[str]], lang: str) -> list[PartitionData] | None:
+    """Serialize the groups of nodes, or return None if the view does not describe the network."""
+    if not view.has_network:
+        return None
+    voting_groups = [group for group in groups if any(name in view.mechanisms.votes for name in group)]
+    is_split = len(voting_groups) > 1
+    return [_serialize_partition(view, group, is_split, lang) for group in groups]
 
 
 def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, lang: str) -> PartitionData:
+    """Serialize a group of nodes, with the votes and the timer of the first one that has them."""
     mechanisms = view.mechanisms
-    votes = next((mechanisms.votes[name] for name in names if name in mechanisms.votes), None)
+    members = [name for name in names if name in mechanisms.votes]
+    shown_votes = None
+    if members:
+        votes = mechanisms.votes[members[0]]
+        # Votes are irrelevant in a healthy two-node cluster without a quorum device.
+        if is_split or any(mechanisms.links) or votes.expected > 2 or not votes.quorate:
+            shown_votes = _serialize_votes(votes, mechanisms.quorum_policy, lang)
     timer = next((mechanisms.membership[name] for name in names if name in mechanisms.membership), None)
-    # Votes are irrelevant in a healthy two-node cluster without a quorum device.
-    matters = votes is not None and (is_split or any(mechanisms.links) or votes.expected > 2 or not votes.quorate)
-    return {
-        "nodes": names,
-        "members": [name for name in names if name in mechanisms.votes],
-        "votes": _serialize_votes(votes, mechanisms.quorum_policy, lang) if votes and matters else None,
-        "countdown": serialize_countdown(timer, lang),
-    }
+    return {"nodes": names, "members": members, "votes": shown_votes, "countdown": serialize_countdown(timer, lang)}
 
 
 def _serialize_votes(votes: VoteCount, shown_policy: str, lang: str) -> VotesData:
@@ -135,17 +150,22 @@ def _serialize_votes(votes: VoteCount, shown_policy: str, lang: str) -> VotesDat
 def _serialize_broken_links(view: ClusterView, groups: Sequence[Sequence[str]], lang: str) -> list[BrokenLinkData]:
     """Return the cut links that the partitions do not imply."""
     links = view.mechanisms.links
-    broken: list[BrokenLinkData] = [
-        {
-            "text": f"{a} ✂ {b}" + (f" ({translate('diagram.link', lang, number=number)})" if len(links) > 1 else ""),
-            "selection": str(Selection("link", (a, b))),
-        }
-        for number, cuts in enumerate(links)
-        for a, b in find_broken_links(groups, cuts)
-    ]
-    if len(broken) > _MAX_LISTED_LINKS:
-        broken[_MAX_LISTED_LINKS - 1]["text"] += f" +{len(broken) - _MAX_LISTED_LINKS}"
-    return broken[:_MAX_LISTED_LINKS]
+    broken: list[BrokenLinkData] = []
+    for number, cuts in enumerate(links):
+        for one, other in find_broken_links(groups, cuts):
+            text = f"{one} ✂ {other}" + _format_link_suffix(number, len(links), lang)
+            broken.append({"text": text, "selection": str(Selection("link", (one, other)))})
+    listed = broken[:_MAX_LISTED_LINKS]
+    if len(broken) > len(listed):
+        listed[-1]["text"] += f" +{len(broken) - len(listed)}"
+    return listed
+
+
+def _format_link_suffix(number: int, link_count: int, lang: str) -> str:
+    """Return the name of a link in parentheses, or "" if it is the only link."""
+    if link_count <= 1:
+        return ""
+    return f" ({translate('diagram.link', lang, number=number)})"
 
 
 def _create_fact(icon: str, tone: str, text: str, countdown: CountdownData | None = None) -> FactData:
@@ -163,7 +183,7 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
     yield from _list_storage_facts(view, name, lang)
     for number, unplugged in enumerate(mechanisms.unplugged):
         if name in unplugged:
-            link = f" ({translate('diagram.link', lang, number=number)})" if len(mechanisms.unplugged) > 1 else ""
+            link = _format_link_suffix(number, len(mechanisms.unplugged), lang)
             yield _create_fact("cut", "error", translate("diagram.unplugged", lang) + link)
     if watchdog := mechanisms.watchdogs.get(name):
         if watchdog.countdown:
@@ -171,25 +191,29 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
             yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
         else:
             yield _create_fact("watchdog", "", translate("diagram.watchdog", lang, seconds=watchdog.timeout // 1000))
-    # Narrow cards have space only for short, important notes on how other partitions see the node.
+    yield from _list_belief_facts(view, node, lang)
+    for fencing in mechanisms.fencing:
+        if fencing.target == name:
+            text = _label_fencing(fencing, node, lang)
+            yield _create_fact("fence", "error", text, serialize_countdown(fencing.countdown, lang))
+
+
+def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactData]:
+    """Yield a line for each other partition that sees the node in another state than its card shows."""
+    # Narrow cards have space only for short, important notes.
     has_wide_cards = len(view.nodes) <= 3
-    fencing = [item for item in mechanisms.fencing if item.target == name]
-    for observer, state in mechanisms.beliefs.get(name, {}).items():
-        if state == "unclean" and node.state != "unclean":
-            message = "diagram.peer_view.unclean" if has_wide_cards else "diagram.peer_view.unclean.short"
-            yield _create_fact("belief", "error", translate(message, lang, node=observer, target=name))
-        elif state in MEMBER_STATES and node.state in ("off", "booting"):
-            yield _create_fact(
-                "belief", "warning", translate("diagram.peer_view.online", lang, node=observer, target=name)
-            )
-        elif state == "offline" and node.state in MEMBER_STATES and not fencing and has_wide_cards:
-            yield _create_fact(
-                "belief", "warning", translate("diagram.peer_view.offline", lang, node=observer, target=name)
-            )
-    for item in fencing:
-        yield _create_fact(
-            "fence", "error", _label_fencing(item, node, lang), serialize_countdown(item.countdown, lang)
-        )
+    is_fencing_target = any(fencing.target == node.name for fencing in view.mechanisms.fencing)
+    for observer, belief in view.mechanisms.beliefs.get(node.name, {}).items():
+        if belief == "unclean" and node.state != "unclean":
+            key = "diagram.peer_view.unclean" if has_wide_cards else "diagram.peer_view.unclean.short"
+            tone = "error"
+        elif belief in MEMBER_STATES and node.state in ("off", "booting"):
+            key, tone = "diagram.peer_view.online", "warning"
+        elif belief == "offline" and node.state in MEMBER_STATES and not is_fencing_target and has_wide_cards:
+            key, tone = "diagram.peer_view.offline", "warning"
+        else:
+            continue
+        yield _create_fact("belief", tone, translate(key, lang, node=observer, target=node.name))
 
 
 def _label_fencing(fencing: FencingView, target: NodeView, lang: str) -> str:
@@ -200,6 +224,7 @@ def _label_fencing(fencing: FencingView, target: NodeView, lang: str) -> str:
 
 
 def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[FactData]:
+    """Yield the lines about a node's replicas, its mounts, and the disks that it cannot reach."""
     mechanisms = view.mechanisms
     for replica in mechanisms.replicas:
         if replica.node == node:
@@ -228,27 +253,29 @@ def _list_running(view: ClusterView) -> list[str]:
 
 
 def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
+    """Serialize a host outside the cluster, with a wire to each running node."""
     running = _list_running(view)
     lost = [name for name in running if host.down or name in host.unreachable_from]
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
     if host.down:
-        note = translate("diagram.host.down", lang)
+        note, tone = translate("diagram.host.down", lang), "error"
     elif lost:
-        note = f"✂ {', '.join(lost)}"
+        note, tone = f"✂ {', '.join(lost)}", "lost"
     else:
-        note = ""
+        note, tone = "", ""
     if host.kind == "quorum":
         voted = [name for name, votes in view.mechanisms.votes.items() if votes.device and name not in lost]
         wires |= dict.fromkeys(voted, "vote")
-        if voted and len(voted) < len(view.mechanisms.votes):
+        if 0 < len(voted) < len(view.mechanisms.votes):
             note = translate("diagram.host.votes", lang, nodes=format_list(voted, lang))
+            tone = tone or "accent"
     title = translate(f"diagram.host.{host.kind}", lang)
     return {
         "name": host.name,
         "icon": host.kind,
         "title": f"{title} {', '.join(host.devices)}".strip(),
         "note": note,
-        "tone": "error" if host.down else "accent" if note and not lost else "lost" if lost else "",
+        "tone": tone,
         "wires": wires,
         "selection": str(Selection("host", (host.name,))),
         "is_needed": host.is_needed,
@@ -256,20 +283,28 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
 
 
 def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> DeviceData:
+    """Serialize a shared disk, with a wire to each running node."""
     running = _list_running(view)
     mounts = [mount for mount in view.mechanisms.mounts if disk.path in mount.disks]
-    wires = dict.fromkeys(running, "") | {mount.node: "conflict" if mount.unsafe else "mounted" for mount in mounts}
-    notes = [
-        translate("diagram.disk.owner", lang, group=group, node=node) for group, node in disk.owners.items() if node
-    ]
-    is_unsafe = any(mount.unsafe for mount in mounts)
+    wires = dict.fromkeys(running, "")
+    for mount in mounts:
+        wires[mount.node] = "conflict" if mount.unsafe else "mounted"
+    for name in disk.lost:
+        if name in running:
+            wires[name] = "lost"
+    if any(mount.unsafe for mount in mounts):
+        note, tone = translate("diagram.disk.unsafe", lang), "error"
+    else:
+        owners = [(group, node) for group, node in disk.owners.items() if node]
+        note = "; ".join(translate("diagram.disk.owner", lang, group=group, node=node) for group, node in owners)
+        tone = ""
     return {
         "name": disk.path,
         "icon": "disk",
         "title": translate("diagram.disk", lang),
-        "note": translate("diagram.disk.unsafe", lang) if is_unsafe else "; ".join(notes),
-        "tone": "error" if is_unsafe else "",
-        "wires": wires | {name: "lost" for name in disk.lost if name in running},
+        "note": note,
+        "tone": tone,
+        "wires": wires,
         "selection": "",
         "is_needed": True,
     }

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
 from hasim.core.breakdown import describe_score_cause
@@ -31,35 +31,68 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
     if current is None:
         return None
     decision = _schedule_with_causes(current)
-    matches = [item for top in decision.cluster.resources for item in top.walk() if item.configured_id == name]
-    leaves = [leaf for item in matches for leaf in item.leaves()]
+    leaves = _list_leaves(decision, name)
     if not leaves:
         return None
-    top, members = leaves[0].top, list(dict.fromkeys(leaf.configured_id for leaf in leaves))
+    top = leaves[0].top
+    members = list(dict.fromkeys(leaf.configured_id for leaf in leaves))
     instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]
-    records = _find_promotion_scores(decision, top) if top.promotable else _find_scores(decision, instances)
-    leaders = _find_scores(decision, [next(iter(leaf.parent.leaves())) for leaf in instances if leaf.parent])
-    for node, leader in leaders.items():
-        if leader.score <= -INFINITY and node in records and _follows_group(records[node]):
-            records[node] = leader  # A ban on a group is a score of its first member.
-    online = {node.name for node in decision.cluster.nodes if node.online}
-    winners = [leaf for leaf in instances if not top.promotable or leaf.next_role is Role.PROMOTED]
-    chosen = {leaf.assigned.name for leaf in winners if leaf.assigned}
-    nodes = {node: _serialize_score(item, node in chosen, lang) for node, item in records.items() if node in online}
-    for node in chosen & nodes.keys():
-        if any(records[other].score == records[node].score for other in nodes.keys() - chosen):
-            nodes[node]["terms"].append(["", translate("diagram.scores.tie", lang)])
+    if top.promotable:
+        title = translate("diagram.scores.promotion", lang, resource=name)
+        records = _find_promotion_scores(decision, top)
+        winners = [instance for instance in instances if instance.next_role is Role.PROMOTED]
+    else:
+        title = translate("diagram.scores", lang, resource=name)
+        records = _find_scores(decision, instances)
+        winners = instances
+    records |= _find_group_bans(decision, instances, records)
+    chosen = {winner.assigned.name for winner in winners if winner.assigned}
+    return {"title": title, "members": members, "nodes": _serialize_scores(decision, records, chosen, lang)}
+
+
+def _list_leaves(decision: Decision, name: str) -> list[Resource]:
+    """Return the primitives of a resource, including all of their clone instances."""
+    leaves: list[Resource] = []
+    for top in decision.cluster.resources:
+        for resource in top.walk():
+            if resource.configured_id == name:
+                leaves += resource.leaves()
+    return leaves
+
+
+def _find_group_bans(
+    decision: Decision, instances: Sequence[Resource], records: Mapping[str, ScoreRecord]
+) -> dict[str, ScoreRecord]:
+    """Return the record of the group's first member for each node where a ban on the group excludes `instances`."""
+    # A ban on a group is a score of its first member, which the other members merely follow.
+    leaders = [next(iter(instance.parent.leaves())) for instance in instances if instance.parent]
     return {
-        "title": translate("diagram.scores.promotion" if top.promotable else "diagram.scores", lang, resource=name),
-        "members": members,
-        "nodes": nodes,
+        node: record
+        for node, record in _find_scores(decision, leaders).items()
+        if record.score <= -INFINITY and node in records and _follows_group(records[node])
     }
+
+
+def _serialize_scores(
+    decision: Decision, records: Mapping[str, ScoreRecord], chosen: set[str], lang: str
+) -> dict[str, ScoreData]:
+    """Serialize the scores on the online nodes, with a remark on each chosen node that won a tie."""
+    online = {node.name for node in decision.cluster.nodes if node.online}
+    shown = {node: record for node, record in records.items() if node in online}
+    losing_scores = {record.score for node, record in shown.items() if node not in chosen}
+    scores = {}
+    for node, record in shown.items():
+        scores[node] = _serialize_score(record, node in chosen, lang)
+        if node in chosen and record.score in losing_scores:
+            scores[node]["terms"].append(["", translate("diagram.scores.tie", lang)])
+    return scores
 
 
 def _schedule_with_causes(current: SchedulerInput) -> Decision:
     """Run the scheduler, or reuse the last decision if it is still valid (which is true for most clock ticks)."""
     for previous, decision in _RECENT:
-        if previous.cib is current.cib and previous.now <= current.now < (decision.recheck_by or current.now + 1):
+        has_expired = decision.recheck_by and current.now >= decision.recheck_by
+        if previous.cib is current.cib and previous.now <= current.now and not has_expired:
             return decision
     decision = schedule(current.cib, current.now, explain=True, zone=get_timezone(current.timezone))
     _RECENT.append((current, decision))
@@ -70,22 +103,33 @@ def _find_scores(decision: Decision, instances: Iterable[Resource]) -> dict[str,
     """Return the highest final score on each node across all the instances."""
     ids = {instance.id for instance in instances}
     final = {(item.resource, item.node): item for item in decision.scores if item.function and item.resource in ids}
-    return {record.node: record for record in sorted(final.values(), key=lambda record: record.score)}
+    ascending = sorted(final.values(), key=lambda record: record.score)
+    return {record.node: record for record in ascending}  # A higher score overwrites a lower one.
 
 
 def _find_promotion_scores(decision: Decision, clone: Resource) -> dict[str, ScoreRecord]:
+    """Return the promotion score on each node. These are the records that name no scheduler function."""
     ids = {instance.id for instance in clone.children}
     return {item.node: item for item in decision.scores if not item.function and item.node and item.resource in ids}
 
 
 def _format_signed(score: int, plus: str = "") -> str:
-    return ("−" if score < 0 else plus if score else "") + ("INF" if abs(score) >= INFINITY else str(abs(score)))
+    """Format a score. `plus` is the sign of a positive one."""
+    magnitude = "INF" if abs(score) >= INFINITY else str(abs(score))
+    if score < 0:
+        return "−" + magnitude
+    if score > 0:
+        return plus + magnitude
+    return magnitude
 
 
 def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> ScoreData:
-    causes = sorted((cause for cause in record.causes if cause.score), key=lambda cause: -abs(cause.score))
-    if record.score <= -INFINITY:  # Nothing outweighs a ban.
-        causes = sorted((cause for cause in causes if cause.score <= -INFINITY), key=_is_group_colocation)[:1]
+    """Serialize a score with its largest terms."""
+    causes = [cause for cause in record.causes if cause.score]
+    causes.sort(key=lambda cause: -abs(cause.score))
+    if record.score <= -INFINITY:  # Nothing outweighs a ban, so show only one, preferably not that of the group.
+        bans = [cause for cause in causes if cause.score <= -INFINITY]
+        causes = sorted(bans, key=_is_group_colocation)[:1]
     if _follows_group(record):  # The node is usable, but the member has no choice of its own.
         return {"total": "", "negative": False, "chosen": chosen, "terms": [["", _describe_term(causes[0], lang)]]}
     terms = [[_format_signed(cause.score, "+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]

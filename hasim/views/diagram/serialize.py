@@ -38,27 +38,26 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
         return ""
     if misplaced := caption_misplaced_server(view):
         return format_sentence([misplaced], CaptionContext({view.client.misplaced: ""}), lang)
-    down = [resource for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
     symptom = translate(f"caption.availability.{view.client.result}", lang)
-    if not down:
-        undetected = any(
-            item.state == "dead" and item.node.display_state in cluster.MEMBER_STATES for item in view.instances
-        )
-        return join_sentences([symptom, translate("caption.undetected", lang) if undetected else ""], lang)
-    reasons = {resource.id: explain_inactive(view, resource, lang) for resource in down}
+    down = [resource for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
+    dead = [instance for instance in view.instances if instance.state == "dead"]
+    if down:
+        cause = _describe_inactive(view, down, lang)
+    elif any(instance.node.display_state in cluster.MEMBER_STATES for instance in dead):
+        cause = translate("caption.undetected", lang)
+    else:
+        cause = ""
+    return join_sentences([symptom, cause], lang)
+
+
+def _describe_inactive(view: cluster.ClusterView, resources: Sequence[cluster.ResourceView], lang: str) -> str:
+    """Name the stopped resources that share the first known reason, or all of them if no reason is known."""
+    reasons = {resource.id: explain_inactive(view, resource, lang) for resource in resources}
     reason = next(filter(None, reasons.values()), "")
-    resources = CaptionContext({item.id: item.kind for item in down}).format_resources(
-        [name for name in reasons if reasons[name] == reason], lang
-    )
-    return join_sentences(
-        [
-            symptom,
-            translate(
-                "caption.inactive.with_reason" if reason else "caption.inactive.hint", lang, what=resources, why=reason
-            ),
-        ],
-        lang,
-    )
+    names = [name for name in reasons if reasons[name] == reason]
+    context = CaptionContext({resource.id: resource.kind for resource in resources})
+    what = context.format_resources(names, lang)
+    return translate("caption.inactive.with_reason" if reason else "caption.inactive.hint", lang, what=what, why=reason)
 
 
 def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> str:
@@ -112,18 +111,19 @@ def _serialize_node(
 ) -> NodeData:
     positions = {item.id: position for position, item in enumerate(view.resources)}
     resources = [_serialize_instance(instance, positions, lang) for instance in view.instances if instance.node is node]
-    resources += [
-        {**_serialize_instance(instance, positions, lang), "css_class": "stopped", "note": ""}
-        for instance in stopped
-        if instance.node.name == node.name
-    ]
+    for instance in stopped:
+        if instance.node.name == node.name:
+            resources.append({**_serialize_instance(instance, positions, lang), "css_class": "stopped", "note": ""})
+    # The short label is the most important one, without the detail after a colon or a Japanese parenthesis.
+    main_label = list_node_labels(node, lang)[-1]
+    short_label = main_label.partition(":")[0].partition("（")[0]
     return {
         "name": node.name,
         "state": node.display_state,
         "kind": node.kind,
         "host": node.host,
         "label": label_node(node, lang),
-        "short_label": list_node_labels(node, lang)[-1].partition(":")[0].partition("（")[0],
+        "short_label": short_label,
         "dc": node.dc,
         "quorate": node.quorate,
         "partition": node.partition,
