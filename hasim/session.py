@@ -13,6 +13,14 @@ from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 from hasim.core import configuration
 from hasim.core.cib import INFINITY
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
+from hasim.core.failcount import sum_fail_counts
+from hasim.core.settings import (
+    check_setting_name,
+    convert_settings,
+    document_settings,
+    get_settings,
+    list_resource_settings,
+)
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.host_files import HostStorage, write_text
 from hasim.i18n import LANGUAGES, translate
@@ -26,7 +34,6 @@ from hasim.replay.editing.config_summary import (
     summarize_constraints,
     summarize_resources,
 )
-from hasim.replay.editing.settings import check_setting_name, convert_settings, get_settings
 from hasim.replay.files.share_link import decode_link, encode_link
 from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.admin_node import choose_viewpoint
@@ -286,8 +293,8 @@ class Session(Replay):
         id : str
             The name of the resource.
         **settings
-            `migration_threshold`, `failure_timeout`, `monitor_interval`, `stickiness`, and `preferred_node`, as in
-            `configure`. The defaults are the values that were configured for all resources.
+            The settings of `configure` that can differ between resources, such as `migration_threshold` and
+            `stickiness`. The defaults are the values that were configured for all resources.
 
         Raises
         ------
@@ -302,9 +309,8 @@ class Session(Replay):
         >>> cluster.running()
         {'web': ['a'], 'db': ['b']}
         """
-        known = [name for name, setting in get_settings().items() if setting.scope != "property"]
         for name in settings:
-            check_setting_name(name, known, self.lang)
+            check_setting_name(name, list_resource_settings(), self.lang)
         values = convert_settings(self._read_defaults() | settings, self.nodes, self.lang)
         with self._edit(new_name=id) as editor:
             editor.perform({"verb": "create", "target": id, "settings": values, "tools": self.tools or CRM})
@@ -488,6 +494,7 @@ class Session(Replay):
             editor.begin({"verb": "delete", "target": None})
             editor.commit(configuration.remove_constraints(editor.cib, ids))
 
+    @document_settings
     def configure(self, resource: str | None = None, **settings: Any) -> None:
         """Change settings from now on, and let the cluster react.
 
@@ -497,21 +504,9 @@ class Session(Replay):
             The resource to change, including its members. By default, all resources, including those that have their
             own value and those that `add_resource` adds later.
         **settings
-            One or more of the following. The last two always apply to the whole cluster.
+            One or more of the following:
 
-            - ``migration_threshold`` (int, initially INFINITY): the number of failures on a node that bans the
-              resource from it. 0 also means no limit.
-            - ``failure_timeout`` (seconds, initially 0 for never): the time after the last failure at which the fail
-              count is cleared.
-            - ``monitor_interval`` (seconds, initially 10): the time between two checks of the resource.
-            - ``stickiness`` (int, initially 0): the score that is added for the node on which the resource runs.
-            - ``preferred_node`` (str or None): the node that gets a location score of 100. It replaces earlier
-              preferences and takes over the highest of their scores.
-            - ``no_quorum_policy`` ("stop", "freeze", "ignore", "demote", or "suicide"; initially "stop"): what a
-              partition without quorum does with its resources. "suicide" requires fencing.
-            - ``fencing`` (bool, initially False): whether a lost node is fenced before its resources are recovered.
-              If there is no fence device, one is added that powers the node off until you call `power`. Turning
-              fencing off keeps the device.
+            {settings}
 
             The initial values are those of a new `Cluster`.
 
@@ -945,7 +940,7 @@ class Session(Replay):
         names = {leaf.configured_id for leaf in get_resource(self.world, resource, self.lang).leaves()}
         self._check_node(node)
         counts = cluster_status.read_fail_counts(self.world)
-        return min(sum(counts.get((name, node), 0) for name in names), INFINITY)
+        return sum_fail_counts(counts.get((name, node), 0) for name in names)
 
     def has_quorum(self, node: str | None = None) -> bool:
         """Return whether the partition of a node has quorum.

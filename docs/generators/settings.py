@@ -6,8 +6,9 @@ from collections import Counter
 from collections.abc import Iterator
 
 from hasim.core.cib import Dialect
+from hasim.core.properties import NEWER_NAMES
 from hasim.simulator.stack.corosync.conf_keys import KEYS, ConfKey, KeySupport
-from hasim.simulator.stack.support.settings import NEWER_NAMES, SETTINGS, WARNED, Setting, SettingScope, SettingSupport
+from hasim.simulator.stack.support.settings import SETTINGS, WARNED, Setting, SettingScope, SettingSupport
 
 STATUSES = {
     SettingSupport.RECORDED: (

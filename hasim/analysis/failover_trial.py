@@ -10,6 +10,7 @@ from hasim.analysis.diagnosis import TraceDiagnoser, diagnose_inactive
 from hasim.analysis.fault_injection import InjectionResult, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, iter_major_faults, iter_repairs
 from hasim.analysis.trace_search import FaultTrace
+from hasim.core.moves import is_clearable
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import join_sentences, translate
 from hasim.replay.log.inputs import SessionInput
@@ -336,7 +337,7 @@ def _list_preparations(trial: FailoverTrial, world: World) -> list[str]:
     """List the commands that remove what the trial ignores."""
     cib = get_current_cib(world)
     constraints = cib.constraints.children if cib is not None and trial.ignore_moves else ()
-    moved = dict.fromkeys(item.get("rsc") for item in constraints if item.id.startswith("cli-"))
+    moved = dict.fromkeys(item.get("rsc") for item in constraints if is_clearable(item))
     commands = [f"crm_resource --clear --resource {name}" for name in moved]
     return [*commands, "crm_resource --cleanup"] if trial.ignore_failures else commands
 

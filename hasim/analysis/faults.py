@@ -11,6 +11,7 @@ from typing import Any, Final
 
 from hasim.core.cib import INFINITY, Cib
 from hasim.core.cib.value_parsing import is_true
+from hasim.core.moves import is_clearable
 from hasim.i18n import format_list, translate
 from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.simulator.linux.machine import PowerState
@@ -293,7 +294,7 @@ def iter_admin_actions(world: World, services: Collection[str]) -> Iterator[Dist
     for name, state in status.nodes.items():
         if name in world.nodes and state in ("online", "standby"):
             yield Disturbance("online" if state == "standby" else "standby", name)
-    moved = {constraint.get("rsc") for constraint in cib.constraints.children if constraint.id.startswith("cli-")}
+    moved = {constraint.get("rsc") for constraint in cib.constraints.children if is_clearable(constraint)}
     for service in services:
         yield Disturbance("clear" if service in moved else "move", other=service)
     for resource in status.failcounts:

@@ -12,9 +12,9 @@ from random import Random
 from typing import Final, Literal, NamedTuple
 
 from hasim.core.errors import SessionError, VerbError
+from hasim.core.settings import read_property
 from hasim.i18n import translate
 from hasim.replay.editing.config_editor import ConfigEditor
-from hasim.replay.editing.settings import read_property
 from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.history.state_sampling import StateSample, StateSampler
 from hasim.replay.history.timeline import Downtime

@@ -18,6 +18,7 @@ from hasim.core.cib import Cib, Element
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.failcount import LAST_FAILURE_PREFIX
+from hasim.core.moves import is_from_move
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import ProcessTable
 from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates
@@ -302,7 +303,7 @@ def _strip_ids(part: Any) -> Any:
     if len(part) != 3:
         return part
     tag, attributes, children = part
-    kept = tuple(attribute for attribute in attributes if attribute[0] != "id" or attribute[1].startswith("cli-"))
+    kept = tuple(attribute for attribute in attributes if attribute[0] != "id" or is_from_move(attribute[1]))
     return tag, kept, tuple(map(_strip_ids, children))
 
 

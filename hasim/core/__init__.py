@@ -6,8 +6,10 @@ command-line tools, and the plots all use it. Read the modules in this order:
 1. `cluster`: `ClusterModel`, which builds, breaks, and inspects the model. `configuration` has its edits.
 2. `node` and `quorum`: the state of a node, and whether a partition has enough votes to run resources.
 3. `resource` and `roles`: primitives, groups, clones, and bundles, and the roles that they can have.
-4. `scores` and `constraints`: where a resource prefers to run, with which others, and in which order.
-5. `failcount`: how failures are stored, and when they expire.
+4. `scores` and `constraints`: where a resource prefers to run, with which others, and in which order. `moves`
+   has the constraints that a move or a ban leaves behind.
+5. `failcount`: how failures are stored, and when they expire. `properties` reads the cluster-wide options, and
+   `settings` has those options and meta-attributes that can be changed from Python.
 6. `scheduler.placement.node_criteria`: how stickiness and fail counts change the scores.
 7. `scheduler.placement.primitive`: how the scores decide which node runs a resource.
 8. `scheduler.decision`: the function `schedule`, which turns the Cluster Information Base (CIB), the XML document that

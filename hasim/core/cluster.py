@@ -11,7 +11,7 @@ from copy import copy
 from typing import Final
 from warnings import warn
 
-from hasim.core import configuration
+from hasim.core import configuration, moves
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.edits.nvpairs import set_pair
 from hasim.core.configuration import (
@@ -19,13 +19,13 @@ from hasim.core.configuration import (
     append,
     build_set,
     convert_names,
-    convert_score,
     remove_constraints,
 )
 from hasim.core.errors import VerbError, check_name
-from hasim.core.failcount import get_fail_count
+from hasim.core.failcount import get_fail_count, sum_fail_counts
 from hasim.core.node import Node
 from hasim.core.resource import Resource
+from hasim.core.settings import convert_settings, write_settings
 from hasim.core.simulate.injection import Injections, inject
 from hasim.core.simulate.partition import (
     SettledPartition,
@@ -105,13 +105,10 @@ class ClusterModel:
         >>> cluster.running()
         {'web': ['a']}
         """
-        meta = {
-            "migration-threshold": convert_score(migration_threshold, self.lang),
-            "resource-stickiness": convert_score(stickiness, self.lang),
-        }
-        if meta["migration-threshold"].startswith("-"):
-            raise self._create_error("invalid_threshold", value=migration_threshold)
-        self._configure(configuration.add_primitive(self.cib(), id, meta, self.lang))
+        settings = {"migration_threshold": migration_threshold, "stickiness": stickiness}
+        values = convert_settings(settings, self._names, self.lang)
+        cib = configuration.add_primitive(self.cib(), id, self.lang)
+        self._configure(write_settings(cib, values, id))
 
     def add_group(self, id: str, members: Iterable[str]) -> None:
         """Group existing resources, so that they run on one node and start in the order of `members`.
@@ -157,21 +154,23 @@ class ClusterModel:
     # Breaking and repairing
 
     def kill(self, resource: str, node: str | None = None) -> None:
-        """Make a running resource, or each member of a group, fail on `node` or wherever it runs.
+        """Make a running resource fail on `node` or wherever it runs.
+
+        In a group, only the first member's failure is counted, because its recovery restarts the later members.
 
         >>> cluster = make_example()
         >>> cluster.kill("web")
         >>> cluster.running()["web"], cluster.fail_count("web", "b")
         (['b'], 1)
         """
-        running, nodes, changes = self.running(), self._select_nodes(node), {}
-        targets = [(leaf.id, name) for leaf in self._get_resource(resource).leaves() for name in running[leaf.id]]
+        nodes = self._select_nodes(node)
+        first = next(iter(self._get_resource(resource).leaves())).id
+        hosts = [name for name in self.running()[first] if name in nodes]
+        monitor = f"{first}_monitor_{MONITOR_SECONDS * 1000}"
+        changes = {}
         for partition in self._partitions:
-            if failures := [
-                f"{id}_monitor_{MONITOR_SECONDS * 1000}@{name}={_NOT_RUNNING}"
-                for id, name in targets
-                if name in nodes and name in partition.members
-            ]:
+            failures = [f"{monitor}@{name}={_NOT_RUNNING}" for name in hosts if name in partition.members]
+            if failures:
                 changes[partition] = inject(partition.state, Injections(operations=failures)).cib
         if not changes:
             raise self._create_error("not_running_on" if node else "not_running", resource=resource, node=node)
@@ -201,13 +200,8 @@ class ClusterModel:
         current = [host.name for host in self._get_resource(resource).current_nodes]
         if node in current and not force:
             raise self._create_error("already_there", resource=resource, node=node)
-        scores = {f"cli-prefer-{resource}": (node, "INFINITY")}
-        scores |= {f"cli-ban-{resource}-on-{name}": (name, "-INFINITY") for name in current if force and name != node}
-        cib = remove_constraints(self.cib(), [*scores, f"cli-ban-{resource}-on-{node}"])
-        for id, (name, score) in scores.items():
-            attributes = {"id": id, "rsc": resource, "role": "Started", "node": name, "score": score}
-            cib = append(cib, "constraints", Element("rsc_location", attributes))
-        self._configure(cib)
+        away_from = [name for name in current if force and name != node]
+        self._configure(moves.add_move(self.cib(), resource, node, away_from))
         if node not in (host.name for host in self._get_resource(resource).current_nodes):
             warn(translate("session.not_moved", self.lang, resource=resource, node=node), stacklevel=2)
 
@@ -221,8 +215,7 @@ class ClusterModel:
         ()
         """
         self._get_resource(resource)
-        bans = [f"cli-ban-{resource}-on-{name}" for name in self._names]
-        self._configure(remove_constraints(self.cib(), [f"cli-prefer-{resource}", *bans]))
+        self._configure(remove_constraints(self.cib(), moves.list_clearable(self.cib(), resource)))
 
     def standby(self, node: str) -> None:
         """Put a node into standby mode, in which it keeps its vote but runs no resources.
@@ -322,7 +315,8 @@ class ClusterModel:
         0
         """
         names, state = [leaf.id for leaf in self._get_resource(resource).leaves()], self._get_partition(node).state
-        return sum(get_fail_count(leaf, self._get_node(node)).count for leaf in state.leaves() if leaf.id in names)
+        host = self._get_node(node)
+        return sum_fail_counts(get_fail_count(leaf, host).count for leaf in state.leaves() if leaf.id in names)
 
     def has_quorum(self, node: str) -> bool:
         """Return whether a node's partition has a majority of the votes. Of two nodes, one is enough (``two_node``).

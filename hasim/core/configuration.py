@@ -22,14 +22,12 @@ _REFERENCE_TAGS: Final = ("resource_ref", "obj_ref", "role", "node", "acl_target
 _NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
 
 
-def add_primitive(cib: Cib, id: str, meta: Mapping[str, str], lang: str, interval: int = MONITOR_SECONDS) -> Cib:
+def add_primitive(cib: Cib, id: str, lang: str, interval: int = MONITOR_SECONDS) -> Cib:
     """Add an ``ocf:pacemaker:Dummy`` resource that is monitored every `interval` seconds."""
     (id,) = convert_names([id], lang)
-    children = [Element("operations", {}, (build_monitor(id, interval),))]
-    if meta:
-        children.append(build_set("meta_attributes", f"{id}-meta_attributes", meta))
+    operations = Element("operations", {}, (build_monitor(id, interval),))
     agent = {"id": id, "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
-    return _check_ids(append(cib, "resources", Element("primitive", agent, tuple(children))), lang)
+    return _check_ids(append(cib, "resources", Element("primitive", agent, (operations,))), lang)
 
 
 def add_group(cib: Cib, id: str, members: Iterable[str], lang: str) -> Cib:

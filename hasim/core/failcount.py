@@ -4,8 +4,8 @@ Both are stored as transient node attributes, with one pair per operation, such 
 When the sum for a resource reaches its ``migration-threshold``, the scheduler bans the resource from the node. If the
 resource has a ``failure-timeout``, all of its failures on a node expire that long after the last one.
 
-This module names and reads the attributes. In a running cluster, `hasim.simulator.stack.daemons.operation_results`
-writes them.
+This module names, reads, and sums the attributes, and says how much a failure counts. In a running cluster,
+`hasim.simulator.stack.daemons.operation_results` writes them.
 
 Corresponds to `pe_get_failcount` in Pacemaker.
 """
@@ -13,11 +13,13 @@ Corresponds to `pe_get_failcount` in Pacemaker.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import NamedTuple
 
 from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.element import Element
 from hasim.core.cib.score import add, parse_score
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import parse_integer
@@ -67,6 +69,37 @@ def is_fail_count(name: str) -> bool:
     return name.startswith(FAIL_COUNT_PREFIX)
 
 
+def is_fatal_failure(operation: str, *, start_failure_is_fatal: bool) -> bool:
+    """Return whether a failure of this operation sets the fail count to INFINITY instead of adding one."""
+    return operation == "stop" or (operation == "start" and start_failure_is_fatal)
+
+
+def sum_fail_counts(counts: Iterable[int]) -> int:
+    """Return the total of the fail counts of several operations or resources, at most INFINITY.
+
+    >>> sum_fail_counts([2, 1]), sum_fail_counts([2, 1_000_000])
+    (3, 1000000)
+    """
+    total = 0
+    for count in counts:
+        total = add(total, count)
+    return total
+
+
+def read_node_fail_counts(node_state: Element) -> dict[str, int]:
+    """Return the positive fail counts that a ``node_state`` stores, expired or not, by the resource in their names."""
+    pairs = node_state.find("transient_attributes", "instance_attributes")
+    if pairs is None:
+        return {}
+    by_resource: dict[str, list[int]] = {}
+    for pair in pairs.children:
+        attribute = parse_name(pair.get("name") or "")
+        if attribute and attribute.is_count:
+            by_resource.setdefault(attribute.resource, []).append(parse_score(pair.get("value")))
+    totals = {resource: sum_fail_counts(counts) for resource, counts in by_resource.items()}
+    return {resource: total for resource, total in totals.items() if total > 0}
+
+
 @dataclass(frozen=True, slots=True)
 class FailCount:
     """The number of failures (at most INFINITY), and the Unix times of the last one and of their expiry, or 0."""
@@ -99,13 +132,14 @@ def get_fail_count(
         return _NO_FAILURES
     with_operation = resource.cluster.policy.failures_name_operation
     pattern = _compile_name_pattern(get_failure_name(resource), resource.unique, with_operation)
-    count = last = 0
+    counts, last = [], 0
     for name, value in node.attributes.items():
         if is_fail_count(name):
             if pattern.fullmatch(name, len(FAIL_COUNT_PREFIX)):
-                count = add(count, parse_score(value))
+                counts.append(parse_score(value))
         elif name.startswith(LAST_FAILURE_PREFIX) and pattern.fullmatch(name, len(LAST_FAILURE_PREFIX)):
             last = max(last, parse_integer(value) or 0)
+    count = sum_fail_counts(counts)
     if count > 0 and resource.failure_timeout > 0 and _has_blocking_failure(resource, node, entry):
         return FailCount(count, last, is_blocking=True)
     expires = last + resource.failure_timeout if resource.failure_timeout > 0 and last > 0 else 0

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from hasim.core.cib import INFINITY
+from hasim.core.settings import list_topic
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.live.forecast import PLANS
@@ -26,7 +27,7 @@ from hasim.simulator.linux.time_formats import get_timezone
 from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed
 
-FAILURE_SETTINGS: Final = ("migration_threshold", "failure_timeout", "monitor_interval")
+FAILURE_SETTINGS: Final = list_topic("failures")
 """The settings that are about the failures of resources."""
 _LONG_OUTAGE_SECONDS: Final = 30
 """From this length, an outage is more than a failover, and the decisions before it do not explain it."""

@@ -11,7 +11,7 @@ from itertools import combinations
 from typing import Final
 
 from hasim.core.cib import INFINITY
-from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.properties import get_flag
 from hasim.replay.editing.settings import has_fence_device
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
@@ -20,7 +20,7 @@ from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.corosync.totem import can_communicate, count_links
 from hasim.simulator.stack.corosync.votequorum import count_device_votes
 from hasim.simulator.stack.daemons import events
-from hasim.simulator.stack.daemons.controller import get_cluster_option
+from hasim.simulator.stack.daemons.controller import get_cluster_option, read_cluster_options
 from hasim.simulator.stack.daemons.daemon_state import list_peers
 from hasim.simulator.stack.fencing.devices import find_device, plan_next_level
 from hasim.simulator.stack.fencing.operation import HUMAN, can_self_fence
@@ -183,8 +183,8 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
     pairs = [frozenset(pair) for pair in combinations(world.nodes, 2)]
     off = {node for node in world.nodes if world.machines[node].power == "off"}
     devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
-    fencing_enabled = next((get_cluster_option(sim, node, "stonith-enabled", "true") for node in reports), "true")
-    quorum_policy = next((get_cluster_option(sim, node, "no-quorum-policy", "stop") for node in reports), "")
+    fencing_enabled = next((get_flag(read_cluster_options(sim, node), "stonith-enabled") for node in reports), True)
+    quorum_policy = next((get_cluster_option(sim, node, "no-quorum-policy") for node in reports), "")
     cib = get_current_cib(world)
     return Mechanisms(
         votes=dict(_collect_votes(sim)),
@@ -197,7 +197,7 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
         membership=dict(_collect_membership_timers(sim)),
         beliefs=_collect_beliefs(sim, reports),
         fencing=tuple(_collect_fencing(sim, reports)),
-        fencing_enabled=parse_boolean(fencing_enabled) is not False,
+        fencing_enabled=fencing_enabled,
         has_fence_device=cib is not None and has_fence_device(cib),
         quorum_policy=quorum_policy,
         failures=tuple(_collect_failures(sim, reports)),
@@ -220,7 +220,7 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
         elif not corosync.quorate and corosync.total >= corosync.quorum:
             rule = "wait_for_all"
         has_policy = not corosync.quorate and sim.stacks[node].cib is not None
-        policy = get_cluster_option(sim, node, "no-quorum-policy", "stop") if has_policy else ""
+        policy = get_cluster_option(sim, node, "no-quorum-policy") if has_policy else ""
         device = count_device_votes(corosync) if corosync.has_device_vote else 0
         needed = corosync.expected if rule == "wait_for_all" else corosync.quorum
         yield node, VoteCount(corosync.total, corosync.expected, needed, corosync.quorate, device, rule, policy)

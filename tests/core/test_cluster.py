@@ -1,4 +1,4 @@
-"""Tests of `ClusterModel`, which compare it with a `Session` and with the real scheduler."""
+"""Tests of `ClusterModel`, which compare it with `Cluster` and with the real scheduler."""
 
 import copy
 import pickle
@@ -8,6 +8,7 @@ import sys
 from collections.abc import Callable
 from contextlib import suppress
 from itertools import combinations, product
+from operator import methodcaller
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -16,9 +17,10 @@ import pytest
 from hypothesis import given, note
 from hypothesis import strategies as st
 
-from hasim import INFINITY, Session
+from hasim import INFINITY, Cluster, Session
 from hasim.core.cib import Cib
 from hasim.core.cluster import ClusterModel, make_example
+from hasim.core.moves import is_from_move
 from hasim.core.simulate import partition
 from tests.support import generate_seeds, require_program
 from tests.support.cib_strategies import make_settings
@@ -28,23 +30,33 @@ pytestmark = pytest.mark.filterwarnings("ignore:.*did not move", "ignore:.*anoth
 SCORES = (-INFINITY, -70, 30, 200, INFINITY)
 
 
-def build_cluster(random: Random) -> ClusterModel:
+def choose_configuration(random: Random) -> tuple[list[str], list[Callable[[Any], None]]]:
+    """Return node names, and the calls that build a random cluster on them."""
     nodes = [f"node{number}" for number in range(1, random.randint(2, 5) + 1)]
-    cluster, names = ClusterModel(nodes), ["db", "vip", "web", "mail"][: random.randint(1, 4)]
+    names = ["db", "vip", "web", "mail"][: random.randint(1, 4)]
+    calls: list[Callable[[Any], None]] = []
     for name in names:
-        stickiness = random.choice([0, 1, 100, INFINITY])
-        cluster.add_resource(name, migration_threshold=random.choice([1, 2, 3, INFINITY]), stickiness=stickiness)
+        stickiness, threshold = random.choice([0, 1, 100, INFINITY]), random.choice([1, 2, 3, INFINITY])
+        calls.append(methodcaller("add_resource", name, migration_threshold=threshold, stickiness=stickiness))
     if len(names) > 1 and random.random() < 0.4:
-        cluster.add_group("site", names[:2])
+        calls.append(methodcaller("add_group", "site", names[:2]))
         names[:2] = ["site"]
     for name, node in product(names, nodes):
         if random.random() < 0.2:
-            cluster.add_location(name, node, random.choice(SCORES))
+            calls.append(methodcaller("add_location", name, node, random.choice(SCORES)))
     for first, then in combinations(names, 2):
         if random.random() < 0.3:
-            cluster.add_colocation(then, first, random.choice(SCORES))
+            calls.append(methodcaller("add_colocation", then, first, random.choice(SCORES)))
         if random.random() < 0.3:
-            cluster.add_order(first, then)
+            calls.append(methodcaller("add_order", first, then))
+    return nodes, calls
+
+
+def build_cluster(random: Random) -> ClusterModel:
+    nodes, calls = choose_configuration(random)
+    cluster = ClusterModel(nodes)
+    for call in calls:
+        call(cluster)
     return cluster
 
 
@@ -70,37 +82,67 @@ def apply_action(target: ClusterModel | Session, verb: str, *arguments: Any) -> 
     return False
 
 
-def compare_with_session(random: Random, log: Callable[[str], None] = note) -> None:
-    cluster = build_cluster(random)
-    session = Session.from_config(cluster.cib().text())
-    log(cluster.cib().text())
-    assert cluster.running() == session.running()
-    for turn in range(8):
-        action = choose_action(random, cluster)
-        log(f"{cluster} {action}")
-        assert apply_action(cluster, *action) == apply_action(session, *action)
-        for attempt in range(3):  # A transition can change the scores, which a session notices at its next event.
-            if cluster.running() != session.running():
-                for node in session.nodes:
-                    session.run(node, f"attrd_updater --name event --update {turn}.{attempt}")
-                session.settle()
-        for node in session.nodes:
-            view = session.view(node)
-            assert (view is None) == (cluster.get_node_state(node) == "off")
-            if view is None:
-                assert not cluster.has_quorum(node)
-                continue
-            assert cluster.has_quorum(node) == view.quorate
-            for name in cluster.running():
-                assert cluster.fail_count(name, node) == view.failcounts.get(name, {}).get(node, 0), (name, node)
-        assert cluster.running() == session.running(), (cluster.running(), session.running())
+def list_locations(cib: Cib | None) -> list[tuple[str, ...]]:
+    """Return the location constraints, with the IDs of those from moves, which the tools do not choose freely."""
+    assert cib is not None
+    return sorted(
+        (each.id if is_from_move(each.id) else "", *(each.get(key) or "" for key in ("rsc", "node", "score", "role")))
+        for each in cib.constraints.all("rsc_location")
+    )
+
+
+def assert_same_state(model: ClusterModel, cluster: Cluster) -> None:
+    for _ in range(3):  # A transition can change the scores, which a `Cluster` notices only at its next event.
+        if model.running() != cluster.running():
+            for node in cluster.nodes:
+                cluster.run(node, f"attrd_updater --name event --update {len(cluster.history)}")
+            cluster.settle()
+    assert model.running() == cluster.running()
+    for node in cluster.nodes:
+        assert (model.get_node_state(node) == "off") == (cluster.view(node) is None)
+        assert model.has_quorum(node) == cluster.has_quorum(node)
+        if cluster.view(node) is not None:
+            assert list_locations(model._get_partition(node).cib) == list_locations(cluster.cib(node))
+            for name in model._main.state.by_id:
+                assert model.fail_count(name, node) == cluster.fail_count(name, node), (name, node)
+
+
+def play_on_both(random: Random, log: Callable[[str], None] = note) -> None:
+    nodes, calls = choose_configuration(random)
+    model, cluster = ClusterModel(nodes), Cluster(nodes)
+    for call in calls:
+        log(f"{model} {call}")
+        call(model)
+        call(cluster)
+        assert_same_state(model, cluster)
+    for _ in range(8):
+        action = choose_action(random, model)
+        log(f"{model} {action}")
+        is_split_brain = any(len(hosts) > 1 for hosts in model.running().values())
+        assert apply_action(model, *action) == apply_action(cluster, *action)
+        if action == ("heal",) and is_split_brain and model.running() != cluster.running():
+            # The election decides which node keeps a resource, so only the number of copies must agree.
+            for name, hosts in model.running().items():
+                assert len(hosts) == len(cluster.running()[name])
+            return
+        assert_same_state(model, cluster)
 
 
 @pytest.mark.slow
 @make_settings(40)
 @given(st.randoms(use_true_random=True))
-def test_cluster_and_session_reach_same_state(random: Random) -> None:
-    compare_with_session(random)
+def test_same_calls_give_same_state_as_in_cluster(random: Random) -> None:
+    play_on_both(random)
+
+
+@pytest.mark.parametrize("create", [ClusterModel, Cluster])
+def test_killing_a_group_counts_one_failure(create: Callable[[list[str]], ClusterModel | Cluster]) -> None:
+    cluster = create(["a", "b"])
+    cluster.add_resource("vip")
+    cluster.add_resource("web")
+    cluster.add_group("site", ["vip", "web"])
+    cluster.kill("site")
+    assert [cluster.fail_count(name, "a") for name in ("site", "vip", "web")] == [1, 1, 0]
 
 
 @pytest.mark.differential
@@ -142,7 +184,7 @@ def test_real_scheduler_reaches_same_placement(seed: int, tmp_path: Path, monkey
         (lambda c: c.move("web", "b"), "already running"),
         (lambda c: c.add_resource("web"), "'web' is used twice"),
         (lambda c: c.add_resource("my web"), "not a valid name"),
-        (lambda c: c.add_resource("db", migration_threshold=-1), "at least 0"),
+        (lambda c: c.add_resource("db", migration_threshold=-1), "from 0 to INFINITY"),
         (lambda c: c.add_location("web", "a", float("nan")), "must be an integer"),
         (lambda c: c.add_group("site", "web"), "Expected a list"),
         (lambda c: c.add_group("site", ["web", "vipp"]), "Did you mean 'vip'"),

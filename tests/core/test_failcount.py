@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from hasim.core.failcount import FailCount, get_fail_count
+from hasim.core.cib import INFINITY, Element
+from hasim.core.configuration import build_set
+from hasim.core.failcount import FailCount, get_fail_count, read_node_fail_counts, sum_fail_counts
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
@@ -86,3 +88,17 @@ def test_monitor_failure_expires_despite_blocking_stop_failure() -> None:
     )
     cluster = unpack_cluster(document, NOW)
     assert [each.operation.operation for each in cluster.failures] == ["stop"]
+
+
+def test_fail_counts_add_up_to_at_most_infinity() -> None:
+    values = {
+        "fail-count-web#monitor_10000": "2",
+        "fail-count-web#start_0": "+INFINITY",
+        "fail-count-db#monitor_10000": "2",
+        "fail-count-db#start_0": "1",
+        "fail-count-vip#start_0": "0",
+        "last-failure-db#start_0": "1000",
+    }
+    attributes = Element("transient_attributes", {}, (build_set("instance_attributes", "status-1", values),))
+    assert read_node_fail_counts(Element("node_state", {}, (attributes,))) == {"web": INFINITY, "db": 3}
+    assert sum_fail_counts([INFINITY - 1, 2]) == sum_fail_counts([INFINITY, INFINITY]) == INFINITY

@@ -11,8 +11,9 @@ import numpy as np
 import pytest
 
 from hasim import INFINITY, Cluster, Session
+from hasim.core.settings import get_settings
 from hasim.lab import Board
-from hasim.replay.editing.settings import get_settings, read_setting
+from hasim.replay.editing.settings import read_setting
 
 VALUES = {
     "migration_threshold": (1, INFINITY),
@@ -65,8 +66,8 @@ def test_every_setting_takes_effect(tools: str, dialect: str, resource: str | No
     session = Session("tutorial", dialect=dialect)
     session.tools = tools
     session.configure("httpd", migration_threshold=7, stickiness=7)
-    for name in get_settings():
-        for value in VALUES[name]:
+    for name, setting in get_settings().items():
+        for value in VALUES.get(name, [*setting.typical, setting.default]):
             session.configure(resource, **{name: value})
             assert set(read_setting(session.world, name, resource).values()) == {value}, name
     session.partition(["node1"])

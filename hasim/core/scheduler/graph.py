@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import is_number
+from hasim.core.properties import get_property
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.scheduler.actions.action import Action, OrderingEdge, make_key, make_notify_key
 from hasim.core.scheduler.actions.flags import FORCED, IN_GRAPH, PSEUDO
@@ -44,14 +45,14 @@ def _build_root_attributes(cluster: WorkingSet) -> Mapping[str, str]:
     options = cluster.options
     values = options.values
     attributes = {
-        "cluster-delay": values.get("cluster-delay", "60s"),
-        "fencing-timeout": values.get("fencing-timeout", values.get("stonith-timeout", "60s")),
+        "cluster-delay": get_property(values, "cluster-delay"),
+        "fencing-timeout": get_property(values, "stonith-timeout"),
         "failed-stop-offset": "INFINITY",
         "failed-start-offset": "INFINITY" if options.start_failure_is_fatal else "1",
-        "batch-limit": values.get("batch-limit", "0"),
+        "batch-limit": get_property(values, "batch-limit"),
         "transition_id": "1",
     }
-    limit = values.get("migration-limit", "-1")
+    limit = get_property(values, "migration-limit")
     if is_number(limit) and int(limit) > 0:
         attributes["migration-limit"] = limit
     if cluster.recheck_by is not None:

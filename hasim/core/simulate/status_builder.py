@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import Cib, Element, is_number
-from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name
+from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name, is_fatal_failure
 
 if TYPE_CHECKING:
     from hasim.core.scheduler.transition import PrimitiveReference
@@ -117,8 +117,10 @@ class NodeStateBuilder:
             return ()
         count = format_name(name, spec.task, spec.interval_ms)
         last = format_name(name, spec.task, spec.interval_ms, prefix=LAST_FAILURE_PREFIX)
-        fatal = spec.task == "stop" or (spec.task == "start" and fatal_starts)
-        value = "INFINITY" if fatal else _increment(self.attribute(count))
+        if is_fatal_failure(spec.task, start_failure_is_fatal=fatal_starts):
+            value = "INFINITY"
+        else:
+            value = _increment(self.attribute(count))
         written = []
         for attribute, text in ((count, value), (last, str(now))):
             self.set_attribute(attribute, text)

@@ -18,6 +18,7 @@ from hasim.core.cib.duration import read_duration
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.score import add, format_score, parse_score
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.moves import BAN_PREFIX, PREFERENCE_PREFIX, is_from_move
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -330,7 +331,7 @@ class ConditionChecker:
 
     def check_location(self, resource: str, on: Nodes = "all", score: Any = _EMPTY) -> Iterator[Finding]:
         """Check the total score of a resource's location constraints on one of the nodes, except those of moves."""
-        permanent = [item for item in self._cluster.locations if not item.id.startswith("cli-")]
+        permanent = [item for item in self._cluster.locations if not is_from_move(item.id)]
         entries = [entry for item in permanent if self._is_related(item.resource, resource) for entry in item.entries]
         scores = {node: [entry.score for entry in entries if entry.node.name == node] for node in self._list_nodes(on)}
         totals = {node: format_score(reduce(add, values)) for node, values in scores.items() if values}
@@ -437,9 +438,9 @@ class ConditionChecker:
 
     def check_cli_constraint(self, kind: str, /) -> Iterator[Finding]:
         """Check that a move has left a constraint of the kind "ban", "prefer", or "any"."""
-        prefix = {"any": "cli-", "ban": "cli-ban-", "prefer": "cli-prefer-"}[kind]
+        prefix = {"any": "cli-", "ban": BAN_PREFIX, "prefer": PREFERENCE_PREFIX}[kind]
         locations = queries.list_constraints(self._session, "rsc_location")
-        names = [location.id for location in locations if location.id.startswith(prefix)]
+        names = [each.id for each in locations if is_from_move(each.id) and each.id.startswith(prefix)]
         yield self._report(names, "constraint" if names else "no_constraint", name=names[0] if names else prefix)
 
     def check_property(self, /, **values: Any) -> Iterator[Finding]:

@@ -12,6 +12,7 @@ from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import add
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.moves import is_from_move
 from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
@@ -143,7 +144,7 @@ class Survey:
             return []
         running = find_running(self.world)
         found = [Aspect("maintenance")] * cluster.options.maintenance_mode
-        found += [Aspect("moved", each.id) for each in cluster.locations if each.id.startswith("cli-") and each.entries]
+        found += [Aspect("moved", each.id) for each in cluster.locations if is_from_move(each.id) and each.entries]
         found += [Aspect("unmanaged", name) for name, leaf in self._leaves.items() if not leaf.managed]
         singles = (name for name, leaf in self.services.items() if not leaf.in_clone)
         return found + [Aspect("twice", name) for name in singles if len(running.get(name, ())) > 1]
@@ -332,7 +333,7 @@ class Survey:
         scores: dict[str, list[int]] = {node.name: [] for node in cluster.nodes}
         for location in cluster.locations:
             names = {leaf.configured_id for leaf in location.resource.leaves()}
-            if not location.id.startswith("cli-") and names & self._companions[name]:
+            if not is_from_move(location.id) and names & self._companions[name]:
                 for entry in location.entries:
                     scores[entry.node.name].append(entry.score)
         unnamed = 0 if cluster.options.symmetric else -INFINITY

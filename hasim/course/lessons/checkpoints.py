@@ -20,7 +20,7 @@ from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.session import Session, SessionError
 from hasim.simulator.stack import World
-from hasim.simulator.stack.status.cluster_status import find_running, get_node_cib, read_statuses
+from hasim.simulator.stack.status.cluster_status import find_running, get_node_cib, read_fail_counts, read_statuses
 
 FOLDER: Final = Path(__file__).parents[1] / "recordings"
 """The checkpoint files of the built-in lessons, which ``hasim build`` writes."""
@@ -189,17 +189,6 @@ def summarize_configuration(world: World) -> object:
 def hash_configuration(world: World) -> str:
     """Return a hash of the cluster configuration that is the same in every process."""
     return sha256(json.dumps(summarize_configuration(world), sort_keys=True).encode()).hexdigest()[:16]
-
-
-def read_fail_counts(world: World) -> dict[tuple[str, str], int]:
-    """Return the fail counts that are not 0, by resource and node."""
-    return {
-        (resource, node): count
-        for view in read_statuses(world).values()
-        for resource, counts in view.failcounts.items()
-        for node, count in counts.items()
-        if count
-    }
 
 
 def _matches_status(world: World, recorded: World) -> bool:

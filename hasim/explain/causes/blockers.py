@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.constraints import Colocation
+from hasim.core.moves import is_from_move
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import Requires, Role
@@ -336,7 +337,7 @@ class BlockerSearch:
         )
         if promoted:
             kind = "promotion-ban"
-        elif constraint.id.startswith("cli-"):
+        elif is_from_move(constraint.id):
             kind = "cli-ban"
         else:
             kind = "location"

@@ -8,6 +8,7 @@ from functools import reduce
 
 from hasim.core.breakdown import describe_score_cause
 from hasim.core.cib.score import INFINITY, add, format_score
+from hasim.core.moves import is_from_move
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
@@ -101,7 +102,7 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
         is_sticky = term is not None and term.kind is CauseKind.STICKINESS
         settings = (Setting("resource-stickiness"),) if is_sticky else ()
         id_ = "" if term is None or is_sticky else term.id
-        constraint = search.find_constraint(id_) if key == "preferred" and id_.startswith("cli-") else None
+        constraint = search.find_constraint(id_) if key == "preferred" and is_from_move(id_) else None
         fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
         depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
         edit = changes.combine_edits(fixes)
@@ -172,7 +173,7 @@ def _expand_dependents(terms: Iterable[ScoreCause]) -> Iterator[ScoreCause]:
 
 def _describe_term(term: ScoreCause, lang: str) -> str:
     """Describe a term of a score as the subject of a sentence."""
-    if term.kind is CauseKind.LOCATION and term.id.startswith("cli-"):
+    if term.kind is CauseKind.LOCATION and is_from_move(term.id):
         return translate("term.leftover", lang, id=term.id)
     if term.kind in (CauseKind.LOCATION, CauseKind.COLOCATION, CauseKind.STICKINESS, CauseKind.PROMOTION):
         return translate(f"term.{term.kind}", lang, id=term.id, resource=term.resource)

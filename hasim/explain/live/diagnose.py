@@ -9,6 +9,7 @@ from functools import partial
 from typing import NamedTuple
 
 from hasim.core.cib.score import parse_score
+from hasim.core.moves import PREFERENCE_PREFIX, is_from_move
 from hasim.core.scheduler import schedule
 from hasim.explain import categories
 from hasim.explain.causes.fencing_loop import find_fencing_loop
@@ -243,7 +244,7 @@ def _detect_mistakes(context: Context) -> Iterator[Finding]:
         item = Explanation(error.subject, "ignored-option" if is_ignored else "config-error", lang=context.lang)
         remedies = partial(error.list_remedies, context.lang)
         item = replace(item, statements=(error.to_statement(),), find_remedies=remedies)
-        if error.subject.startswith("cli-"):
+        if is_from_move(error.subject):
             yield Finding(Rank.LEFTOVER_MOVE, _explain_lost_move(item, context))
         else:
             yield Finding(Rank.MISTAKE, item)
@@ -252,7 +253,7 @@ def _detect_mistakes(context: Context) -> Iterator[Finding]:
 def _explain_lost_move(leftover: Explanation, context: Context) -> Explanation:
     """Start the finding about a move's constraint with the reason why the resource runs elsewhere, if it does."""
     constraint = context.cib.by_id(leftover.subject)
-    if constraint is None or not leftover.subject.startswith("cli-prefer-"):
+    if constraint is None or not leftover.subject.startswith(PREFERENCE_PREFIX):
         return leftover
     placement = explain_in_context(context, constraint.get("rsc") or "")
     if placement.situation != "running" or constraint.get("node") in (None, *placement.nodes):
@@ -264,7 +265,7 @@ def _detect_lost_preferences(context: Context, commands: Sequence[PastCommand]) 
     """Explain each location constraint that a command has added, but that has never got its resource to its node."""
     for constraint in context.cib.constraints.all("rsc_location"):
         node, leaves = constraint.get("node"), resolve_primitives(context.cluster, constraint.get("rsc") or "")
-        if not node or not leaves or constraint.id.startswith("cli-") or parse_score(constraint.get("score")) <= 0:
+        if not node or not leaves or is_from_move(constraint.id) or parse_score(constraint.get("score")) <= 0:
             continue
         if any(host.name == node for leaf in leaves for host in leaf.active_on):
             continue

@@ -12,6 +12,7 @@ from hasim.core.cib import INFINITY
 from hasim.core.cib.duration import parse_duration, read_duration
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.properties import get_flag
 from hasim.core.resource import Primitive
 from hasim.core.roles import MultipleActive, OnFail, Requires
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
@@ -114,7 +115,7 @@ def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterato
         "enable-startup-probes": not options.enable_startup_probes,
         "start-failure-is-fatal": not options.start_failure_is_fatal and retries_forever,
         "shutdown-lock": options.shutdown_lock,
-        "stop-orphan-actions": parse_boolean(options.values.get("stop-orphan-actions")) is False,
+        "stop-orphan-actions": not get_flag(options.values, "stop-orphan-actions"),
         "stop-orphan-resources": not options.stop_removed_resources,
     }
     yield from (build_hazard(name) for name, is_unsafe in settings.items() if is_unsafe)

@@ -9,6 +9,7 @@ from itertools import product
 from typing import Final
 
 from hasim.core.cib.value_parsing import is_true, parse_boolean
+from hasim.core.moves import is_clearable
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.constraint_targets import resolve
@@ -27,7 +28,6 @@ from hasim.simulator.stack.agents.node_attributes import (
 from hasim.simulator.stack.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect
 from hasim.simulator.stack.fencing.devices import read_devices
 from hasim.simulator.stack.status.service_availability import MONITORING_AGENTS
-from hasim.simulator.tools.equivalents.diff import is_cli_constraint
 
 CLONEABLE_FILE_SYSTEMS: Final = CLUSTER_AWARE | {"efs", "overlay", "overlayfs", "cvfs", "lustre"}
 """The file system types that the Filesystem agent of resource-agents 4.12 allows in a clone."""
@@ -87,7 +87,7 @@ def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
     for constraint in cib.constraints.all("rsc_location"):
         name, node, resource = constraint.id, constraint.get("node"), constraint.get("rsc") or ""
         related = frozenset(item.top.id for item in resolve(cluster, resource))
-        if is_cli_constraint(constraint) and not any(item.tag == "date_expression" for item in constraint.walk()):
+        if is_clearable(constraint) and not any(item.tag == "date_expression" for item in constraint.walk()):
             fields = {"resource": resource, "element": name}
             fix = changes.unmove(constraint, cib)
             yield Mistake(f"constraint:{name} leftover", name, related, "check.error.leftover", fields, fix=fix)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from shlex import quote
 
+from hasim.core import moves
 from hasim.core.cib import Cib, Element, write_xml_line
 from hasim.core.cib.dialect import infer_dialect
 from hasim.core.cib.score import INFINITY, parse_score
@@ -14,7 +15,6 @@ from hasim.explain.remedies import cib_edits
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits
 from hasim.i18n import has_message, translate
 from hasim.simulator.stack.agents.node_attributes import BUILT_IN_ATTRIBUTES
-from hasim.simulator.tools.equivalents.diff import is_cli_constraint
 from hasim.simulator.tools.equivalents.pcs_limits import adapt_pcs_line
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
@@ -150,7 +150,7 @@ def has_described_locations(changes: Iterable[RemedyChange], before: Cib, after:
 def _read_locations(cib: Cib) -> set[tuple[object, ...]]:
     """Return the node scores, and whether clearing the resource removes each. The IDs differ between the tools."""
     scores = (each for each in cib.constraints.children if each.get("node"))
-    return {(each.get("rsc"), each.get("node"), each.get("score"), is_cli_constraint(each)) for each in scores}
+    return {(each.get("rsc"), each.get("node"), each.get("score"), moves.is_clearable(each)) for each in scores}
 
 
 def adapt_changes(changes: Iterable[RemedyChange], cib: Cib) -> tuple[RemedyChange, ...]:
@@ -166,7 +166,7 @@ def _build(key: str, verb: str, edit: CibEdit, fields: Mapping[str, str], **argu
 
 def remove_constraint(constraint: Element) -> RemedyChange:
     """Remove a constraint."""
-    key = "remove-cli-constraint" if constraint.id.startswith(("cli-ban-", "cli-prefer-")) else "remove-constraint"
+    key = "remove-cli-constraint" if moves.is_from_move(constraint.id) else "remove-constraint"
     fields = {"id": constraint.id}
     edit = partial(cib_edits.remove_element, id=constraint.id)
     return _build(key, "remedy.delete-constraint", edit, fields, xml=write_xml_line(Element(constraint.tag, fields)))
@@ -175,7 +175,7 @@ def remove_constraint(constraint: Element) -> RemedyChange:
 def unmove(constraint: Element, cib: Cib) -> RemedyChange:
     """Remove a constraint. If a move or ban created it, remove all such constraints of the resource."""
     resource = constraint.get("rsc") or ""
-    ids = [other.id for other in cib.constraints.children if other.get("rsc") == resource and is_cli_constraint(other)]
+    ids = moves.list_clearable(cib, resource)
     if constraint.id not in ids:
         return remove_constraint(constraint)
     edit = compose_edits(*(partial(cib_edits.remove_element, id=id_) for id_ in ids))
@@ -198,21 +198,14 @@ def prefer_node(resource: str, node: str, score: str, is_taken: Callable[[str], 
 
 def move(resource: str, node: str, away_from: str = "") -> RemedyChange:
     """Move a resource. With `away_from`, also ban it from that node, as ``--force`` does."""
-
-    def edit(cib: Cib) -> Cib:
-        cib = cib_edits.remove_element(cib, f"cli-ban-{resource}-on-{node}")
-        preference = cib_edits.build_location(f"cli-prefer-{resource}", resource, node, "INFINITY")
-        cib = cib_edits.put_constraint(cib, preference)
-        return ban(resource, away_from).edit(cib) if away_from else cib
-
+    edit = partial(moves.add_move, resource=resource, node=node, away_from=[away_from] if away_from else [])
     key, verb = ("move-force", "remedy.force") if away_from else ("move", "resource.move")
     return _build(key, verb, edit, {"resource": resource, "node": node, "other": away_from}, target=resource)
 
 
 def ban(resource: str, node: str) -> RemedyChange:
     """Ban a resource from a node."""
-    element = cib_edits.build_location(f"cli-ban-{resource}-on-{node}", resource, node, "-INFINITY")
-    edit = partial(cib_edits.put_constraint, constraint=element)
+    edit = partial(moves.add_ban, resource=resource, node=node)
     return _build("ban", "resource.ban", edit, {"resource": resource, "node": node}, target=resource)
 
 

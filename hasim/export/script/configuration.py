@@ -9,6 +9,7 @@ from typing import Final
 
 from hasim.core.cib import Cib, Dialect, Element
 from hasim.core.cib.secrets import find_secrets, is_secret
+from hasim.core.moves import is_from_move
 from hasim.core.scheduler import schedule
 from hasim.explain.remedies.cib_edits import mark_online, set_property
 from hasim.export.script.writer import ScriptWriter, refer_to
@@ -102,7 +103,7 @@ class ConfigurationChanges:
     def _drop_leftover(self, element: Element, parent: Element) -> bool:
         """Return whether an element belongs to the old cluster's history rather than to its design."""
         name = element.get("name") or ""
-        if element.tag == "rsc_location" and element.id.startswith("cli-"):
+        if element.tag == "rsc_location" and is_from_move(element.id):
             self._writer.omit("temporary", element.id)
             return True
         if element.tag != "nvpair" or (parent.tag != "cluster_property_set" and not parent.id.startswith("nodes-")):

@@ -28,7 +28,6 @@ from hasim.course.lessons.checkpoints import (
     SUFFIX,
     RecordedCell,
     parse_cells,
-    read_fail_counts,
 )
 from hasim.course.lessons.compiled import CELL_FUNCTIONS, Lesson, list_own_lessons
 from hasim.course.lessons.continuation import ClusterProgress, Credit, Entry, Keep, Reset
@@ -56,6 +55,7 @@ from hasim.lab.widgets.toolbar import NOTE_STYLE
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.files.autosave_journal import OPEN_STEP_KEY, has_same_start
 from hasim.session import Session, SessionError
+from hasim.simulator.stack.status.cluster_status import read_fail_counts
 
 IDLE_DELAY_SECONDS: Final = 1.5
 """The time after a cell at which the remaining checkpoints start to be computed."""

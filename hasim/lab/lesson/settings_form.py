@@ -5,12 +5,13 @@ from typing import Any
 
 import ipywidgets as widgets
 
+from hasim.core.settings import Setting, get_settings
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import set_disabled, set_options
 from hasim.lab.widgets.cluster_builder import create_row
 from hasim.replay.editing.alternative import list_possible_values
-from hasim.replay.editing.settings import Setting, get_settings, read_setting
+from hasim.replay.editing.settings import read_setting
 from hasim.session import Session
 from hasim.views.comparison import format_value
 

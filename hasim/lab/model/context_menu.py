@@ -7,6 +7,7 @@ from itertools import groupby
 from typing import Final
 
 from hasim.core.cib import Cib
+from hasim.core.moves import is_clearable
 from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import find_web_server, list_killable, list_movable
@@ -146,7 +147,7 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
     for target in session.nodes:
         if target != node:
             yield from _iter_move_items(controller, top_level_id, target)
-    constrained = {item.get("rsc") for item in cib.constraints.children if item.id.startswith("cli-")}
+    constrained = {item.get("rsc") for item in cib.constraints.children if is_clearable(item)}
     if moved := next((name for name in (resource, top_level_id) if name in constrained), None):
         yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(moved))
     toggle = partial(controller.toggle_scores, resource)

@@ -4,9 +4,9 @@ from typing import Final
 
 from hasim.core.cib import Cib
 from hasim.core.cib.score import INFINITY, format_score
+from hasim.core.settings import PREFERENCE_SCORE
 from hasim.i18n import format_list, translate
 from hasim.replay.editing.config_summary import ConstraintSummary
-from hasim.replay.editing.settings import PREFERENCE_SCORE
 from hasim.session import Session
 
 LOCATION_SCORES: Final = {"prefers": PREFERENCE_SCORE, "always": INFINITY, "never": -INFINITY}

@@ -8,6 +8,7 @@ import ipywidgets as widgets
 
 from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.scores import ScoreCause
+from hasim.core.settings import get_settings
 from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
@@ -20,7 +21,6 @@ from hasim.lab.model.kill_and_move_targets import list_movable
 from hasim.lab.model.state import CAPTION
 from hasim.lab.widgets.base import PANEL_STYLE, render_more
 from hasim.lab.widgets.remedy_picker import RemedyPicker
-from hasim.replay.editing.settings import get_settings
 from hasim.session import Session
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.viewpoint import find_viewpoint

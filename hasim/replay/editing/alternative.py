@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import combinations, count
 from typing import Any, Final, Generic, NamedTuple
@@ -12,9 +13,10 @@ from hasim.core.cib import Cib
 from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.resource import Bundle, Clone
+from hasim.core.settings import Setting, check_setting_name, get_settings
 from hasim.i18n import translate
 from hasim.replay.editing.config_editor import REPEATABLE_VERBS, ConfigEditor
-from hasim.replay.editing.settings import Setting, check_setting_name, get_settings, read_setting
+from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import Action, describe_action, find_action_steps, read_skipped
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.admin_node import read_resources
@@ -82,10 +84,13 @@ def choose_nodes(nodes: Sequence[str], total: int) -> list[str]:
     >>> choose_nodes(["web1", "web2"], 3), choose_nodes(["ash", "elm"], 3)
     (['web1', 'web2', 'web3'], ['ash', 'elm', 'node3'])
     """
-    prefix = nodes[-1].rstrip("0123456789") if nodes[-1][-1].isdigit() else "node"
-    names, numbers = list(nodes[:total]), count(len(nodes) + 1)
+    last = nodes[-1]
+    prefix = last.rstrip("0123456789") if last[-1].isdigit() else "node"
+    names = list(nodes[:total])
+    numbers = count(len(nodes) + 1)
     while len(names) < total:
-        if (name := f"{prefix}{next(numbers)}") not in names:
+        name = f"{prefix}{next(numbers)}"
+        if name not in names:
             names.append(name)
     return names
 
@@ -107,9 +112,11 @@ def _find_node_count_obstacle(session: Replay, total: int) -> str:
     header = session.header
     names_machines = any(header.get(key) for key in ("cib", "remotes", "addresses", "power_switch", "domains"))
     # An added node would lack whatever was installed on each of the others.
-    prepared = {getattr(step.input.action, "node", None) for step in session.setup_steps} - {None}
-    words = re.findall(r"[\w.-]+", f"{header.get('configure', '')} {json.dumps(header.get(SETUP_KEY))}")
-    if names_machines or len(prepared) > 1 or set(words).intersection(session.nodes[total:]):
+    prepared_nodes = {getattr(step.input.action, "node", None) for step in session.setup_steps} - {None}
+    setup_text = f"{header.get('configure', '')} {json.dumps(header.get(SETUP_KEY))}"
+    setup_words = set(re.findall(r"[\w.-]+", setup_text))
+    names_removed_node = not setup_words.isdisjoint(session.nodes[total:])
+    if names_machines or len(prepared_nodes) > 1 or names_removed_node:
         return translate("what_if.nodes_fixed", session.lang)
     return ""
 
@@ -118,15 +125,17 @@ def read_first_values(session: Replay, name: str, resource: str | None = None) -
     """Return the values that an alternative replaces: those of `read_setting` at the start or at each creation."""
     if name == NODE_COUNT.name:
         return {"": len(session.nodes)}
-    worlds = [session.initial_world, *(step.world for step in session.history)]
+    history = session.history
+    worlds = [session.initial_world, *(step.world for step in history)]  # Each is the world before the same step.
     values: dict[str, Any] = {}
-    previous = None
-    for index in range(count_initial(session.history), len(worlds)):
-        is_incomplete = index < len(session.history) and session.history[index].input.is_instant
+    last_configuration = None
+    for index in range(count_initial(history), len(worlds)):
+        if index < len(history) and history[index].input.is_instant:
+            continue  # An earlier alternative is about to change this configuration.
         viewpoint = find_viewpoint(worlds[index])
-        if viewpoint and not is_incomplete and viewpoint.cib.configuration is not previous:
-            previous = viewpoint.cib.configuration
-            values = read_setting(worlds[index], name, resource) | values
+        if viewpoint and viewpoint.cib.configuration is not last_configuration:
+            last_configuration = viewpoint.cib.configuration
+            values = read_setting(worlds[index], name, resource) | values  # The earlier values win.
     return values
 
 
@@ -163,18 +172,21 @@ class AlternativeBuilder(Generic[ReplayT]):
     """
 
     def __init__(self, original: ReplayT, changes: Sequence[SettingChange], *, logs: bool = True) -> None:
-        self.original, self._lang = original, original.lang
+        self.original = original
+        self._lang = original.lang
         nodes = list(original.nodes)
         for change in changes:
             self._check_names(change)
             if change.name == NODE_COUNT.name:
-                nodes = choose_nodes(original.nodes, NODE_COUNT.convert(change.value, (), self._lang))
+                total = NODE_COUNT.convert(change.value, (), self._lang)
+                nodes = choose_nodes(original.nodes, total)
         self.changes = [self._convert(change, nodes) for change in changes]
         self.commands: list[str] = []
         self.actions: list[AlignedAction] = []
         self.skipped: list[SkippedAction] = []
         self.overrides: dict[SettingChange, str] = {}
-        self._added_nodes, self._removed_nodes = nodes[len(original.nodes) :], original.nodes[len(nodes) :]
+        self._added_nodes = nodes[len(original.nodes) :]
+        self._removed_nodes = original.nodes[len(nodes) :]
         # The primitives, or "" for a property, for which each change has come into force.
         self._covered: dict[SettingChange, set[str]] = {
             each: set() for each in self.changes if each.name in get_settings()
@@ -189,6 +201,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         self.alternative._sampler = self._sampler
 
     def _check_names(self, change: SettingChange) -> None:
+        """Raise UnknownNameError unless the setting and the resource of a change exist."""
         try:
             check_setting_name(change.name, [*get_alternative_settings(), COMMAND], self._lang)
         except UnknownNameError as error:
@@ -197,6 +210,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             check_name("resource", change.resource, self.original.timeline().resources, self._lang)
 
     def _convert(self, change: SettingChange, nodes: Sequence[str]) -> SettingChange:
+        """Return a change with its value as a built-in type. Raises SessionError if the value is invalid."""
         if change.name != COMMAND:
             setting = get_alternative_settings()[change.name]
             return change._replace(value=setting.convert(change.value, nodes, self._lang))
@@ -207,7 +221,8 @@ class AlternativeBuilder(Generic[ReplayT]):
     @property
     def can_continue(self) -> bool:
         """Whether `build` can catch up with the original, because none of the repeated inputs has been undone."""
-        history, done = self.original.history, len(self._repeated)
+        history = self.original.history
+        done = len(self._repeated)
         if len(history) < done or count_initial(history) != self._initial_count:
             return False
         return not done or history[done - 1] is self._repeated[-1]
@@ -217,27 +232,35 @@ class AlternativeBuilder(Generic[ReplayT]):
         history = self.original.history
         if len(self._repeated) == self._initial_count:
             self._finish_start()
-        while (index := len(self._repeated)) < len(history):
+        while len(self._repeated) < len(history):
+            index = len(self._repeated)
             positions = find_action_steps(history, index)
             before = history[index - 1].world if index else self.original.initial_world
             steps = history[index : positions.stop]
-            self._repeat(before, steps, describe_action(before, history, positions, self._sampler))
+            action = describe_action(before, history, positions, self._sampler)
+            self._repeat(before, steps, action)
             self._repeated += steps
             if index >= self._initial_count:
                 self._apply_changes(steps)
-            elif len(self._repeated) >= self._initial_count:
+            elif len(self._repeated) >= self._initial_count:  # These were the last steps of the initial cluster.
                 self._finish_start()
             yield len(self._repeated), len(history)
+        self._check_coverage()
+
+    def _check_coverage(self) -> None:
+        """Raise SessionError if a change has never come into force."""
         for change, covered in self._covered.items():
             if not covered:
                 key = "what_if.no_resource" if self.alternative.cib() else "session.cluster_down"
                 raise self._refuse(change.name, self._failure or translate(key, self._lang))
 
     def _refuse(self, name: str, reason: str) -> SessionError:
+        """Return the error that says why a setting cannot be changed in this cluster."""
         label = translate(f"setting.name.{name}", self._lang)
         return SessionError(translate("what_if.not_applicable", self._lang, setting=label, reason=reason))
 
     def _create_start(self, nodes: list[str]) -> ReplayT:
+        """Return the session to build on, which shares the original's initial steps if no change affects them."""
         original = self.original
         if tuple(nodes) == original.nodes:
             start = original.fork()
@@ -259,7 +282,8 @@ class AlternativeBuilder(Generic[ReplayT]):
     def _affects_first_placement(change: SettingChange, world: World) -> bool:
         """Return whether the cluster must be built again, because its resources could have started elsewhere."""
         values = read_setting(world, change.name, change.resource).values()
-        return change.name in ("stickiness", "preferred_node") and any(value != change.value for value in values)
+        is_about_placement = get_settings()[change.name].topic == "placement"
+        return is_about_placement and any(value != change.value for value in values)
 
     # Settings
 
@@ -271,40 +295,50 @@ class AlternativeBuilder(Generic[ReplayT]):
         while self._pending_commands:
             self._run_command(self._pending_commands.pop(0))
             self._apply_changes(())
-        if len(session.history) > start and (seconds := _measure_reaction(session.world)):
+        has_changed = len(session.history) > start
+        if has_changed and (seconds := _measure_reaction(session.world)):
             session.apply({"wait": seconds, INITIAL_KEY: True, JOINED_KEY: True})
 
     def _run_command(self, line: str) -> None:
         """Run a line on one node. If it edits only that node's files, such as corosync.conf, run it on every node."""
-        session, before = self.alternative, self.alternative.world
+        session = self.alternative
+        before = session.world
         editor = ConfigEditor(session, {INSTANT_KEY: True, JOINED_KEY: True, INITIAL_KEY: True})
         viewpoint = find_viewpoint(before)
         node = viewpoint.node if viewpoint else session.nodes[0]
         editor.run(node, line)
         self.commands.append(line)
         machines = session.world.machines
-        edited = [
+        edited_nodes = [
             name
             for name, machine in before.machines.items()
             if not machine.files.has_same_entries(machines[name].files, *IGNORED_DIRECTORIES)
         ]
         cib = session.cib(node)
-        is_configured = viewpoint and cib and cib.configuration != viewpoint.cib.configuration
-        if edited == [node] and not is_configured:
+        has_changed_cib = viewpoint and cib and cib.configuration != viewpoint.cib.configuration
+        if edited_nodes == [node] and not has_changed_cib:
             for other in session.nodes:
                 if other != node and machines[other].on:
                     editor.run(other, line)
 
     def _apply_changes(self, steps: Sequence[Step]) -> None:
         """Bring the changes into force after the steps of an action or, without steps, for the initial cluster."""
-        session, cib = self.alternative, self.alternative.cib()
-        if cib is None or not cib.root.get("dc-uuid") or cib.configuration is self._checked_configuration:
+        session = self.alternative
+        cib = session.cib()
+        if cib is None or not cib.root.get("dc-uuid"):  # The cluster has not formed yet.
+            return
+        if cib.configuration is self._checked_configuration:
             return
         start = len(session.history)
-        editor = ConfigEditor(session, {INSTANT_KEY: True, JOINED_KEY: True} | ({} if steps else {INITIAL_KEY: True}))
+        metadata = {INSTANT_KEY: True, JOINED_KEY: True}
+        if not steps:
+            metadata[INITIAL_KEY] = True
+        editor = ConfigEditor(session, metadata)
+        # Fencing comes first, because the quorum policy "suicide" depends on it.
+        changes = sorted(self._covered, key=lambda each: each.name != "fencing")
         try:
             editor.commit(self._extend_host_map(cib))
-            for change in sorted(self._covered, key=lambda each: each.name != "fencing"):  # "suicide" depends on it.
+            for change in changes:
                 self._apply_change(editor, change, steps)
             self._checked_configuration = editor.cib.configuration
         except VerbError as error:  # A cluster that is still forming may accept the command later.
@@ -312,20 +346,26 @@ class AlternativeBuilder(Generic[ReplayT]):
         self.commands += _list_lines(session.history[start:])
 
     def _apply_change(self, editor: ConfigEditor, change: SettingChange, steps: Sequence[Step]) -> None:
+        """Configure a change where it is not in force, and note the user's command if that has overridden it."""
         values = read_setting(self.alternative.world, change.name, change.resource)
         differing = {name for name, value in values.items() if value != change.value}
+        was_in_force = not differing.isdisjoint(self._covered[change])
         # An instant command comes from an earlier alternative, not from the user.
-        if steps and not steps[0].input.is_instant and differing & self._covered[change]:
-            line = "".join(_list_lines(self._repeated)[-1:])
-            if re.search(r"\b(crm|pcs|cibadmin)", line):  # Otherwise, another node's CIB has replaced the changed one.
-                self.overrides.setdefault(change, line)
+        is_users_action = bool(steps) and not steps[0].input.is_instant
+        if is_users_action and was_in_force:
+            lines = _list_lines(self._repeated)
+            # Without such a command, another node's CIB has replaced the changed one.
+            if lines and re.search(r"\b(crm|pcs|cibadmin)", lines[-1]):
+                self.overrides.setdefault(change, lines[-1])
         if differing:
             editor.configure(change.resource, {change.name: change.value})
-        self._covered[change] = set(values) or self._covered[change]
+        if values:
+            self._covered[change] = set(values)
 
     def _replace_settings(self, call: Mapping[str, Any], steps: Sequence[Step]) -> dict[str, Any]:
         """Return the settings of a call that creates or configures a resource, with the changes in their place."""
-        settings, target = dict(call["settings"]), call["target"]
+        settings = dict(call["settings"])
+        target = call["target"]
         for change in self._covered:
             is_property = get_settings()[change.name].scope == "property"
             if not is_property and change.resource not in (None, target):
@@ -343,19 +383,22 @@ class AlternativeBuilder(Generic[ReplayT]):
 
     def _extend_host_map(self, cib: Cib) -> Cib:
         """Connect the added nodes to the power switch, because the cluster would otherwise wait for them forever."""
-        devices = [each for each in cib.resources.all("primitive") if each.get("type") == "fence_apc"]
-        for device in devices[:1]:
-            for match in find_pairs(device, "instance_attributes", "pcmk_host_map"):
-                missing = [node for node in self._added_nodes if f"{node}:" not in match.value]
-                outlets = [f"{node}:{self.alternative.nodes.index(node) + 1}" for node in missing]
-                cib = cib.edit(match.pair, match.pair.with_attributes({"value": ";".join([match.value, *outlets])}))
+        device = next((each for each in cib.resources.all("primitive") if each.get("type") == "fence_apc"), None)
+        if device is None:
+            return cib
+        for match in find_pairs(device, "instance_attributes", "pcmk_host_map"):
+            missing = [node for node in self._added_nodes if f"{node}:" not in match.value]
+            outlets = [f"{node}:{self.alternative.nodes.index(node) + 1}" for node in missing]
+            host_map = ";".join([match.value, *outlets])
+            cib = cib.edit(match.pair, match.pair.with_attributes({"value": host_map}))
         return cib
 
     # Actions
 
     def _repeat(self, before: World, steps: Sequence[Step], action: Action | None) -> None:
         """Repeat the steps of one action. If that is not possible, let their time pass instead."""
-        session, first = self.alternative, steps[0]
+        session = self.alternative
+        first = steps[0]
         inputs = [step.input.to_json() for step in steps]
         if skipped := read_skipped(first.input):  # It may be possible again.
             inputs = [skipped["input"], *skipped.get("more", ())]
@@ -370,11 +413,13 @@ class AlternativeBuilder(Generic[ReplayT]):
             elif action and _is_resource_kill(before, action):
                 self._repeat_kill(inputs[0], action)
             else:
+                has_succeeded = action is not None and not first.result.exit
                 for data in inputs:
-                    self._repeat_input(data, before, must_succeed=action is not None and not first.result.exit)
+                    self._repeat_input(data, before, must_succeed=has_succeeded)
         except SessionError as error:
             session.seek(start)
-            placeholder: dict[str, Any] = {"wait": (steps[-1].world.time - before.time) / 1000, **first.input.metadata}
+            seconds = (steps[-1].world.time - before.time) / 1000
+            placeholder: dict[str, Any] = {"wait": seconds, **first.input.metadata}
             if action:
                 fields = {"name": action.verb, "targets": list(action.targets), "input": inputs[0], "more": inputs[1:]}
                 placeholder[SKIPPED_KEY] = fields
@@ -391,15 +436,15 @@ class AlternativeBuilder(Generic[ReplayT]):
         verb = call.get("verb")
         if verb not in (*REPEATABLE_VERBS, "pause") or steps[0].result.exit:
             return False
-        for node in self._removed_nodes:
-            if verb not in ("kill", "pause") and node in (call["target"], call.get("node")):
-                raise VerbError(translate("what_if.no_node", self._lang, node=node))
         if verb in ("kill", "pause"):
             call |= self._follow_resource(call)
-        elif verb in ("create", "configure"):
+        else:
+            self._check_not_removed([call["target"], call.get("node")])
+        if verb in ("create", "configure"):
             call["settings"] = self._replace_settings(call, steps)
         metadata = {key: value for key, value in recorded.metadata.items() if key not in (CALL_KEY, DEFAULTS_KEY)}
-        editor, start = ConfigEditor(session, metadata), len(session.history)
+        editor = ConfigEditor(session, metadata)
+        start = len(session.history)
         if verb == "pause":
             editor.pause(call)
         else:
@@ -408,70 +453,109 @@ class AlternativeBuilder(Generic[ReplayT]):
             self.commands += _list_lines(session.history[start:])
         return True
 
+    def _check_not_removed(self, names: Sequence[str | None]) -> None:
+        """Raise VerbError if one of the names is a node that only the original has."""
+        for node in self._removed_nodes:
+            if node in names:
+                raise VerbError(translate("what_if.no_node", self._lang, node=node))
+
     def _follow_resource(self, call: Mapping[str, Any]) -> dict[str, str]:
         """Return the node for a kill if it names one on which the resource does not run here. A clone stays put."""
         resource = read_resources(self.alternative.world).get(call["target"])
         if resource is None or isinstance(resource.top, Clone | Bundle) or not call.get("node"):
             return {}
         nodes = [target.node for target in find_kill_targets(self.alternative.world, resource)]
-        return {"node": nodes[0]} if nodes and call["node"] not in nodes else {}
+        if not nodes or call["node"] in nodes:
+            return {}
+        return {"node": nodes[0]}
 
     def _repeat_kill(self, data: Mapping[str, Any], action: Action) -> None:
         """Kill the same resources wherever they now run, with the user's own command if it has that effect there."""
-        session, world = self.alternative, self.alternative.world
+        world = self.alternative.world
         known = read_resources(world)
         resources = [known[name] for name in action.targets if name in known]
         targets = [target for resource in resources for target in find_kill_targets(world, resource)]
         if not targets:
             raise VerbError(translate("session.not_running", self._lang, resource=action.targets[0]))
-        node = data["at"] if any(target.node == data.get("at") for target in targets) else targets[0].node
-        for candidate in dict.fromkeys([data.get("at"), node]):  # The command may reach its node through ssh.
-            if candidate in world.machines:
-                step = session.apply({**data, "at": candidate})
-                effect = describe_action(world, [step], range(1), self._sampler)
-                if effect and (effect.verb, effect.targets) == (action.verb, action.targets):
-                    if candidate == node or "ssh " in data["run"]:
-                        return
-                session.seek(len(session.history) - 1)
+        hosts = [target.node for target in targets]
+        host = data["at"] if data.get("at") in hosts else hosts[0]
+        if self._try_own_command(data, action, host):
+            return
         if action.verb == "freeze":
             raise VerbError(translate("what_if.no_effect", self._lang))
         # For example, the command has a process ID that is not valid here.
-        commands = [build_kill_command(world, target) for target in targets if target.node == node]
+        commands = [build_kill_command(world, target) for target in targets if target.node == host]
+        nodes, lines = zip(*commands, strict=True)
         pauses = re.findall(r"\bsleep [\d.]+[smh]?", data.get("run", ""))
-        session.apply({**data, "at": commands[0][0], "run": "; ".join([*(line for _, line in commands), *pauses])})
+        self.alternative.apply({**data, "at": nodes[0], "run": "; ".join([*lines, *pauses])})
+
+    def _try_own_command(self, data: Mapping[str, Any], action: Action, host: str) -> bool:
+        """Run the user's command on its own node or on `host`. Keep it and return True if it has the same effect."""
+        session = self.alternative
+        before = session.world
+        for node in dict.fromkeys([data.get("at"), host]):
+            if node not in before.machines:
+                continue
+            step = session.apply({**data, "at": node})
+            effect = describe_action(before, [step], range(1), self._sampler)
+            has_same_effect = effect and (effect.verb, effect.targets) == (action.verb, action.targets)
+            # From another node, the command can reach the host only through ssh.
+            if has_same_effect and (node == host or "ssh " in data["run"]):
+                return True
+            session.seek(len(session.history) - 1)
+        return False
+
+    def _choose_node(self, node: str, before: World) -> str:
+        """Return the node for a cluster command: another one if the cluster runs on `node` only in the original."""
+        world = self.alternative.world
+        if not find_viewpoint(before, node) or find_viewpoint(world, node):
+            return node
+        viewpoint = find_viewpoint(world)
+        return viewpoint.node if viewpoint else node
 
     def _repeat_input(self, data: dict[str, Any], before: World, *, must_succeed: bool) -> None:
-        session = self.alternative
-        if _CLUSTER_COMMAND.match(data.get("run", "")) and find_viewpoint(before, data["at"]):
-            if not find_viewpoint(session.world, data["at"]) and (viewpoint := find_viewpoint(session.world)):
-                data = {**data, "at": viewpoint.node}
-        for node in self._removed_nodes:
-            if node in (data.get("at"), data.get("node"), *data.get("between", ())):
-                raise VerbError(translate("what_if.no_node", self._lang, node=node))
+        """Apply an input again. Raises VerbError if its node is missing, or if it must succeed but fails."""
+        if _CLUSTER_COMMAND.match(data.get("run", "")):
+            data = {**data, "at": self._choose_node(data["at"], before)}
+        self._check_not_removed([data.get("at"), data.get("node"), *data.get("between", ())])
         if DEFAULTS_KEY in data:
             changed = {each.name: each.value for each in self._covered if each.resource is None}
             defaults = {name: changed.get(name, value) for name, value in data[DEFAULTS_KEY].items()}
             data = {**data, DEFAULTS_KEY: defaults}
-        result = session.apply(data).result
+        result = self.alternative.apply(data).result
         if must_succeed and result.exit:
-            raise VerbError((result.stderr or result.stdout or str(result)).strip().splitlines()[-1])
+            output = result.stderr or result.stdout or str(result)
+            raise VerbError(output.strip().splitlines()[-1])
 
     def _repeat_partition(self, steps: Sequence[Step]) -> None:
-        """Repeat the link faults between the remaining nodes. Added nodes join the largest side, or the last one."""
-        session, original = self.alternative, steps[-1].world
+        """Repeat the link faults between the remaining nodes, and give the added nodes a side."""
+        original = steps[-1].world
         faults = [step.input.to_json() for step in steps]
         possible = [fault for fault in faults if set(fault["between"]).isdisjoint(self._removed_nodes)]
-        for fault in possible or faults:
+        if not possible:
+            self._check_not_removed(faults[0]["between"])  # This raises, so the action is reported as skipped.
+        for fault in possible:
             self._repeat_input(fault, original, must_succeed=False)
-        for number, link in enumerate(original.network.links):
-            cut_counts = {node: sum(node in pair for pair in link.cuts) for node in reversed(original.nodes)}
-            model = min(cut_counts, key=cut_counts.__getitem__)
-            for old, new in combinations(session.nodes, 2):
-                is_apart = frozenset((old, model)) in link.cuts
-                is_cut = frozenset((old, new)) in session.world.network.links[number].cuts
-                if new in self._added_nodes and is_apart != is_cut:
-                    fault = {"fault": "cut" if is_apart else "heal", "between": [old, new], JOINED_KEY: True}
-                    session.apply(fault | ({"link": number} if number else {}))
+        for link_number in range(len(original.network.links)):
+            self._connect_added_nodes(original, link_number)
+
+    def _connect_added_nodes(self, original: World, link_number: int) -> None:
+        """Cut or heal a link of the added nodes, so that they are on the largest side, or the last of equal ones."""
+        session = self.alternative
+        original_cuts = original.network.links[link_number].cuts
+        cut_counts = Counter(node for pair in original_cuts for node in pair)
+        best_connected = min(reversed(original.nodes), key=lambda node: cut_counts[node])
+        for other, node in combinations(session.nodes, 2):
+            if node not in self._added_nodes:
+                continue
+            must_be_cut = frozenset((other, best_connected)) in original_cuts
+            is_cut = frozenset((other, node)) in session.world.network.links[link_number].cuts
+            if must_be_cut == is_cut:
+                continue
+            fault = {"fault": "cut" if must_be_cut else "heal", "between": [other, node], JOINED_KEY: True}
+            if link_number:
+                fault["link"] = link_number
+            session.apply(fault)
 
 
 def _is_resource_kill(before: World, action: Action) -> bool:
@@ -482,6 +566,7 @@ def _is_resource_kill(before: World, action: Action) -> bool:
 
 
 def _list_lines(steps: Sequence[Step]) -> list[str]:
+    """Return the shell lines that the steps ran."""
     return [step.input.action.line for step in steps if isinstance(step.input.action, RunAction)]
 
 

@@ -7,19 +7,12 @@ from contextlib import suppress
 from typing import Any
 
 from hasim.core import configuration
-from hasim.core.cib import Cib
+from hasim.core.cib import Cib, Element
 from hasim.core.errors import SessionError, VerbError
+from hasim.core.settings import Setting, convert_settings, get_settings, read_property, write_setting, write_settings
 from hasim.i18n import translate
 from hasim.replay.editing.config_summary import summarize_constraints
-from hasim.replay.editing.settings import (
-    Setting,
-    add_fence_device,
-    convert_settings,
-    get_settings,
-    has_fence_device,
-    read_property,
-    write_setting,
-)
+from hasim.replay.editing.settings import add_fence_device, has_fence_device
 from hasim.replay.log.admin_node import require_admin_node
 from hasim.replay.log.board_actions import (
     build_command,
@@ -35,7 +28,6 @@ from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW
 
 _TARGET_ROLE = Setting("target_role", "meta", "target-role")
-_SETTINGS_WITHOUT_CIB_DEFAULT = ("monitor_interval", "preferred_node")
 REPEATABLE_VERBS = ("kill", "cleanup", "move", "unmove", "standby", "online", "create", "configure")
 """The verbs of `ConfigEditor.perform`, whose commands depend on the state or the settings of the cluster."""
 
@@ -45,7 +37,8 @@ def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
 
     Settling ends just after a monitor, so the downtime would otherwise always be the longest possible one.
     """
-    has_settled = all(isinstance(step.input.action, SettleAction) for step in session.history[-1:])
+    history = session.history
+    has_settled = not history or isinstance(history[-1].input.action, SettleAction)
     if session.header.get(CLUSTER_KEY) and has_settled:
         with suppress(SessionError):  # The kill reports that there is no target.
             ConfigEditor(session, {}).pause({"verb": "pause", "target": resource, "node": node})
@@ -62,11 +55,13 @@ class ConfigEditor:
 
     def begin(self, call: Mapping[str, Any]) -> None:
         """Mark the following commands as the inputs of one call."""
-        self._call, self._has_begun = call, False
+        self._call = call
+        self._has_begun = False
 
     def perform(self, call: Mapping[str, Any]) -> None:
         """Record the commands for a call with one of the `REPEATABLE_VERBS`."""
-        session, verb, target = self._session, call["verb"], call["target"]
+        session = self._session
+        verb, target = call["verb"], call["target"]
         self.begin(call)
         if verb == "kill":
             for victim in list_kill_targets(session.world, target, call.get("node"), session.lang):
@@ -80,6 +75,7 @@ class ConfigEditor:
             self._administer(call)
 
     def _administer(self, call: Mapping[str, Any]) -> None:
+        """Run the single command of a verb such as "move" or "standby"."""
         world, lang = self._session.world, self._session.lang
         command = build_command(world, call, lang)
         try:
@@ -108,6 +104,7 @@ class ConfigEditor:
             raise VerbError(translate("session.command_failed", session.lang, **fields))
 
     def _create_metadata(self) -> dict[str, Any]:
+        """Return the metadata of the next input. The first input of a call stores it, and the others are joined."""
         if not self._call:
             return self.metadata
         if self._has_begun:
@@ -127,7 +124,8 @@ class ConfigEditor:
         """Run the commands that produce the configuration of `cib`."""
         session = self._session
         node = require_admin_node(session.world, session.lang)
-        tools = choose_installed_tools(session.world, node, self._call.get("tools") or session.tools or CRM)
+        wanted_tools = self._call.get("tools") or session.tools or CRM
+        tools = choose_installed_tools(session.world, node, wanted_tools)
         if tools == CRM and read_property(cib, "fencing") and not has_fence_device(cib):
             tools = LOW  # crmsh refuses to commit such a configuration, even if the change is unrelated.
         language = CommandLanguage.LOW_LEVEL if tools == LOW else CommandLanguage(tools)
@@ -142,25 +140,26 @@ class ConfigEditor:
         """Apply validated settings to a resource, or else to all resources."""
         if resource is not None:
             configuration.get_resource_element(self.cib, resource, self._session.lang)
-        elif defaults := {name: values[name] for name in _SETTINGS_WITHOUT_CIB_DEFAULT if name in values}:
-            self.metadata[DEFAULTS_KEY] = defaults
+        else:
+            # What the CIB cannot store for future resources is kept with the input, where `add_resource` finds it.
+            settings = get_settings().values()
+            names = [each.name for each in settings if each.name in values and not each.has_cib_default]
+            if names:
+                self.metadata[DEFAULTS_KEY] = {name: values[name] for name in names}
         # Without a device, Pacemaker would refuse to start resources, so it must exist first.
         if values.get("fencing") and not has_fence_device(self.cib):
             self.commit(add_fence_device(self.cib, self._session.world))
-        cib = self.cib
-        for name, value in values.items():
-            cib = write_setting(cib, get_settings()[name], value, resource)
-        is_suicidal = read_property(cib, "no_quorum_policy") == "suicide"
-        if is_suicidal and not read_property(cib, "fencing") and values.keys() & {"no_quorum_policy", "fencing"}:
+        cib = write_settings(self.cib, values, resource)
+        is_contradictory = read_property(cib, "no_quorum_policy") == "suicide" and not read_property(cib, "fencing")
+        if is_contradictory and ("no_quorum_policy" in values or "fencing" in values):
             raise VerbError(translate("setting.suicide", self._session.lang))
         self.commit(cib)
 
     def _create_resource(self, id: str, values: dict[str, Any]) -> None:
         """Add a resource, which does not start before its constraints exist."""
         interval = values.pop("monitor_interval", configuration.MONITOR_SECONDS)
-        cib = configuration.add_primitive(self.cib, id, {}, self._session.lang, interval)
-        for name, value in values.items():
-            cib = write_setting(cib, get_settings()[name], value, id)
+        cib = configuration.add_primitive(self.cib, id, self._session.lang, interval)
+        cib = write_settings(cib, values, id)
         if cib.constraints != self.cib.constraints:
             self.commit(write_setting(cib, _TARGET_ROLE, "Stopped", id))
             cib = write_setting(self.cib, _TARGET_ROLE, "Started", id)
@@ -171,9 +170,7 @@ class ConfigEditor:
         lang = self._session.lang
         element = configuration.get_resource_element(self.cib, id, lang)
         if element in self.cib.resources.all("group"):
-            self._remove_references({id})
-            others = [top for top in self.cib.resources.children if top.id != id]
-            self.commit(self.cib.with_section(self.cib.resources.with_children([*others, *element.all("primitive")])))
+            self._dissolve_group(element)
             return
         for parent in reversed(list(self.cib.resources.walk())):
             is_only_member = list(parent.all("primitive", "group")) == [element]
@@ -185,10 +182,20 @@ class ConfigEditor:
         self.settle()  # crmsh does not delete a running resource.
         self.commit(self.cib.edit(configuration.get_resource_element(self.cib, element.id, lang), None))
 
+    def _dissolve_group(self, group: Element) -> None:
+        """Replace a top-level group with its members."""
+        self._remove_references({group.id})
+        section = self.cib.resources
+        others = [top for top in section.children if top.id != group.id]
+        self.commit(self.cib.with_section(section.with_children([*others, *group.all("primitive")])))
+
     def _remove_references(self, resources: set[str]) -> None:
+        """Delete the constraints that mean nothing without these resources."""
         ids = []
         for constraint in summarize_constraints(self.cib):
+            is_affected = not resources.isdisjoint(constraint.resources)
+            remaining = set(constraint.resources) - resources
             # A resource set that still links other resources only loses a member, which the tools take care of.
-            if resources.intersection(constraint.resources) and len(set(constraint.resources) - resources) < 2:
+            if is_affected and len(remaining) < 2:
                 ids.append(constraint.id)
         self.commit(configuration.remove_constraints(self.cib, ids))

@@ -2,21 +2,25 @@
 
 from __future__ import annotations
 
+from collections import namedtuple
 from typing import Any, NamedTuple, TypeVar
 
 from hasim.core.cib import Cib
 from hasim.core.cib.score import parse_score
 from hasim.core.errors import check_name
-from hasim.replay.editing.settings import get_settings, read_resource_setting
+from hasim.core.settings import get_settings, list_resource_settings, read_resource_setting
 from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 
+_RESOURCE_FIELDS = ["id", "kind", "members", *list_resource_settings()]
 
-class ResourceSummary(NamedTuple):
+
+class ResourceSummary(namedtuple("ResourceSummary", _RESOURCE_FIELDS)):  # type: ignore[misc]
     """A resource and its effective settings, which `Session.configure` describes and changes.
 
     `kind` is "primitive", "group", "clone", or "bundle". `members` lists the resources that it directly contains.
+    Each setting that can differ between resources is a further field, such as `stickiness`.
 
     Examples
     --------
@@ -27,15 +31,12 @@ class ResourceSummary(NamedTuple):
     id: str
     kind: str
     members: tuple[str, ...]
-    migration_threshold: int
-    failure_timeout: int
-    monitor_interval: int | None
-    stickiness: int
-    preferred_node: str | None
 
     def __setattr__(self, name: str, value: Any) -> None:
-        advice = f"; call configure({self.id!r}, {name}={value!r}) on the cluster" if name in get_settings() else ""
-        raise AttributeError(f"{name} is read-only{advice}")
+        message = f"{name} is read-only"
+        if name in get_settings():
+            message += f"; call configure({self.id!r}, {name}={value!r}) on the cluster"
+        raise AttributeError(message)
 
 
 class ConstraintSummary(NamedTuple):
@@ -77,23 +78,27 @@ class Summaries(tuple[Summary, ...]):
 def summarize_resources(world: World) -> Summaries[ResourceSummary]:
     """Return the configured resources, with each group or clone before its members."""
     cib = get_current_cib(world) or Cib.empty()
-    names = [name for name, setting in get_settings().items() if setting.scope != "property"]
+    setting_names = list_resource_settings()
     summaries = []
     for id, resource in read_resources(world).items():
-        if cib.by_id(id) is not None:
-            members = tuple(child.id for child in resource.element.all("primitive", "group"))
-            values = {name: read_resource_setting(cib, resource, name) for name in names}
-            summaries.append(ResourceSummary(id, type(resource).__name__.lower(), members, **values))
+        if cib.by_id(id) is None:  # For example, an instance of a clone, or a deleted resource that is still running.
+            continue
+        kind = type(resource).__name__.lower()
+        members = tuple(child.id for child in resource.element.all("primitive", "group"))
+        values = [read_resource_setting(cib, resource, name) for name in setting_names]
+        summaries.append(ResourceSummary(id, kind, members, *values))
     return Summaries(summaries)
 
 
 def summarize_constraints(cib: Cib | None) -> Summaries[ConstraintSummary]:
     """Return the constraints in the order of the configuration."""
+    if cib is None:
+        return Summaries()
     summaries = []
-    for element in (cib or Cib.empty()).constraints.all("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"):
-        names = [name for key in ("rsc", "with-rsc", "first", "then") if (name := element.get(key))]
-        names += [part.id for part in element.walk() if part.tag == "resource_ref"]
-        score = parse_score(element.get("score")) if element.get("score") else None
+    for element in cib.constraints.all("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"):
         kind = element.tag.removeprefix("rsc_")
-        summaries.append(ConstraintSummary(element.id, kind, tuple(names), element.get("node"), score))
+        named = [name for key in ("rsc", "with-rsc", "first", "then") if (name := element.get(key))]
+        in_sets = [part.id for part in element.walk() if part.tag == "resource_ref"]
+        score = parse_score(element.get("score")) if element.get("score") else None
+        summaries.append(ConstraintSummary(element.id, kind, (*named, *in_sets), element.get("node"), score))
     return Summaries(summaries)

@@ -26,13 +26,14 @@ from hasim.core.cib.secrets import (
 )
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.errors import SessionError
+from hasim.core.properties import NEWER_NAMES
 from hasim.replay.files.digests import recompute_digests
 from hasim.simulator.linux.accounts import compute_checksum, find_checksums, truncate_hashes
 from hasim.simulator.linux.programs.registry import list_programs
 from hasim.simulator.linux.shell.interpreter import BUILTINS
 from hasim.simulator.stack.agents.storage_prerequisites import PATH_PARAMETERS
 from hasim.simulator.stack.fencing.stubs import HOST_PARAMETERS
-from hasim.simulator.stack.support.settings import NEWER_NAMES, SETTINGS
+from hasim.simulator.stack.support.settings import SETTINGS
 
 LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
     {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score", "node_list"}

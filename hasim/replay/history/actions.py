@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
-from hasim.replay.editing.settings import get_settings
+from hasim.core.settings import get_settings
 from hasim.replay.history.effects import Effect, list_effects
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.inputs import CALL_KEY, SKIPPED_KEY, FaultAction, RunAction, SessionInput, WriteAction

@@ -13,6 +13,7 @@ from typing import Any, Final
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.secrets import mask_value
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.moves import BAN_PREFIX, is_clearable
 from hasim.data import load_table, split_toml
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.inputs import FaultAction, RunAction
@@ -27,7 +28,7 @@ from hasim.simulator.stack.status.service_availability import read_part
 from hasim.simulator.stack.status.viewpoint import find_viewpoint, is_outside_partition
 from hasim.simulator.stack.support.settings import SettingScope, SettingUse
 from hasim.simulator.tools.equivalents import changes
-from hasim.simulator.tools.equivalents.diff import diff_configurations, is_cli_constraint
+from hasim.simulator.tools.equivalents.diff import diff_configurations
 
 MAX_DESCRIBED_CHANGES: Final = 2
 """The maximum number of configuration changes to describe. Beyond this, none is described."""
@@ -400,7 +401,7 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
             return _describe_option(change, after, make)
         case changes.ObjectCreation("constraints", element) | changes.ObjectDeletion("constraints", element):
             return _describe_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
-        case changes.ObjectReplacement("constraints", _, element) if is_cli_constraint(element):
+        case changes.ObjectReplacement("constraints", _, element) if is_clearable(element):
             return _describe_constraint(element, make, new=True)
         case changes.OperationChange(resource, old, new) if new is not None:
             # An operation with another interval counts as a new one.
@@ -425,9 +426,9 @@ def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: 
     """Describe an added or removed constraint."""
     rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
     resource, node = element.get("rsc") or "", element.get("node") or next(rule_nodes, None) or ""
-    is_ban = element.id.startswith("cli-ban")
+    is_ban = element.id.startswith(BAN_PREFIX)
     # A constraint for the promoted role does not say where the resource runs.
-    if is_cli_constraint(element) and node and element.get("role") in (None, "Started") and (new or is_ban):
+    if is_clearable(element) and node and element.get("role") in (None, "Started") and (new or is_ban):
         key = "ban_removed" if not new else "ban" if is_ban else "move_requested"
         return make(key, resources=(resource,), nodes=(node,))
     kind = element.tag.removeprefix("rsc_")

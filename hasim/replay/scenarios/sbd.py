@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import parse_duration
-from hasim.core.cib.value_parsing import is_true
+from hasim.core.properties import get_flag, read_properties
 from hasim.simulator.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.services.unitfile import list_enablement_links, read_unit
@@ -81,9 +81,9 @@ def infer_sbd_setup(
         return default
     if seconds := parse_duration(timeout) // 1000:
         return SbdSetup(timeout=max(1, min(DEFAULT_WATCHDOG_SECONDS, seconds // 2), min(least, seconds)))
-    options = {pair.get("name"): pair.get("value") for block in cib.crm_config.children for pair in block.all("nvpair")}
-    needs_watchdog = not fence_devices and is_true(options.get("stonith-enabled", "true"))
-    return default if needs_watchdog and is_true(options.get("have-watchdog")) else None
+    options = read_properties(cib)
+    needs_watchdog = not fence_devices and get_flag(options, "stonith-enabled")
+    return default if needs_watchdog and get_flag(options, "have-watchdog") else None
 
 
 def _list_disk_paths(device: Element) -> list[str]:

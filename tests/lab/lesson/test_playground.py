@@ -6,12 +6,13 @@ from typing import Any
 import pytest
 
 from hasim import Session
+from hasim.core.settings import get_settings
 from hasim.course.lessons.notebooks import find_lesson
 from hasim.lab import demo, open_playground
 from hasim.lab.magics.shell import on
 from hasim.lab.model.relations import describe_constraint
 from hasim.lab.widgets.cluster_builder import RemovableList
-from hasim.replay.editing.settings import get_settings, read_setting
+from hasim.replay.editing.settings import read_setting
 from hasim.views.comparison import format_value
 from tests.support import ROOT
 

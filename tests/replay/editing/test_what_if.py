@@ -10,10 +10,11 @@ from typing import Any
 import pytest
 
 from hasim import INFINITY, Cluster, Session
+from hasim.core.settings import get_settings
 from hasim.course.lessons import checkpoints
 from hasim.lab import Board
 from hasim.replay.editing.alternative import get_alternative_settings, list_possible_values, read_first_values
-from hasim.replay.editing.settings import get_settings, read_setting
+from hasim.replay.editing.settings import read_setting
 from hasim.session import SessionError
 from tests.support import generate_seeds
 

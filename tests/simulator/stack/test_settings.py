@@ -12,13 +12,13 @@ import pytest
 
 from hasim import Session
 from hasim.analysis import OutageSearch
+from hasim.core.properties import NEWER_NAMES
 from hasim.importers import parse_config
 from hasim.importers.import_notes import ASSUMPTION_KEYS, INCOMPLETE_KEYS
 from hasim.replay.log.inputs import parse_input
 from hasim.replay.log.steps import run_step
 from hasim.simulator.stack.status.cluster_status import get_node_cib
 from hasim.simulator.stack.support.settings import (
-    NEWER_NAMES,
     SETTINGS,
     WARNED,
     Setting,

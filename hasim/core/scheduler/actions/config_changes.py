@@ -9,6 +9,7 @@ from enum import Enum, auto
 from typing import TYPE_CHECKING
 
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.properties import get_flag
 from hasim.core.resource import Clone, Primitive
 from hasim.core.scheduler.actions.action import make_key
 from hasim.core.scheduler.actions.flags import FIRST_IMPLIES_THEN, ORDERED, RESCHEDULE, THEN_CANCELS_FIRST
@@ -136,8 +137,7 @@ def _handle_definition_change(plan: ActionPlan, resource: Primitive, node: Node,
     """Handle a change in the definition of a recorded operation, and return whether it changed."""
     task, interval = operation.operation, operation.interval_ms
     if interval > 0 and not _is_configured(resource, task, interval):
-        values = plan.cluster.options.values
-        if parse_boolean(values.get("cancel-removed-actions", values.get("stop-orphan-actions"))) is not False:
+        if get_flag(plan.cluster.options.values, "stop-orphan-actions"):
             _cancel(plan, resource, node, operation)
         return True
     change = compare_digests(resource, node, operation)

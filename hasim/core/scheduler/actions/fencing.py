@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from hasim.core.cib.duration import parse_duration, to_seconds
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import NodeKind
+from hasim.core.properties import get_property
 from hasim.core.resource import Primitive
 from hasim.core.roles import Requires, Role
 from hasim.core.scheduler.actions.action import connect, make_key
@@ -152,7 +153,7 @@ def _order_stops_after_fencing(plan: ActionPlan, leaf: Primitive, node: Node, fe
 
 def get_priority_fencing_delay(cluster: WorkingSet) -> int:
     """Return priority-fencing-delay in seconds, or 0 if it is not set."""
-    return to_seconds(parse_duration(cluster.options.values.get("priority-fencing-delay")))
+    return to_seconds(parse_duration(get_property(cluster.options.values, "priority-fencing-delay")))
 
 
 def compute_fencing_delay(cluster: WorkingSet, target: Node) -> int:

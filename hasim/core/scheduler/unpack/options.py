@@ -10,13 +10,12 @@ from functools import lru_cache
 
 from hasim.core.cib.document import Cib
 from hasim.core.cib.duration import parse_duration, to_seconds
-from hasim.core.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.cib.value_parsing import parse_boolean, parse_integer
+from hasim.core.properties import DEFAULTS, get_flag, get_property, read_properties
 from hasim.core.scheduler.working_set import ClusterOptions
 
-_LEGACY_NAMES = {"fencing-enabled": "stonith-enabled", "stop-removed-resources": "stop-orphan-resources"}
 _QUORUM_POLICIES = {name: name for name in ("stop", "freeze", "ignore", "demote", "fence")} | {"suicide": "fence"}
 _PLACEMENTS = ("default", "utilization", "balanced", "minimal")
 _HEALTH_STRATEGIES = ("none", "migrate-on-red", "only-green", "progressive", "custom")
@@ -24,7 +23,7 @@ _HEALTH_STRATEGIES = ("none", "migrate-on-red", "only-green", "progressive", "cu
 
 def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
     """Return the cluster options of a CIB, using the defaults for missing or invalid values."""
-    values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
+    values = read_properties(cib, context)
     had_quorum = parse_boolean(cib.root.get("have-quorum")) or parse_integer(cib.root.get("no-quorum-panic"))
     return _parse_options(tuple(values.items()), bool(had_quorum))
 
@@ -34,55 +33,48 @@ def _parse_options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> Clus
     """Parse the cluster options. Results are cached, because the options rarely change between scheduler runs."""
     values = dict(pairs)
 
-    def get_text(name: str) -> str | None:
-        return values.get(name, values.get(_LEGACY_NAMES.get(name, name)))
-
-    def get_flag(name: str, default: bool) -> bool:
-        value = parse_boolean(get_text(name))
-        return default if value is None else value
-
     def get_choice(name: str, choices: tuple[str, ...]) -> str:
-        value = (get_text(name) or "").lower()
-        return value if value in choices else choices[0]
+        value = get_property(values, name).lower()
+        return value if value in choices else DEFAULTS[name]
 
-    fencing = get_flag("fencing-enabled", True)
+    fencing = get_flag(values, "stonith-enabled")
     colors = _get_health_scores(values)
     return ClusterOptions(
         values=values,
-        symmetric=get_flag("symmetric-cluster", True),
+        symmetric=get_flag(values, "symmetric-cluster"),
         fencing_enabled=fencing,
-        have_watchdog=get_flag("have-watchdog", False),
-        startup_fencing=fencing and get_flag("startup-fencing", True),
-        no_quorum_policy=_read_quorum_policy(get_text("no-quorum-policy"), fencing and had_quorum),
-        maintenance_mode=get_flag("maintenance-mode", False),
-        stop_all_resources=get_flag("stop-all-resources", False),
-        stop_removed_resources=get_flag("stop-removed-resources", True),
+        have_watchdog=get_flag(values, "have-watchdog"),
+        startup_fencing=fencing and get_flag(values, "startup-fencing"),
+        no_quorum_policy=_read_quorum_policy(get_property(values, "no-quorum-policy"), fencing and had_quorum),
+        maintenance_mode=get_flag(values, "maintenance-mode"),
+        stop_all_resources=get_flag(values, "stop-all-resources"),
+        stop_removed_resources=get_flag(values, "stop-orphan-resources"),
         placement_strategy=get_choice("placement-strategy", _PLACEMENTS),
-        shutdown_lock=get_flag("shutdown-lock", False),
-        shutdown_lock_limit=to_seconds(parse_duration(get_text("shutdown-lock-limit"))),
-        node_pending_timeout=to_seconds(parse_duration(get_text("node-pending-timeout"))),
+        shutdown_lock=get_flag(values, "shutdown-lock"),
+        shutdown_lock_limit=to_seconds(parse_duration(get_property(values, "shutdown-lock-limit"))),
+        node_pending_timeout=to_seconds(parse_duration(get_property(values, "node-pending-timeout"))),
         health_strategy=get_choice("node-health-strategy", _HEALTH_STRATEGIES),
-        health_base=parse_score(get_text("node-health-base")),
+        health_base=parse_score(get_property(values, "node-health-base")),
         health_green=colors["green"],
         health_yellow=colors["yellow"],
         health_red=colors["red"],
-        start_failure_is_fatal=get_flag("start-failure-is-fatal", True),
-        enable_startup_probes=get_flag("enable-startup-probes", True),
-        concurrent_fencing=get_flag("concurrent-fencing", True),
-        fence_remote_without_quorum=get_flag("fence-remote-without-quorum", False),
-        fencing_action=get_text("fencing-action") or values.get("stonith-action") or "reboot",
+        start_failure_is_fatal=get_flag(values, "start-failure-is-fatal"),
+        enable_startup_probes=get_flag(values, "enable-startup-probes"),
+        concurrent_fencing=get_flag(values, "concurrent-fencing"),
+        fence_remote_without_quorum=get_flag(values, "fence-remote-without-quorum"),
+        fencing_action=get_property(values, "stonith-action"),
     )
 
 
-def _read_quorum_policy(text: str | None, may_fence: bool) -> str:
+def _read_quorum_policy(text: str, may_fence: bool) -> str:
     """Return the effective no-quorum-policy. ``fence`` becomes ``stop`` without fencing or before the first quorum."""
-    policy = _QUORUM_POLICIES.get((text or "").lower(), "stop")
+    policy = _QUORUM_POLICIES.get(text.lower(), DEFAULTS["no-quorum-policy"])
     return "stop" if policy == "fence" and not may_fence else policy
 
 
 def _get_health_scores(values: Mapping[str, str]) -> dict[str, int]:
     """Return the score of each health color under the configured node-health-strategy."""
-    strategy = values.get("node-health-strategy", "none").lower()
+    strategy = get_property(values, "node-health-strategy").lower()
     if strategy == "migrate-on-red":
         return {"green": 0, "yellow": 0, "red": -INFINITY}
     if strategy == "only-green":

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from hasim.core.cib import INFINITY, Cib, Element, is_number
-from hasim.core.failcount import parse_name
+from hasim.core.failcount import parse_name, read_node_fail_counts, sum_fail_counts
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.corosync.totem import get_delivery_delay
 from hasim.simulator.stack.daemons import events, status_edits
@@ -218,25 +218,14 @@ def _record(sim: Simulation, node: str, name: str, changes: Mapping[str, str | N
 def record_fail_count(sim: Simulation, node: str, host: str, resource: str, cause: str) -> None:
     """Record a resource's new total fail count on a host, after one of its attributes was written or deleted."""
     cib = sim.stacks[node].cib
-    total = sum_fail_counts(cib, host, resource) if cib else 0
+    total = _read_fail_count(cib, host, resource) if cib else 0
     text = f"fail count of {resource} on {host} is now {'INFINITY' if total >= INFINITY else total}"
     sim.record(FailCountRecord(sim.time, host, text, resource=resource, value=total, cause=cause))
 
 
-def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
-    """Return the sum of a resource's fail counts on a host over all its operations, at most INFINITY."""
-    total = 0
-    for state in cib.status.all("node_state"):
-        pairs = state.find("transient_attributes", "instance_attributes") if state.get("uname") == host else None
-        for pair in pairs.children if pairs is not None else ():
-            attribute = parse_name(pair.get("name") or "")
-            if attribute and attribute.is_count and attribute.resource == resource:
-                text = pair.get("value") or "0"
-                if text == "INFINITY":
-                    total += INFINITY
-                elif is_number(text):
-                    total += int(text)
-    return min(total, INFINITY)
+def _read_fail_count(cib: Cib, host: str, resource: str) -> int:
+    states = (state for state in cib.status.all("node_state") if state.get("uname") == host)
+    return sum_fail_counts(read_node_fail_counts(state).get(resource, 0) for state in states)
 
 
 def write_all(sim: Simulation, node: str) -> None:

@@ -8,9 +8,9 @@ from hashlib import md5
 from hasim.core.cib import Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.ids import ElementIdIndex
-from hasim.core.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.core.cib.rule import RuleContext
-from hasim.core.cib.value_parsing import is_true, parse_integer
+from hasim.core.cib.value_parsing import parse_integer
+from hasim.core.properties import get_flag, get_property, read_properties
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import finish
 from hasim.simulator.linux.time_formats import get_timezone
@@ -30,7 +30,6 @@ from hasim.simulator.stack.daemons.daemon_state import (
 from hasim.simulator.stack.daemons.membership_log import log_initial_membership
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name, fail_controller, get_child_pid
 from hasim.simulator.stack.remote.router_node import find_router_node
-from hasim.simulator.stack.support.settings import NEWER_NAMES
 from hasim.simulator.stack.world import Simulation
 
 STARTUP_MS, CIB_RETRY_MS = 130, 1100
@@ -110,14 +109,17 @@ def list_event_controllers(sim: Simulation, event: ScheduledEvent[object]) -> li
     return list_controllers(sim, event.node)
 
 
-def get_cluster_option(sim: Simulation, node: str, name: str, default: str) -> str:
-    """Return the effective value of a cluster property in the node's CIB, accepting its old or new name."""
+def read_cluster_options(sim: Simulation, node: str) -> dict[str, str]:
+    """Return the cluster properties that are set in the node's CIB, or none if it has no CIB."""
     cib = sim.stacks[node].cib
     if cib is None:
-        return default
-    context = RuleContext(int(sim.now), ElementIdIndex(cib.root), zone=get_timezone(sim.timezone))
-    values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
-    return values.get(NEWER_NAMES.get(name, name)) or values.get(name) or default
+        return {}
+    return read_properties(cib, RuleContext(int(sim.now), ElementIdIndex(cib.root), zone=get_timezone(sim.timezone)))
+
+
+def get_cluster_option(sim: Simulation, node: str, name: str, default: str | None = None) -> str:
+    """Return the effective value of a cluster property in the node's CIB. `default` replaces Pacemaker's default."""
+    return get_property(read_cluster_options(sim, node), name, default)
 
 
 def announce_action_limit(sim: Simulation, node: str) -> None:
@@ -126,12 +128,12 @@ def announce_action_limit(sim: Simulation, node: str) -> None:
     A controller reports its limit to the DC at startup and again only when its load changes, which is not simulated
     (`throttle_send_command` in daemons/controld/controld_throttle.c).
     """
-    set_controller(sim, node, action_limit=parse_integer(get_cluster_option(sim, node, "node-action-limit", "0")) or 0)
+    set_controller(sim, node, action_limit=parse_integer(get_cluster_option(sim, node, "node-action-limit")) or 0)
 
 
 def is_shutdown_lock_enabled(sim: Simulation, node: str) -> bool:
     """Return whether resources stay locked to a node that shuts down cleanly."""
-    return is_true(get_cluster_option(sim, node, "shutdown-lock", "false"))
+    return get_flag(read_cluster_options(sim, node), "shutdown-lock")
 
 
 def must_self_fence(sim: Simulation, node: str) -> bool:
@@ -143,7 +145,7 @@ def must_self_fence(sim: Simulation, node: str) -> bool:
     controller, corosync = sim.stacks[node].controller, sim.stacks[node].corosync
     if controller is None or corosync is None or corosync.quorate or not controller.had_quorum:
         return False
-    policy = get_cluster_option(sim, node, "no-quorum-policy", "stop").lower()
+    policy = get_cluster_option(sim, node, "no-quorum-policy").lower()
     return policy == "suicide" or (policy == "fence" and sim.dialect.accepts_fence_policy)
 
 
@@ -235,7 +237,7 @@ def add_nodes(sim: Simulation, node: str) -> None:
 
 def get_dc_deadtime(sim: Simulation, node: str) -> int:
     """Return how long (ms) a controller waits for a DC before it starts an election."""
-    return parse_duration(get_cluster_option(sim, node, "dc-deadtime", "20s")) or 20_000
+    return parse_duration(get_cluster_option(sim, node, "dc-deadtime")) or 20_000
 
 
 def announce_features(sim: Simulation, node: str) -> None:
@@ -266,7 +268,7 @@ def shutdown(sim: Simulation, event: ScheduledEvent[events.ControllerShutdownReq
     controller = sim.stacks[node].controller
     if controller is None or controller.stopping:
         return
-    limit = parse_duration(get_cluster_option(sim, node, "shutdown-escalation", "20min")) or SHUTDOWN_ESCALATION_MS
+    limit = parse_duration(get_cluster_option(sim, node, "shutdown-escalation")) or SHUTDOWN_ESCALATION_MS
     log(sim, node, "crm_shutdown", f"Initiating controller shutdown sequence | limit={limit}ms")
     sim.schedule(limit, events.ShutdownEscalationDue(controller.pid), node)
     set_controller(sim, node, stopping=True)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.core.cib.value_parsing import is_true
-from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name
+from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name, is_fatal_failure
+from hasim.core.properties import get_flag
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded
 from hasim.simulator.linux.process import KILL
@@ -11,7 +11,13 @@ from hasim.simulator.linux.services.httpd import PROCESS_NAMES
 from hasim.simulator.stack.daemons import attributes, events
 from hasim.simulator.stack.daemons.backlog import defer, is_frozen, requires
 from hasim.simulator.stack.daemons.blocked_requests import wait_for_attrd
-from hasim.simulator.stack.daemons.controller import find_dc, get_cluster_option, is_dc, list_event_dc, log
+from hasim.simulator.stack.daemons.controller import (
+    find_dc,
+    is_dc,
+    list_event_dc,
+    log,
+    read_cluster_options,
+)
 from hasim.simulator.stack.daemons.daemon_state import OperationRequest, get_controller
 from hasim.simulator.stack.daemons.executor import OperationResult
 from hasim.simulator.stack.daemons.operation_history import describe_rc, is_failure
@@ -20,7 +26,7 @@ from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.status.records import KillRecord
 from hasim.simulator.stack.world import Simulation
 
-COUNTED_OPERATIONS = frozenset({"promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
+COUNTED_OPERATIONS = frozenset({"start", "promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
 """Non-recurring operations whose failures increment the fail count."""
 
 
@@ -88,10 +94,9 @@ def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest
 
 
 def _change(sim: Simulation, dc: str, request: OperationRequest) -> str:
-    if request.operation == "stop":
+    start_failure_is_fatal = get_flag(read_cluster_options(sim, dc), "start-failure-is-fatal")
+    if is_fatal_failure(request.operation, start_failure_is_fatal=start_failure_is_fatal):
         return "INFINITY"
-    if request.operation == "start":
-        return "INFINITY" if is_true(get_cluster_option(sim, dc, "start-failure-is-fatal", "true")) else "value++"
     if request.operation == "asyncmon" and sim.dialect.counts_reported_failures_twice:
         return "value+=2"  # Pacemaker 2.1 counts this failure twice.
     return "value++" if request.interval or request.operation in COUNTED_OPERATIONS else ""

@@ -80,7 +80,7 @@ def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> Non
 
 
 def _get_recheck_interval(sim: Simulation, dc: str) -> int:
-    interval = get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")
+    interval = get_cluster_option(sim, dc, "cluster-recheck-interval")
     return parse_duration(interval) or DEFAULT_RECHECK_INTERVAL_MS
 
 
@@ -183,7 +183,7 @@ def abort(sim: Simulation, dc: str, reason: str, delay: int | None = SCHEDULER_D
 
 
 def _get_transition_delay(sim: Simulation, dc: str) -> int:
-    older = get_cluster_option(sim, dc, "crmd-transition-delay", "0")
+    older = get_cluster_option(sim, dc, "crmd-transition-delay")
     return parse_duration(get_cluster_option(sim, dc, "transition-delay", older))
 
 
@@ -337,7 +337,7 @@ class _ActionLimits:
         """Read the limits that the controllers have announced, and the migration limit."""
         controllers = {name: stack.controller for name, stack in sim.stacks.items() if stack.controller}
         operations = {name: state.action_limit for name, state in controllers.items() if state.action_limit > 0}
-        migrations = parse_integer(get_cluster_option(sim, dc, "migration-limit", "-1")) or 0
+        migrations = parse_integer(get_cluster_option(sim, dc, "migration-limit")) or 0
         return cls(operations, migrations)
 
 

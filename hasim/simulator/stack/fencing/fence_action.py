@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from hasim.core.cib import Element, is_number
 from hasim.core.cib.duration import parse_duration
+from hasim.core.properties import DEFAULTS
 from hasim.core.scheduler.transition import GraphAction
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.power import power_reset
@@ -30,7 +31,8 @@ EXTERNAL_FENCING_DELAY_MS = 1000
 """Time in ms until the scheduler runs after fencing that the DC did not request."""
 ENDED_BY_FENCING = 100
 """The exit status of daemons whose node was fenced; pacemakerd does not restart them."""
-DEFAULT_TIMEOUT_MS, DEFAULT_ATTEMPTS = 60_000, 10
+DEFAULT_TIMEOUT_MS = parse_duration(DEFAULTS["stonith-timeout"])
+DEFAULT_ATTEMPTS = int(DEFAULTS["stonith-max-attempts"])
 
 
 @on(events.FenceActionDispatched)
@@ -45,7 +47,7 @@ def fence(sim: Simulation, event: ScheduledEvent[events.FenceActionDispatched]) 
         abort(sim, dc, "Stonith failed")
         return
     wanted = _get_fence_action(action)
-    timeout = parse_duration(get_cluster_option(sim, dc, "stonith-timeout", "60s")) or DEFAULT_TIMEOUT_MS
+    timeout = parse_duration(get_cluster_option(sim, dc, "stonith-timeout")) or DEFAULT_TIMEOUT_MS
     text = f"Requesting fencing ({wanted}) of node {action.node}"
     log(sim, dc, "controld_execute_fence_action", f"{text} | action={action.id} timeout={timeout}")
     client = f"{daemon_name(sim.dialect, 'controld')}.{get_controller(sim, dc).pid}"
@@ -144,7 +146,7 @@ def _handle_failure(sim: Simulation, dc: str, operation: FenceOperation, transit
     target = operation.target
     failures = get_controller(sim, dc).fence_failures.get(target, 0) + 1
     _count(sim, dc, target, failures)
-    limit = get_cluster_option(sim, dc, "stonith-max-attempts", str(DEFAULT_ATTEMPTS))
+    limit = get_cluster_option(sim, dc, "stonith-max-attempts")
     most = int(limit) if is_number(limit) else DEFAULT_ATTEMPTS
     hopeless = operation.reason == NO_DEVICE or failures >= most
     end = " and giving up for now" if operation.reason == NO_DEVICE else ""
@@ -213,7 +215,7 @@ def _handle_own_fencing(sim: Simulation, operation: FenceOperation) -> None:
     log(sim, node, "handle_fence_notification", f"We were allegedly just fenced by {by} for the cluster!", "crit")
     text = f"{node} was declared fenced while still running and left the cluster"
     sim.record(FencedAliveRecord(sim.time, node, text, target=node))
-    if get_cluster_option(sim, node, "fence-reaction", "stop") == "panic":
+    if get_cluster_option(sim, node, "fence-reaction") == "panic":
         sim.schedule(0, events.SelfFenceDue(sim.machines[node].booted), node)
     else:
         sim.schedule(0, events.FatalExitDue(), node)

@@ -63,7 +63,7 @@ def _assess_status(sim: Simulation, node: str, sbd: SbdDaemon, seen: ClusterStat
         return HealthStatus.BAD
     if not sbd.quorate:  # The node has not had quorum since startup, so it cannot be running resources.
         return HealthStatus.GOOD
-    policy = get_cluster_option(sim, node, "no-quorum-policy", "stop")
+    policy = get_cluster_option(sim, node, "no-quorum-policy")
     return HealthStatus.BAD if policy in SELF_FENCING_POLICIES else HealthStatus.SILENT
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from hasim.core.cib import Cib
 from hasim.core.cib.duration import parse_duration
+from hasim.core.properties import get_property, read_properties
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.cibstore import get_cib, list_synced_nodes, update_configuration
@@ -18,14 +19,10 @@ from hasim.simulator.stack.sbd.state import read_sysconfig
 from hasim.simulator.stack.status.records import FatalErrorRecord
 from hasim.simulator.stack.world import Simulation
 
-PROPERTY_NAMES = ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
-"""The old name of the cluster property and its name in Pacemaker 3."""
-
 
 def read_configured_timeout(cib: Cib) -> str:
     """Return the value of stonith-watchdog-timeout in a CIB, or an empty string if it is not set."""
-    pairs = (pair for group in cib.crm_config.all("cluster_property_set") for pair in group.all("nvpair"))
-    return next((pair.get("value") or "" for pair in pairs if pair.get("name") in PROPERTY_NAMES), "")
+    return get_property(read_properties(cib), "stonith-watchdog-timeout")
 
 
 def get_watchdog_timeout(sim: Simulation, node: str) -> int:

@@ -9,9 +9,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from hasim.core.cib import INFINITY, Cib, Element, is_number
+from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.score import format_score
-from hasim.core.failcount import parse_name
+from hasim.core.failcount import FAILURE_PREFIXES, read_node_fail_counts, sum_fail_counts
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -186,21 +186,13 @@ def _read_transient_attributes(copy: Cib) -> tuple[Table, dict[str, dict[str, in
     for state in copy.status.all("node_state"):
         node = state.get("uname") or ""
         for pair in _list_nvpairs(state):
-            name, value = pair.get("name") or "", pair.get("value") or ""
-            failure = parse_name(name)
-            if failure and failure.is_count:
-                resource = failure.resource.partition(":")[0]
-                if value == "INFINITY":
-                    number = INFINITY
-                elif is_number(value):
-                    number = int(value)
-                else:
-                    number = 0
-                if number:
-                    by_node = counts.setdefault(resource, {})
-                    by_node[node] = min(INFINITY, by_node.get(node, 0) + number)
-            elif failure is None:
-                attributes.setdefault(node, {})[name] = value
+            name = pair.get("name") or ""
+            if not name.startswith(FAILURE_PREFIXES):
+                attributes.setdefault(node, {})[name] = pair.get("value") or ""
+        for instance, count in read_node_fail_counts(state).items():
+            resource, _, _ = instance.partition(":")  # The instances of a unique clone are counted together.
+            by_node = counts.setdefault(resource, {})
+            by_node[node] = sum_fail_counts([by_node.get(node, 0), count])
     return attributes, counts
 
 

@@ -18,6 +18,7 @@ from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.properties import NEWER_NAMES
 from hasim.data import load_toml
 from hasim.i18n import translate
 
@@ -83,17 +84,6 @@ SETTINGS: Final = {
     for scope in SettingScope
 }
 
-NEWER_NAMES: Final = {
-    "stonith-action": "fencing-action",
-    "stonith-enabled": "fencing-enabled",
-    "stonith-max-attempts": "fencing-max-attempts",
-    "stonith-timeout": "fencing-timeout",
-    "stonith-watchdog-timeout": "fencing-watchdog-timeout",
-    "fence-reaction": "fencing-reaction",
-    "stop-orphan-actions": "cancel-removed-actions",
-    "stop-orphan-resources": "stop-removed-resources",
-}
-"""The names that later releases of Pacemaker 3.0 prefer for some cluster properties."""
 _OLDER_NAMES: Final = {newer: older for older, newer in NEWER_NAMES.items()}
 _SCOPES: Final = {
     "crm_config": SettingScope.CLUSTER,

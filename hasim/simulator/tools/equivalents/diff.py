@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from hasim.core.cib import Cib, Element
+from hasim.core.moves import is_clearable
 from hasim.simulator.tools.equivalents.changes import (
     AttributeChange,
     AttributeKind,
@@ -199,7 +200,7 @@ def _list_deleted_constraints(theirs: dict[str, Element], ours: dict[str, Elemen
     changes: list[Change] = []
     by_resource: dict[str, list[Element]] = {}
     for id, element in theirs.items():
-        if is_cli_constraint(element):
+        if is_clearable(element):
             by_resource.setdefault(element.get("rsc") or "", []).append(element)
         elif id not in ours:
             changes.append(ObjectDeletion("constraints", element))
@@ -210,14 +211,6 @@ def _list_deleted_constraints(theirs: dict[str, Element], ours: dict[str, Elemen
         else:
             changes += [ObjectDeletion("constraints", constraint) for constraint in deleted]
     return changes
-
-
-def is_cli_constraint(constraint: Element) -> bool:
-    """Return whether the constraint was created by moving or banning a resource, according to its id."""
-    resource = constraint.get("rsc") or ""
-    return constraint.tag == "rsc_location" and (
-        constraint.id == f"cli-prefer-{resource}" or constraint.id.startswith(f"cli-ban-{resource}-on-")
-    )
 
 
 def _diff_resources(old: Element, new: Element) -> list[Change] | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hasim.core.cib import Cib, Element, write_xml_line
 from hasim.core.cib.edits.nvpairs import find_pairs
+from hasim.core.moves import build_ban, build_preference
 from hasim.simulator.tools.equivalents import changes
 from hasim.simulator.tools.equivalents.command_generator import CommandGenerator
 from hasim.simulator.tools.equivalents.language import ShellCommand, make_command
@@ -29,13 +30,13 @@ def match_move_or_ban(cib: Cib, change: changes.ObjectCreation) -> tuple[str, st
     """Return ("move" or "ban", resource, node) if `crm_resource` would write exactly this constraint, else None."""
     element = change.element
     resource, node = element.get("rsc") or "", element.get("node") or ""
-    expected = {"rsc": resource, "role": "Started", "node": node}
-    ban = f"cli-ban-{resource}-on-{node}"
-    if dict(element.attributes) == {"id": f"cli-prefer-{resource}", **expected, "score": "INFINITY"}:
-        return ("move", resource, node) if cib.by_id(ban) is None else None
-    return (
-        ("ban", resource, node) if dict(element.attributes) == {"id": ban, **expected, "score": "-INFINITY"} else None
-    )
+    ban = build_ban(resource, node)
+    if dict(element.attributes) == dict(ban.attributes):
+        return "ban", resource, node
+    is_move = dict(element.attributes) == dict(build_preference(resource, node).attributes)
+    if is_move and cib.by_id(ban.id) is None:  # A move would also lift the ban.
+        return "move", resource, node
+    return None
 
 
 class LowLevelGenerator(CommandGenerator):

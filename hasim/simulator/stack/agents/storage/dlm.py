@@ -53,7 +53,7 @@ class Controld(ResourceAgent):
         return ActionResult(OK, after=START_MS)
 
     def _is_fencing_enabled(self, call: AgentCall) -> bool:
-        return is_true(get_cluster_option(call.sim, call.node, "stonith-enabled", "true"))
+        return is_true(get_cluster_option(call.sim, call.node, "stonith-enabled"))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon, which waits while GFS2 or lvmlockd holds locks."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from datetime import datetime
 
+from hasim.core import moves
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.dates import add_period, parse_date
 from hasim.core.cib.schema.integrity import find_schema_violations
@@ -41,7 +42,7 @@ def move(run: Invocation) -> int:
     _remove(run, _find_preferences(run.cib, name, None, force=True))
     _remove(run, _find_bans(run.cib, name, target.name))
     until = _compute_expiry(run)
-    _add(run, _build_constraint(run, f"cli-prefer-{name}", name, target, until, promoted))
+    _add(run, _limit_lifetime(moves.build_preference(name, target.name, _name_role(run, promoted)), until))
     if run.force and not already and present is not None:
         _ban(run, name, present, _compute_expiry(run), promoted)
     elif run.force and not already and number > 1:
@@ -88,7 +89,7 @@ def clear(run: Invocation) -> int:
 
 def ban_silently(run: Invocation, name: str, node: Node) -> None:
     """Ban a resource from a node without any output."""
-    _add(run, _build_constraint(run, f"cli-ban-{name}-on-{node.name}", name, node, "", promoted=False))
+    _add(run, moves.build_ban(name, node.name))
 
 
 def clear_silently(run: Invocation, name: str, node: Node) -> None:
@@ -180,38 +181,37 @@ def _get_base_id(resource: Resource) -> str:
 
 def _ban(run: Invocation, resource_id: str, node: Node, until: str, promoted: bool) -> None:
     """Store a ban, and print the tool's warning about it."""
-    id = f"cli-ban-{resource_id}-on-{node.name}"
+    constraint = moves.build_ban(resource_id, node.name, _name_role(run, promoted))
     if not run.quiet:
         say = run.warn if run.dialect.uses_legacy_messages else run.out
         scope = "being promoted" if promoted else "running"
         say(
-            f"WARNING: Creating rsc_location constraint '{id}' with a score of -INFINITY"
+            f"WARNING: Creating rsc_location constraint '{constraint.id}' with a score of -INFINITY"
             f" for resource {resource_id} on {node.name}.\n"
             f"\tThis will prevent {resource_id} from {scope} on {node.name} until the constraint is removed"
             " using the clear option or by editing the CIB with an appropriate tool\n"
             f"\tThis will be the case even if {node.name} is the last node in the cluster"
         )
-    _add(run, _build_constraint(run, id, resource_id, node, until, promoted))
+    _add(run, _limit_lifetime(constraint, until))
 
 
-def _build_constraint(run: Invocation, id: str, resource_id: str, node: Node, until: str, promoted: bool) -> Element:
-    preferred = id.startswith("cli-prefer-")
-    score = "INFINITY" if preferred else "-INFINITY"
+def _name_role(run: Invocation, promoted: bool) -> str:
     if not promoted:
-        role = "Started"
-    elif run.dialect.has_master_role_names:
-        role = "Master"
-    else:
-        role = "Promoted"
-    head = {"id": id, "rsc": resource_id, "role": role}
+        return "Started"
+    return "Master" if run.dialect.has_master_role_names else "Promoted"
+
+
+def _limit_lifetime(constraint: Element, until: str) -> Element:
+    """Return a constraint with a rule that ends on a date, or the constraint itself if there is no date."""
     if not until:
-        return Element("rsc_location", head | {"node": node.name, "score": score})
-    rule, expression, end = (
-        (f"cli-prefer-rule-{resource_id}", f"cli-prefer-expr-{resource_id}", f"cli-prefer-lifetime-end-{resource_id}")
-        if preferred
-        else (f"{id}-rule", f"{id}-expr", f"{id}-lifetime")
-    )
-    name = {"id": expression, "attribute": "#uname", "operation": "eq", "value": node.name, "type": "string"}
+        return constraint
+    head = dict(constraint.attributes)
+    node, score = head.pop("node"), head.pop("score")
+    if constraint.id.startswith(moves.PREFERENCE_PREFIX):
+        rule, expression, end = (f"cli-prefer-{part}-{head['rsc']}" for part in ("rule", "expr", "lifetime-end"))
+    else:
+        rule, expression, end = (f"{constraint.id}-{part}" for part in ("rule", "expr", "lifetime"))
+    name = {"id": expression, "attribute": "#uname", "operation": "eq", "value": node, "type": "string"}
     conditions = (
         Element("expression", name),
         Element("date_expression", {"id": end, "operation": "lt", "end": until}),
@@ -246,15 +246,14 @@ def _find_bans(cib: Cib, resource_id: str, node: str) -> list[Element]:
     return [
         constraint
         for constraint in cib.constraints.all("rsc_location")
-        if constraint.id == f"cli-ban-{resource_id}-on-{node}"
+        if constraint.id == moves.format_ban_id(resource_id, node)
     ]
 
 
 def _find_preferences(cib: Cib, resource_id: str, node: str | None, *, force: bool) -> list[Element]:
     """Find a resource's --move constraint. Unless `force` is set, only a constraint for the given node matches."""
-    constraints = [
-        constraint for constraint in cib.constraints.all("rsc_location") if constraint.id == f"cli-prefer-{resource_id}"
-    ]
+    id = moves.format_preference_id(resource_id)
+    constraints = [constraint for constraint in cib.constraints.all("rsc_location") if constraint.id == id]
     return [constraint for constraint in constraints if node is None or force or _is_preference_for(constraint, node)]
 
 
@@ -268,7 +267,7 @@ def _find_expired(run: Invocation, resource_id: str, node: Node | None) -> list[
     return [
         constraint
         for constraint in run.cib.constraints.all("rsc_location")
-        if constraint.id.startswith(("cli-ban-", "cli-prefer-"))
+        if moves.is_from_move(constraint.id)
         and (not resource_id or constraint.get("rsc") == resource_id)
         and (node is None or _is_preference_for(constraint, node.name))
         and _is_past(constraint, run)

@@ -1,0 +1,78 @@
+"""Moves and bans, which are location constraints with IDs that start with ``cli-prefer-`` and ``cli-ban-``.
+
+They stay in the configuration until they are cleared. Corresponds to `cli_resource_prefer`, `cli_resource_ban`, and
+`cli_resource_clear` in Pacemaker.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from hasim.core.cib import Cib, Element
+from hasim.core.configuration import append, remove_constraints
+
+PREFERENCE_PREFIX: Final = "cli-prefer-"
+BAN_PREFIX: Final = "cli-ban-"
+
+
+def format_preference_id(resource: str) -> str:
+    """Return the ID of the constraint that moves a resource. It names no node, so each move replaces the last."""
+    return f"{PREFERENCE_PREFIX}{resource}"
+
+
+def format_ban_id(resource: str, node: str) -> str:
+    """Return the ID of the constraint that bans a resource from a node."""
+    return f"{BAN_PREFIX}{resource}-on-{node}"
+
+
+def build_preference(resource: str, node: str, role: str = "Started") -> Element:
+    """Return the constraint that moves a resource to a node."""
+    id = format_preference_id(resource)
+    return Element("rsc_location", {"id": id, "rsc": resource, "role": role, "node": node, "score": "INFINITY"})
+
+
+def build_ban(resource: str, node: str, role: str = "Started") -> Element:
+    """Return the constraint that bans a resource from a node."""
+    id = format_ban_id(resource, node)
+    return Element("rsc_location", {"id": id, "rsc": resource, "role": role, "node": node, "score": "-INFINITY"})
+
+
+def is_from_move(id: str) -> bool:
+    """Return whether the constraint with this ID came from a move or a ban.
+
+    >>> is_from_move("cli-prefer-web"), is_from_move("cli-ban-web-on-a"), is_from_move("cli-tools-on-a")
+    (True, True, False)
+    """
+    return id.startswith((PREFERENCE_PREFIX, BAN_PREFIX))
+
+
+def is_clearable(constraint: Element) -> bool:
+    """Return whether clearing its resource removes a constraint.
+
+    Clearing goes by ID, so it misses a constraint from a move that has since been given to another resource.
+    """
+    if constraint.tag != "rsc_location":
+        return False
+    resource = constraint.get("rsc") or ""
+    return constraint.id == format_preference_id(resource) or constraint.id.startswith(format_ban_id(resource, ""))
+
+
+def add_move(cib: Cib, resource: str, node: str, away_from: Iterable[str] = ()) -> Cib:
+    """Prefer `node` and lift any ban from it. As with ``--force``, also ban the resource from the nodes `away_from`."""
+    cib = remove_constraints(cib, [format_preference_id(resource), format_ban_id(resource, node)])
+    cib = append(cib, "constraints", build_preference(resource, node))
+    for other in away_from:
+        cib = add_ban(cib, resource, other)
+    return cib
+
+
+def add_ban(cib: Cib, resource: str, node: str) -> Cib:
+    """Ban a resource from a node."""
+    ban = build_ban(resource, node)
+    return append(remove_constraints(cib, [ban.id]), "constraints", ban)
+
+
+def list_clearable(cib: Cib, resource: str) -> list[str]:
+    """Return the IDs of the constraints that clearing a resource removes."""
+    return [each.id for each in cib.constraints.children if each.get("rsc") == resource and is_clearable(each)]
