@@ -552,7 +552,8 @@ class AlternativeBuilder(Generic[ReplayT]):
             is_cut = frozenset((other, node)) in session.world.network.links[link_number].cuts
             if must_be_cut == is_cut:
                 continue
-            fault = {"fault": "cut" if must_be_cut else "heal", "between": [other, node], JOINED_KEY: True}
+            kind = "cut" if must_be_cut else "heal"
+            fault: dict[str, Any] = {"fault": kind, "between": [other, node], JOINED_KEY: True}
             if link_number:
                 fault["link"] = link_number
             session.apply(fault)

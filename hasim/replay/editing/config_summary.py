@@ -13,10 +13,13 @@ from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 
-_RESOURCE_FIELDS = ["id", "kind", "members", *list_resource_settings()]
+
+def _create_resource_tuple() -> Any:
+    """Return the base class of `ResourceSummary`, whose fields follow the table of settings."""
+    return namedtuple("ResourceSummary", ["id", "kind", "members", *list_resource_settings()])
 
 
-class ResourceSummary(namedtuple("ResourceSummary", _RESOURCE_FIELDS)):  # type: ignore[misc]
+class ResourceSummary(_create_resource_tuple()):  # type: ignore[misc]
     """A resource and its effective settings, which `Session.configure` describes and changes.
 
     `kind` is "primitive", "group", "clone", or "bundle". `members` lists the resources that it directly contains.
