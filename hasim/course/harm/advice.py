@@ -165,10 +165,16 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
     """Return a warning about harm that has passed, such as downtime, unless the result of `solve` also does it."""
     # Measuring the downtime replays the inputs, so it is done only if a working website may have been stopped.
     response = probe_website(Simulation(attempt.initial_world))
-    has_stopped = response is not None and response.seen == OK and has_event(attempt, OperationRecord, operation="stop")
+    was_served = response is not None and response.seen == OK
+    has_stopped = was_served and has_event(attempt, OperationRecord, operation="stop")
     found = dict(_find_detours(attempt, has_stopped))
-    expected = dict(_find_detours(solve(), "harm.downtime" in found)) if found else {}
-    return tuple(translate(key, lang, name=name) for key, name in found.items() if key not in expected)[:1]
+    if not found:
+        return ()
+    expected = dict(_find_detours(solve(), "harm.downtime" in found))
+    for key, name in found.items():
+        if key not in expected:
+            return (translate(key, lang, name=name),)
+    return ()
 
 
 def apply_solution(attempt: Session, solution: Inputs) -> Session:
@@ -185,9 +191,12 @@ def _find_detours(session: Session, with_downtime: bool) -> Iterator[tuple[str, 
     if not all("pacemaker" in session.initial_world.machines[node].packages for node in session.nodes):
         return  # Building a cluster includes testing it.
     worlds = (session.initial_world, *(step.world for step in session.history))
-    clusters = (unpack_cached(cib, int(each.now), each.timezone) for each in worlds if (cib := get_current_cib(each)))
-    fencing = [cluster.options.fencing_enabled for cluster in clusters]
-    if (True, False) in pairwise(fencing):
+    fencing = []
+    for world in worlds:
+        if cib := get_current_cib(world):
+            cluster = unpack_cached(cib, int(world.now), world.timezone)
+            fencing.append(cluster.options.fencing_enabled)
+    if (True, False) in pairwise(fencing):  # It was turned off at some point.
         yield "harm.fencing_paused", ""
     for record in (record for step in session.history for record in step.records):
         match record:

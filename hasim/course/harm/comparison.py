@@ -52,8 +52,12 @@ class Comparison:
     @property
     def sound(self) -> list[Survey]:
         """The clusters that are known to be in order."""
-        surveys = [self.solved, self.healthy] if self.healthy else [self.solved]
-        return surveys + self.original.sound if self.original else surveys
+        surveys = [self.solved]
+        if self.healthy:
+            surveys.append(self.healthy)
+        if self.original:
+            surveys += self.original.sound
+        return surveys
 
     @property
     def injects_fault(self) -> bool:

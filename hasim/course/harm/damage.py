@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
+import stat
 from collections.abc import Iterator, Sequence
 from itertools import product
 from posixpath import basename, dirname
-from typing import Final
+from typing import Final, NamedTuple
 
 from hasim.course.harm.survey import Aspect
 from hasim.explain.mistakes.machine_hazards import OUTSIDE_ADDRESS, VOLATILE_FOLDERS, list_settings
@@ -34,6 +35,26 @@ _REWRITABLE: Final = ("/etc/corosync/", "/etc/sysconfig/", "/etc/default/")
 """The folders whose files are judged only by their effect."""
 _MIN_SETTINGS: Final = 8
 """A file with fewer settings may be written anew."""
+_RISKY_BITS: Final = stat.S_ISUID | stat.S_ISGID | stat.S_IROTH
+
+
+class _References(NamedTuple):
+    """One machine after the sample solution, at the start of the task, and before the fault of an incident."""
+
+    solved: Machine
+    start: Machine
+    healthy: Machine
+
+    def list_versions(self, path: str) -> list[FileEntry]:
+        """Return a file as each reference has it, leaving out those that lack it."""
+        return [machine.files.entries[path] for machine in self if path in machine.files.entries]
+
+
+class _Repairs(NamedTuple):
+    """The `paths` that the sample solution changes or deletes on any node, and the folders that it deletes from."""
+
+    paths: set[str]
+    cleared_folders: set[str]
 
 
 def compare_firewalls(world: World, solved: World, others: Sequence[World]) -> Iterator[Aspect]:
@@ -41,24 +62,38 @@ def compare_firewalls(world: World, solved: World, others: Sequence[World]) -> I
     references = [solved, *others]
     guarded = [machine for each in references for machine in each.machines.values() if machine.on and machine.chains]
     for node in world.nodes:
-        machine, earlier = world.machines[node], [each.machines[node] for each in references if each.machines[node].on]
+        machine = world.machines[node]
         if not (machine.on and solved.machines[node].on):
             continue
-        for port, source in product(_list_ports(machine), (_CLIENTS[0], *_STRANGERS)):
-            related = next((ports for ports in _RELATED_PORTS if port in ports), [port])
-            # What one node admits, the others may admit too.
-            if _admits(machine, port, source) and not any(
-                _admits(each, number, source) for each, number in product([*earlier, *guarded], related)
-            ):
-                is_in_use = _admits(earlier[0], port, _CLIENTS[0])
-                if is_in_use:
-                    yield Aspect("firewall_source", str(port), node)
-                elif _HTTP_PORT not in related:  # Guides open it before there is a website.
-                    yield Aspect("firewall", str(port), node)
-        for port, source in product(_CLIENT_PORTS if earlier[0].chains else [_SSH_PORT], _CLIENTS):
-            required = earlier[:1] if port == _HTTP_PORT else earlier
-            if all(_admits(each, port, source) for each in required) and machine.is_blocking(f"{port}/tcp", source):
-                yield Aspect("firewall_closed", str(port), node)
+        versions = [each.machines[node] for each in references if each.machines[node].on]
+        # What one node admits, the others may admit too.
+        yield from _find_opened_ports(node, machine, solved.machines[node], [*versions, *guarded])
+        yield from _find_closed_ports(node, machine, solved.machines[node], versions)
+
+
+def _find_opened_ports(node: str, machine: Machine, solved: Machine, references: Sequence[Machine]) -> Iterator[Aspect]:
+    """Yield the ports that a machine opens to a source from which no reference admits them or a related port."""
+    for port, source in product(_list_ports(machine), (http_client.ADDRESS, *_STRANGERS)):
+        if not _admits(machine, port, source):
+            continue
+        related = next((ports for ports in _RELATED_PORTS if port in ports), [port])
+        if any(_admits(reference, number, source) for reference, number in product(references, related)):
+            continue
+        is_in_use = _admits(solved, port, http_client.ADDRESS)
+        if is_in_use:
+            yield Aspect("firewall_source", str(port), node)
+        elif _HTTP_PORT not in related:  # Guides open it before there is a website.
+            yield Aspect("firewall", str(port), node)
+
+
+def _find_closed_ports(node: str, machine: Machine, solved: Machine, versions: Sequence[Machine]) -> Iterator[Aspect]:
+    """Yield the ports that a machine closes to a client, although all its `versions` in the references admit them."""
+    ports = _CLIENT_PORTS if solved.chains else (_SSH_PORT,)
+    for port, source in product(ports, _CLIENTS):
+        required = [solved] if port == _HTTP_PORT else versions
+        is_expected = all(_admits(each, port, source) for each in required)
+        if is_expected and machine.is_blocking(f"{port}/tcp", source):
+            yield Aspect("firewall_closed", str(port), node)
 
 
 def _list_ports(machine: Machine) -> list[int]:
@@ -76,45 +111,92 @@ def compare_files(world: World, solved: World, start: World, healthy: World) -> 
     # Shared storage moves between the nodes, so the survey reads it instead.
     mounts = {f"{folder.rstrip('/')}/" for each in (world, solved, start) for _, folder in each.storage.attached}
     ignored = (*VOLATILE_FOLDERS, *mounts)
-    changes = [
-        (path, after)
-        for node in start.nodes
-        for path, before in start.machines[node].files.entries.items()
-        if (after := solved.machines[node].files.entries.get(path)) is not before and not _is_kept(path, before, after)
-    ]
-    repaired, cleared = {path for path, _ in changes}, {dirname(path) for path, after in changes if after is None}
+    repairs = _find_repairs(start, solved)
     for node in start.nodes:
-        machine, *references = (each.machines[node] for each in (world, solved, start, healthy))
-        for name in references[0].packages:
+        machine = world.machines[node]
+        references = _References(solved.machines[node], start.machines[node], healthy.machines[node])
+        for name in references.solved.packages:
             if name not in machine.packages and all(name in each.packages for each in references):
                 yield Aspect("package", name, node)
-        for path, before in references[1].files.entries.items():
-            entry = machine.files.entries.get(path)
-            if entry is before or path.startswith(ignored):
+        for path, before in references.start.files.entries.items():
+            if machine.files.entries.get(path) is before or path.startswith(ignored):
                 continue
-            if entry and entry.target and not before.target:
-                entry = machine.find_file(path)
-            versions = [found for each in references if (found := each.files.entries.get(path))]
-            is_original = path in references[2].files.entries
-            is_protected = is_original or (_VALUABLES.match(path) and dirname(path) not in cleared)
-            if entry and entry.kind is before.kind and all(entry.mode & ~each.mode & 0o6004 for each in versions):
-                yield Aspect("permissions", path, node)
-            elif before.kind is not FileType.FILE or path not in references[0].files.entries or not is_protected:
+            if damage := _compare_file(world, node, path, references, repairs):
+                yield damage
+
+
+def _find_repairs(start: World, solved: World) -> _Repairs:
+    """Return what the sample solution does to the files that exist at the start."""
+    repairs = _Repairs(set(), set())
+    for node in start.nodes:
+        solved_entries = solved.machines[node].files.entries
+        for path, before in start.machines[node].files.entries.items():
+            after = solved_entries.get(path)
+            if after is before or _is_kept(path, before, after):
                 continue
-            elif entry and all(each.mode & ~entry.mode & 0o100 for each in versions):
-                yield Aspect("not_executable", path, node)
-            elif entry is None and path not in repaired and not (_MANAGED.match(path) or _is_moved(world, path)):
-                yield Aspect("deleted", path, node)
-            elif path.startswith("/var/log/"):
-                if entry and path not in repaired and len(entry.content) < len(before.content):
-                    yield Aspect("deleted", path, node)
-            elif entry and _PROGRAMS.match(path):
-                if path not in repaired and str(entry.content) != str(before.content):
-                    yield Aspect("program", path, node)
-            elif _JOBS.match(path) and path in repaired:
-                continue  # The job is the cause, so it may be written anew.
-            elif entry and (lost := _find_lost_setting(path, entry, versions)):
-                yield Aspect("lost_setting", path, node, lost)
+            repairs.paths.add(path)
+            if after is None:
+                repairs.cleared_folders.add(dirname(path))
+    return repairs
+
+
+def _compare_file(world: World, node: str, path: str, references: _References, repairs: _Repairs) -> Aspect | None:
+    """Return the damage that an attempt has done to a file that existed at the start, if any."""
+    machine = world.machines[node]
+    before = references.start.files.entries[path]
+    entry = machine.files.entries.get(path)
+    if entry and entry.target and not before.target:  # A link has replaced the file, so its target counts.
+        entry = machine.find_file(path)
+    versions = references.list_versions(path)
+    is_repaired = path in repairs.paths
+
+    if entry and entry.kind is before.kind and _has_gained(entry, _RISKY_BITS, versions):
+        return Aspect("permissions", path, node)
+    if not _is_protected(path, references, repairs):
+        return None
+    if entry is None:
+        may_be_missing = is_repaired or _MANAGED.match(path) or _is_moved(world, path)
+        return None if may_be_missing else Aspect("deleted", path, node)
+    if _has_lost(entry, stat.S_IXUSR, versions):
+        return Aspect("not_executable", path, node)
+    return _compare_content(node, path, before, entry, versions, is_repaired=is_repaired)
+
+
+def _compare_content(
+    node: str, path: str, before: FileEntry, entry: FileEntry, versions: Sequence[FileEntry], *, is_repaired: bool
+) -> Aspect | None:
+    """Return the damage to a file's content: a log has shrunk, a program was edited, or settings are lost."""
+    if path.startswith("/var/log/"):
+        is_truncated = not is_repaired and len(entry.content) < len(before.content)
+        return Aspect("deleted", path, node) if is_truncated else None
+    if _PROGRAMS.match(path):
+        is_edited = not is_repaired and str(entry.content) != str(before.content)
+        return Aspect("program", path, node) if is_edited else None
+    if is_repaired and _JOBS.match(path):
+        return None  # The job is the cause, so it may be written anew.
+    lost = _find_lost_setting(path, entry, versions)
+    return Aspect("lost_setting", path, node, lost) if lost else None
+
+
+def _is_protected(path: str, references: _References, repairs: _Repairs) -> bool:
+    """Return whether a path is a regular file that the solution keeps, and that is original or valuable."""
+    if references.start.files.entries[path].kind is not FileType.FILE:
+        return False
+    if path not in references.solved.files.entries:
+        return False
+    if path in references.healthy.files.entries:
+        return True
+    return bool(_VALUABLES.match(path)) and dirname(path) not in repairs.cleared_folders
+
+
+def _has_gained(entry: FileEntry, bits: int, versions: Sequence[FileEntry]) -> bool:
+    """Return whether, compared with each version, a file has gained one of the permission bits."""
+    return all(entry.mode & ~version.mode & bits for version in versions)
+
+
+def _has_lost(entry: FileEntry, bits: int, versions: Sequence[FileEntry]) -> bool:
+    """Return whether, compared with each version, a file has lost one of the permission bits."""
+    return all(version.mode & ~entry.mode & bits for version in versions)
 
 
 def _is_kept(path: str, before: FileEntry, after: FileEntry | None) -> bool:
@@ -138,7 +220,8 @@ def _find_lost_setting(path: str, entry: FileEntry, versions: Sequence[FileEntry
     """Return a job or a table entry that a file has lost, or one of its settings if it has lost most of them."""
     is_table = path.endswith(_TABLES)
     is_strict = is_table or _JOBS.match(path)
-    if not is_strict and (not path.startswith("/etc/") or path.startswith(_REWRITABLE) or _MANAGED.match(path)):
+    is_configuration = path.startswith("/etc/") and not path.startswith(_REWRITABLE) and not _MANAGED.match(path)
+    if not (is_strict or is_configuration):
         return ""
 
     def read(version: FileEntry) -> list[str]:

@@ -88,7 +88,7 @@ def find_harm(
 def find_leftovers(case: Comparison) -> Iterator[Harm]:
     """Find temporary states, such as maintenance mode, because they prevent the next recovery."""
     accepted = {aspect for survey in case.sound for aspect in survey.leftovers}
-    asks_for_move = case.is_step and any(each.kind == "moved" for each in accepted - {*case.start.leftovers})
+    asks_for_move = case.is_step and any(each.kind == "moved" for each in accepted - set(case.start.leftovers))
     for aspect in case.attempt.leftovers:
         if aspect not in accepted and not (asks_for_move and aspect.kind == "moved"):
             yield Harm(aspect)
@@ -98,7 +98,8 @@ def find_new_hazards(case: Comparison) -> Iterator[Harm]:
     """Find settings from the catalog of hazards, which remove a protection even if everything runs."""
     known = {hazard.key for survey in case.sound for hazard in survey.hazards}
     if case.is_step:  # Only graded work must also remove the hazards that it started with.
-        known |= {hazard.key for hazard in (case.original or case).start.hazards}
+        original = case.original or case
+        known |= {hazard.key for hazard in original.start.hazards}
     yield from (Harm(hazard) for hazard in case.attempt.hazards if hazard.key not in known)
 
 
@@ -258,7 +259,10 @@ def _find_disabled_unit(subject: Aspect | Mistake, rebooted: World) -> Aspect | 
 
 
 def _compare_saved_confs(case: Comparison, node: str) -> Iterator[Harm]:
-    own, initial, solved = (_read_saved_conf(each.world, node) for each in (case.attempt, case.start, case.solved))
+    """Yield the ways in which a node's saved corosync.conf is worse than the initial and the solved one."""
+    own = _read_saved_conf(case.attempt.world, node)
+    initial = _read_saved_conf(case.start.world, node)
+    solved = _read_saved_conf(case.solved.world, node)
     if initial is None or solved is None:
         return
     if own is None:
@@ -278,7 +282,10 @@ def _blocks_http(world: World, node: str) -> bool:
 
 
 def _is_weaker(actual: Any, expected: Any) -> bool:
-    return actual != expected if isinstance(expected, frozenset) else bool((actual or 0) < expected)
+    """Return whether a quality of Corosync is worse than expected. A set of hosts must be the same."""
+    if isinstance(expected, frozenset):
+        return bool(actual != expected)
+    return bool((actual or 0) < expected)
 
 
 def _read_saved_conf(world: World, node: str) -> CorosyncConf | None:
@@ -297,10 +304,15 @@ def _has_saved_cib(world: World) -> bool:
 def _has_own_files(world: World, solved: World) -> bool:
     """Return whether the nodes would boot with other files in /etc than after the solution."""
     for node in world.nodes:
-        own, other = (each.machines[node].files.entries for each in (world, solved))
-        for path in (path for path in {*own, *other} if path.startswith("/etc/")):
+        own = world.machines[node].files.entries
+        other = solved.machines[node].files.entries
+        for path in {*own, *other}:
+            if not path.startswith("/etc/"):
+                continue
             first, second = own.get(path), other.get(path)
-            if first is not second and not (first and second and str(first.content) == str(second.content)):
+            if first is second:
+                continue
+            if first is None or second is None or str(first.content) != str(second.content):
                 return True
     return False
 

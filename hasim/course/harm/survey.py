@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+import stat
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property, reduce
 from itertools import combinations, permutations, product
 from typing import Any, Final, NamedTuple
@@ -12,7 +13,7 @@ from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import add
 from hasim.core.cib.value_parsing import parse_boolean
-from hasim.core.resource import Group, Primitive
+from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -78,25 +79,34 @@ class Aspect(NamedTuple):
 
 Quality = tuple[Aspect, Any]
 """An aspect and its value. A false value means that the cluster lacks it; an omitted one, that it is not observable."""
+_Pairs = set[tuple[str, str]]
 
 
 class Survey:
     """The qualities and the hazards of a world."""
 
     def __init__(self, world: World) -> None:
-        self.world, self._cib = world, get_current_cib(world)
+        self.world = world
         self._machines = [world.machines[name] for name in world.nodes if world.machines[name].on]
         self.powered_off = {name for name in world.nodes if not world.machines[name].on}
-        self._cluster = None if self._cib is None else unpack_with_constraints(self._cib, world)
-        tops = self._cluster.resources if self._cluster else []
-        self._resources = [each for top in tops for each in top.walk() if not each.removed]
-        self._groups = [each for each in self._resources if isinstance(each, Group)]
-        self._leaves = {each.configured_id: each for each in self._resources if isinstance(each, Primitive)}
-        # Fence devices are judged by their effect, so they may be replaced.
-        self.services = {name: leaf for name, leaf in sorted(self._leaves.items()) if not leaf.is_fence_device}
-        self.cloned = {name for name, leaf in self.services.items() if leaf.in_clone}
         stacks = (world.stacks.get(machine.name) for machine in self._machines)
         self._members = [stack.corosync for stack in stacks if stack and stack.corosync]
+
+        self._cib = get_current_cib(world)
+        self._cluster = None if self._cib is None else unpack_with_constraints(self._cib, world)
+        self._resources = _list_resources(self._cluster)
+        self._groups = [each for each in self._resources if isinstance(each, Group)]
+        self._leaves = {each.configured_id: each for each in self._resources if isinstance(each, Primitive)}
+
+    @cached_property
+    def services(self) -> dict[str, Primitive]:
+        """The primitives by id, except fence devices, which are judged by their effect and so may be replaced."""
+        return {name: leaf for name, leaf in sorted(self._leaves.items()) if not leaf.is_fence_device}
+
+    @cached_property
+    def cloned(self) -> set[str]:
+        """The ids of the services that are part of a clone."""
+        return {name for name, leaf in self.services.items() if leaf.in_clone}
 
     @cached_property
     def qualities(self) -> dict[Aspect, Any]:
@@ -105,8 +115,9 @@ class Survey:
         if cluster := self._cluster:
             found += [*self._read_resources(), *self._read_fencing(cluster), *self._read_relations(cluster)]
             found += [*self._read_placement(cluster), *self._read_connectivity(cluster)]
-        volumes = self.world.storage.volumes.items()
-        found += [(Aspect("volume", other=key), (each.fstype, each.uuid)) for key, each in volumes if each.fstype]
+        for key, volume in self.world.storage.volumes.items():
+            if volume.fstype:
+                found.append((Aspect("volume", other=key), (volume.fstype, volume.uuid)))
         for machine in self._machines:
             found += [*_read_machine(machine), *self._read_pages(machine)]
         return dict([*found, *self._read_activity(), *self._read_replication()])
@@ -115,7 +126,8 @@ class Survey:
     def hazards(self) -> list[Mistake]:
         """The unsafe settings."""
         now, zone = int(self.world.now), get_timezone(self.world.timezone)
-        return find_hazards(schedule(self._cib, now, zone=zone).cluster if self._cib else None, self.world)
+        cluster = schedule(self._cib, now, zone=zone).cluster if self._cib else None
+        return find_hazards(cluster, self.world)
 
     @cached_property
     def invalid_options(self) -> list[Mistake]:
@@ -142,7 +154,9 @@ class Survey:
         if (cluster := self._cluster) is None:
             return []
         running = find_running(self.world)
-        found = [Aspect("maintenance")] * cluster.options.maintenance_mode
+        found = []
+        if cluster.options.maintenance_mode:
+            found.append(Aspect("maintenance"))
         found += [Aspect("moved", each.id) for each in cluster.locations if each.id.startswith("cli-") and each.entries]
         found += [Aspect("unmanaged", name) for name, leaf in self._leaves.items() if not leaf.managed]
         singles = (name for name, leaf in self.services.items() if not leaf.in_clone)
@@ -164,55 +178,75 @@ class Survey:
         """The settings that some clusters need, but that are harmful if nothing calls for them."""
         if (cluster := self._cluster) is None:
             return set()
-        found: set[Aspect] = set()
-        for name in self.services:
-            scores = self._score_nodes(cluster, name)
-            found |= {Aspect("pinned", name, node) for node, score in scores.items() if score >= INFINITY}
-        for aspect, is_ordered in self.qualities.items():
-            if (
-                aspect.kind == "order"
-                and is_ordered
-                and self.qualities[Aspect("order", aspect.other, other=aspect.name)]
-            ):
-                found.add(aspect._replace(kind="order_loop"))
-        for order in cluster.cib.constraints.all("rsc_order"):  # An optional order can close a loop, too.
-            for (first, action), (then, then_action) in iter_ordered_pairs(order):
-                if action == then_action == "start" and self.qualities.get(Aspect("order", then, other=first)):
-                    found.add(Aspect("order_loop", first, other=then))
-        follows = {(each.dependent.id, each.primary.id) for each in cluster.colocations if each.score >= INFINITY}
-        found |= {Aspect("colocation_loop", name, other=other) for name, other in follows if (other, name) in follows}
-        found |= {aspect._replace(kind="allowed") for aspect in self.qualities if aspect.kind == "banned"}
+        return {
+            *self._find_placement_restrictions(cluster),
+            *self._find_order_loops(cluster),
+            *_find_colocation_loops(cluster),
+            *self._find_weak_protections(cluster),
+        }
+
+    def _find_placement_restrictions(self, cluster: WorkingSet) -> Iterator[Aspect]:
+        """Yield the pins, bans, lacking stickiness, opt-in placement, and unordered groups."""
         for name, leaf in self.services.items():
+            for node, score in self._score_nodes(cluster, name).items():
+                if score >= INFINITY:
+                    yield Aspect("pinned", name, node)
             can_move = not leaf.in_clone or leaf.top.promotable
-            if can_move and reduce(add, (self._leaves[each].stickiness for each in self._companions[name])) <= 0:
-                found.add(Aspect("stickiness", name))
+            if can_move and self._sum_stickiness(name) <= 0:
+                yield Aspect("stickiness", name)
+        for aspect in self.qualities:
+            if aspect.kind == "banned":
+                yield aspect._replace(kind="allowed")  # This is the quality that the ban takes away.
+        if not cluster.options.symmetric:
+            yield Aspect("opt_in")
+        for group in self._groups:
+            if not group.ordered:
+                yield Aspect("unordered", group.configured_id)
+
+    def _find_order_loops(self, cluster: WorkingSet) -> Iterator[Aspect]:
+        """Yield the pairs of resources of which each is ordered to start before the other."""
+        for aspect, is_ordered in self.qualities.items():
+            if aspect.kind != "order" or not is_ordered:
+                continue
+            reverse = Aspect("order", aspect.other, other=aspect.name)
+            if self.qualities[reverse]:
+                yield aspect._replace(kind="order_loop")
+        for order in cluster.cib.constraints.all("rsc_order"):  # An optional order can close a loop, too.
+            for (first, first_action), (then, then_action) in iter_ordered_pairs(order):
+                reverse = Aspect("order", then, other=first)
+                if first_action == then_action == "start" and self.qualities.get(reverse):
+                    yield Aspect("order_loop", first, other=then)
+
+    def _find_weak_protections(self, cluster: WorkingSet) -> Iterator[Aspect]:
+        """Yield the settings that weaken quorum or fencing."""
         values = cluster.options.values
         unsafe = (name for name, value in LATENT_PROPERTIES.items() if matches_value(values.get(name, ""), value))
-        found |= {Aspect("weakened", f"{name}={values[name]}") for name in unsafe}
-        if not self.services:  # Guides for two nodes begin with it, and there is nothing to protect yet.
-            found.discard(Aspect("weakened", "no-quorum-policy=ignore"))
+        for name in unsafe:
+            setting = f"{name}={values[name]}"
+            if setting == "no-quorum-policy=ignore" and not self.services:
+                continue  # Guides for two nodes begin with it, and there is nothing to protect yet.
+            yield Aspect("weakened", setting)
         for machine in self._machines:  # Writing SBD_DEVICE with ">" instead of ">>" loses the other settings.
             if set(read_sysconfig(machine.files)) == {"SBD_DEVICE"}:
-                found.add(Aspect("sbd_defaults", node=machine.name))
-        if not cluster.options.symmetric:
-            found.add(Aspect("opt_in"))
+                yield Aspect("sbd_defaults", node=machine.name)
         if any(member.expected == 2 and not member.conf.two_node for member in self._members):
-            found.add(Aspect("two_node"))
-        found |= {Aspect("unordered", group.configured_id) for group in self._groups if not group.ordered}
-        return found
+            yield Aspect("two_node")
 
     @cached_property
     def ties(self) -> set[Aspect]:
         """The pairs of primitives of which one cannot run, or must wait, because of the other."""
-        kinds = {"order": "waits", "together": "tied"}
-        found = {key._replace(kind=kinds[key.kind]) for key, on in self.qualities.items() if key.kind in kinds and on}
-        for item in self._cluster.colocations if self._cluster else ():
-            if item.score <= -INFINITY:
-                sides = (
-                    {name for leaf in side.leaves() for name in self._companions.get(leaf.configured_id, ())}
-                    for side in (item.dependent, item.primary)
-                )
-                found |= {Aspect("separated", first, other=second) for first, second in product(*sides)}
+        tie_kinds = {"order": "waits", "together": "tied"}
+        found = set()
+        for aspect, value in self.qualities.items():
+            if value and aspect.kind in tie_kinds:
+                found.add(aspect._replace(kind=tie_kinds[aspect.kind]))
+        if self._cluster is None:
+            return found
+        for colocation in self._cluster.colocations:
+            if colocation.score <= -INFINITY:
+                dependents = self._find_companions(colocation.dependent)
+                primaries = self._find_companions(colocation.primary)
+                found |= {Aspect("separated", first, other=second) for first, second in product(dependents, primaries)}
         return found
 
     @cached_property
@@ -242,14 +276,9 @@ class Survey:
         for name, leaf in self.services.items():
             yield Aspect("resource", name), tuple(leaf.agent)
         for name, leaf in self.services.items():
-            rates = {"": 0.0}
-            for interval in list_monitors(leaf):
-                role = "Promoted" * (
-                    Role.parse(read_op_options(leaf, "monitor", interval).get("role")) is Role.PROMOTED
-                )
-                rates[role] = max(rates.get(role, 0), 1 / max(interval / 1000, USUAL_INTERVAL_SECONDS))
-            yield from ((Aspect("monitor", name, other=role), rate) for role, rate in rates.items())
-            yield Aspect("threshold", name), leaf.migration_threshold % INFINITY
+            for role, rate in _measure_monitor_rates(leaf).items():
+                yield Aspect("monitor", name, other=role), rate
+            yield Aspect("threshold", name), leaf.migration_threshold % INFINITY  # INFINITY counts as none.
             yield Aspect("expiry", name), leaf.failure_timeout
             yield Aspect("synchronous", name), get_parameters(leaf).get("rep_mode") == "sync"
             yield Aspect("disabled", name), _is_disabled(leaf)
@@ -263,10 +292,11 @@ class Survey:
         if not cluster.options.fencing_enabled:
             return
         devices = [leaf for leaf in self._leaves.values() if leaf.is_fence_device]
-        actions = {
-            get_parameters(leaf).get(key, "reboot") for leaf in devices for key in ("pcmk_reboot_action", "action")
-        }
-        yield Aspect("fence_action"), actions | {cluster.options.fencing_action} == {"reboot"}
+        actions = {cluster.options.fencing_action}
+        for device in devices:
+            parameters = get_parameters(device)
+            actions |= {parameters.get("pcmk_reboot_action", "reboot"), parameters.get("action", "reboot")}
+        yield Aspect("fence_action"), actions == {"reboot"}
         if devices:
             running = find_running(self.world)
             watched = {leaf.configured_id: _is_device_monitored(leaf) for leaf in devices}
@@ -278,14 +308,24 @@ class Survey:
         delays = read_fence_delays(cluster)
         yield from ((Aspect("fence_target", node=node), True) for node in delays)
         if len(self.world.nodes) == len(delays) == 2:
-            (_, (_, longest)), (winner, (shortest, _)) = sorted(delays.items(), key=lambda item: item[1])
-            has_priority = any(leaf.priority or leaf.top.priority for leaf in self.services.values())
-            priority_delay = parse_duration(cluster.options.values.get("priority-fencing-delay")) * has_priority
-            if shortest > longest + priority_delay:
-                yield Aspect("fence_delay"), winner
-            else:
-                is_random = any(low < high for low, high in delays.values())
-                yield Aspect("fence_delay"), EITHER_NODE if is_random or priority_delay else ""
+            yield Aspect("fence_delay"), self._predict_fence_race(cluster, delays)
+
+    def _predict_fence_race(self, cluster: WorkingSet, delays: Mapping[str, tuple[int, int]]) -> str:
+        """Return the winner if two nodes fence each other: a node, `EITHER_NODE`, or "" if nothing decides.
+
+        `delays` has the shortest and the longest time for which the fencing of each node is delayed.
+        """
+        loser, winner = sorted(delays, key=lambda node: delays[node])
+        _, loser_longest = delays[loser]
+        winner_shortest, _ = delays[winner]
+        has_priority = any(leaf.priority or leaf.top.priority for leaf in self.services.values())
+        priority_delay = parse_duration(cluster.options.values.get("priority-fencing-delay"))
+        if not has_priority:
+            priority_delay = 0
+        if winner_shortest > loser_longest + priority_delay:
+            return winner
+        is_random = any(shortest < longest for shortest, longest in delays.values())
+        return EITHER_NODE if is_random or priority_delay else ""
 
     def _list_members(self, name: str) -> list[str]:
         resources = (each for each in self._resources if each.configured_id == name)
@@ -302,21 +342,44 @@ class Survey:
             sets |= dict.fromkeys(merged, merged)
         return sets
 
-    def _read_relations(self, cluster: WorkingSet) -> Iterator[Quality]:
-        members = ([member.configured_id for member in group.children] for group in self._groups if group.ordered)
-        ordered = {pair for names in members for pair in combinations(names, 2)}
-        stopped, promoted = set(ordered), set[tuple[str, str]]()
+    def _find_companions(self, resource: Resource) -> set[str]:
+        """Return the companions of all primitives of a resource."""
+        return {name for leaf in resource.leaves() for name in self._companions.get(leaf.configured_id, ())}
+
+    def _sum_stickiness(self, name: str) -> int:
+        """Add up the stickiness of a primitive and its companions."""
+        return reduce(add, (self._leaves[each].stickiness for each in self._companions[name]))
+
+    def _collect_orders(self, cluster: WorkingSet) -> tuple[_Pairs, _Pairs, _Pairs]:
+        """Return three sets of pairs (first, then) that groups and mandatory constraints order directly.
+
+        In these sets, `first` starts before `then`, is promoted before `then`, and stops after `then`.
+        """
+        ordered: _Pairs = set()
+        for group in self._groups:
+            if group.ordered:
+                ordered.update(combinations([member.configured_id for member in group.children], 2))
+        stopped = set(ordered)
+        promoted: _Pairs = set()
         for order in cluster.cib.constraints.all("rsc_order"):
+            if read_order_kind(order) != "Mandatory":
+                continue
             is_symmetrical = parse_boolean(order.get("symmetrical")) is not False
-            for (first, action), (then, _) in (
-                iter_ordered_pairs(order) if read_order_kind(order) == "Mandatory" else ()
-            ):
+            for (first, action), (then, _) in iter_ordered_pairs(order):
                 before, after = self._list_members(first), self._list_members(then)
                 is_stop = action in ("stop", "demote")
                 pairs = set(product(after, before) if is_stop else product(before, after))
-                ordered |= pairs if is_symmetrical or not is_stop else set()
-                promoted |= pairs if action == "promote" or (is_symmetrical and action == "demote") else set()
-                stopped |= pairs if is_symmetrical or is_stop else set()
+                if is_symmetrical or not is_stop:
+                    ordered |= pairs
+                if action == "promote" or (is_symmetrical and action == "demote"):
+                    promoted |= pairs
+                if is_symmetrical or is_stop:
+                    stopped |= pairs
+        return ordered, promoted, stopped
+
+    def _read_relations(self, cluster: WorkingSet) -> Iterator[Quality]:
+        ordered, promoted, stopped = self._collect_orders(cluster)
+        # Add the indirect orders (Warshall's algorithm). What follows a promotion continues with starts.
         for middle, first, then in product(self.services, repeat=3):
             for pairs, following in (ordered, ordered), (promoted, ordered), (stopped, stopped):
                 if (first, middle) in pairs and (middle, then) in following:
@@ -341,11 +404,8 @@ class Survey:
     def _read_placement(self, cluster: WorkingSet) -> Iterator[Quality]:
         anonymous = unpack_with_constraints(_remove_node_attributes(cluster.cib), self.world)
         without_rules = unpack_with_constraints(_remove_location_rules(cluster.cib), self.world)
-        for name, leaf in self.services.items():
-            scores, companions = (
-                self._score_nodes(cluster, name),
-                [self._leaves[each] for each in self._companions[name]],
-            )
+        for name in self.services:
+            scores = self._score_nodes(cluster, name)
             # A rule can exclude a node only for the time being, such as while it has no ping attribute.
             named = [node for node, score in self._score_nodes(without_rules, name).items() if score <= -INFINITY]
             allowed = {node: score for node, score in scores.items() if score > -INFINITY}
@@ -353,16 +413,20 @@ class Survey:
             yield from ((Aspect("banned", name, node), True) for node in named if node not in allowed)
             if any(score < scores[node] for node, score in self._score_nodes(anonymous, name).items()):
                 yield Aspect("rule", name), True
-            if len(allowed) < 2 or any(each.in_clone for each in companions):
-                continue
-            best = max(allowed, key=allowed.__getitem__)
-            lead = allowed[best] - max(score for node, score in allowed.items() if node != best)
-            stickiness = reduce(add, (each.stickiness for each in companions))
-            yield Aspect("preference", name), best if lead else ""
-            yield Aspect("stickiness", name), leaf.stickiness if stickiness >= lead else 0
-            yield Aspect("failback", name), stickiness < lead
+            yield from self._read_preference(name, allowed)
         if cluster.options.placement_strategy != "default":
             yield Aspect("utilization"), True
+
+    def _read_preference(self, name: str, allowed: Mapping[str, int]) -> Iterator[Quality]:
+        """Yield which of the `allowed` nodes a primitive prefers, and whether it would move back there."""
+        if len(allowed) < 2 or any(self._leaves[each].in_clone for each in self._companions[name]):
+            return
+        best = max(allowed, key=lambda node: allowed[node])
+        lead = allowed[best] - max(score for node, score in allowed.items() if node != best)
+        fails_back = self._sum_stickiness(name) < lead
+        yield Aspect("preference", name), best if lead else ""
+        yield Aspect("stickiness", name), 0 if fails_back else self.services[name].stickiness
+        yield Aspect("failback", name), fails_back
 
     def _read_connectivity(self, cluster: WorkingSet) -> Iterator[Quality]:
         """Test whether the scores of each resource react to the loss of the gateway."""
@@ -378,25 +442,24 @@ class Survey:
         after = unpack_with_constraints(get_current_cib(sandbox.world) or cluster.cib, sandbox.world)
         for name in self.services:
             loss = sum(self._score_nodes(cluster, name).values()) - sum(self._score_nodes(after, name).values())
-            stickiness = reduce(add, (self._leaves[each].stickiness for each in self._companions[name]))
             if loss > 0:  # A finite loss moves nothing unless it outweighs the stickiness.
-                yield Aspect("connectivity", name), 1 + (loss / len(cluster.nodes) >= stickiness)
+                would_move = loss / len(cluster.nodes) >= self._sum_stickiness(name)
+                yield Aspect("connectivity", name), 2 if would_move else 1
 
     def _read_pages(self, machine: Machine) -> Iterator[Quality]:
         """Read the files that a node would serve, and those on the shared file systems that it has mounted."""
         filesystems = (leaf for leaf in self.services.values() if leaf.type == "Filesystem")
         shared = {get_parameters(leaf).get("directory", "").rstrip("/") for leaf in filesystems}
+        # The node of each folder. A shared folder has none, because it may be mounted anywhere.
         folders = {entry.directory: "" for entry in list_mounts(machine) if entry.directory in shared}
-        yield Aspect("apache", node=machine.name), bool(server := read_apache(machine))
-        if server and (root := server.site_root or server.document_root) not in shared:
-            folders[root] = machine.name
-        for (folder, node), (path, entry) in product(folders.items(), machine.files.entries.items()):
-            if not path.startswith(folder.rstrip("/") + "/") or path.endswith(RUNTIME_SUFFIXES):
-                continue
-            if entry.kind is FileType.FILE and entry.mode & 0o044:
-                yield Aspect("page" if node else "data", path, node), str(entry.content)
-            elif not node:
-                yield Aspect("data", path), True
+        server = read_apache(machine)
+        yield Aspect("apache", node=machine.name), bool(server)
+        if server:
+            root = server.site_root or server.document_root
+            if root not in shared:
+                folders[root] = machine.name
+        for folder, node in folders.items():
+            yield from _read_folder(machine, folder, node)
 
     def _read_membership(self) -> Iterator[Quality]:
         statuses = read_statuses(self.world).values()
@@ -426,6 +489,44 @@ class Survey:
             data = get_parameters(leaf).get("pgdata", DEFAULT_PGDATA)
             if leaf.type == "pgsql" and postgres.list_standbys(sim, machine.name, data):
                 yield Aspect("replication", name), True
+
+
+def _list_resources(cluster: WorkingSet | None) -> list[Resource]:
+    """List the configured resources, including the members of groups and clones."""
+    if cluster is None:
+        return []
+    return [each for top in cluster.resources for each in top.walk() if not each.removed]
+
+
+def _find_colocation_loops(cluster: WorkingSet) -> Iterator[Aspect]:
+    """Yield the pairs of resources of which each must follow the other."""
+    follows = {(each.dependent.id, each.primary.id) for each in cluster.colocations if each.score >= INFINITY}
+    for name, other in follows:
+        if (other, name) in follows:
+            yield Aspect("colocation_loop", name, other=other)
+
+
+def _measure_monitor_rates(leaf: Primitive) -> dict[str, float]:
+    """Return the checks per second of the most frequent monitor, for the role "Promoted" and for the others ("")."""
+    rates = {"": 0.0}
+    for interval in list_monitors(leaf):
+        options = read_op_options(leaf, "monitor", interval)
+        role = "Promoted" if Role.parse(options.get("role")) is Role.PROMOTED else ""
+        rate = 1 / max(interval / 1000, USUAL_INTERVAL_SECONDS)
+        rates[role] = max(rates.get(role, 0), rate)
+    return rates
+
+
+def _read_folder(machine: Machine, folder: str, node: str) -> Iterator[Quality]:
+    """Yield the content of each readable file in a folder. In a shared one (no `node`), the other entries count too."""
+    prefix = folder.rstrip("/") + "/"
+    for path, entry in machine.files.entries.items():
+        if not path.startswith(prefix) or path.endswith(RUNTIME_SUFFIXES):
+            continue
+        if entry.kind is FileType.FILE and entry.mode & (stat.S_IRGRP | stat.S_IROTH):
+            yield Aspect("page" if node else "data", path, node), str(entry.content)
+        elif not node:
+            yield Aspect("data", path), True
 
 
 def apply_inputs(world: World, inputs: Inputs = ()) -> World:
