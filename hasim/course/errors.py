@@ -32,4 +32,6 @@ def describe_unknown(kind: str, name: object, known: Iterable[object]) -> str:
     choices = {str(choice).lower(): str(choice) for choice in known}
     if matches := get_close_matches(str(name).lower(), choices, n=1):
         return f"unknown {kind} {name!r}; did you mean {choices[matches[0]]!r}?"
-    return f"unknown {kind} {name!r}" + (f"; choose from: {', '.join(choices.values())}" if choices else "")
+    if choices:
+        return f"unknown {kind} {name!r}; choose from: {', '.join(choices.values())}"
+    return f"unknown {kind} {name!r}"

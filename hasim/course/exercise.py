@@ -105,7 +105,9 @@ class ExerciseSetup:
 
     def _build_header(self, lang: str = "en") -> dict[str, Any]:
         header = {"hasim": FORMAT_VERSION, "scenario": self.scenario, "lang": lang, **self.settings}
-        return header | ({SETUP_KEY: [dict(entry) for entry in self.inputs]} if self.inputs else {})
+        if self.inputs:
+            header[SETUP_KEY] = [dict(entry) for entry in self.inputs]
+        return header
 
     def matches_header(self, header: Mapping[str, Any], name: str) -> bool:
         """Return whether `header` describes this setup for the exercise `name`, without simulating anything."""

@@ -46,9 +46,11 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
     [{'at': 'a', 'run': 'date'}, {'at': 'a', 'run': 'uptime'}, {'settle': True}]
     """
     for item in list_items(script):
-        if isinstance(item, dict) and item is script and find_board_action(item):  # It is not bound to a tool.
-            yield from (*_address_inputs([item], nodes, node), {"settle": True})
-        elif isinstance(item, str) or item is script:
+        is_whole_script = item is script
+        if is_whole_script and isinstance(item, dict) and find_board_action(item):  # It is not bound to a tool.
+            yield from _address_inputs([item], nodes, node)
+            yield {"settle": True}
+        elif is_whole_script or isinstance(item, str):
             for entry in parse_solution(item, nodes, node):
                 yield from (entry, {"settle": True})
         else:
@@ -66,4 +68,5 @@ def _address_inputs(parts: list[dict[str, Any]], nodes: Sequence[str], node: str
         return [dict(part) for part in parts]
     at = parts[0].get("at", node or nodes[0])
     targets = nodes if at == "all" else list_items(at)
+    # "at" appears twice, so that it is the first key and also overrides that of the part.
     return [{"at": target} | part | {"at": target} for target in targets for part in parts]

@@ -62,10 +62,15 @@ def build_variant(name: str, table: Table, seed: int) -> Table:
         return table
     values: dict[str, str] = {}
     for key, options in table["values"].items():
-        choice = _fill_placeholders(_choose_value(options, seed, f"{name} {key}"), values, ("values", key))
-        values |= {each: str(value) for each, value in (choice if isinstance(choice, dict) else {key: choice}).items()}
+        option = _choose_value(options, seed, f"{name} {key}")
+        choice = _fill_placeholders(option, values, ("values", key))
+        if isinstance(choice, dict):  # One choice sets several values.
+            values |= {each: str(value) for each, value in choice.items()}
+        else:
+            values[key] = str(choice)
     deferred = {"time": "{time}"} if "trigger" in table else {}  # Known only after the history has been simulated.
-    return {**_fill_placeholders({**table, "values": {}}, deferred | values, ()), "values": values}
+    variant = _fill_placeholders({**table, "values": {}}, deferred | values, ())
+    return {**variant, "values": values}
 
 
 def draw_option(options: Any, seed: int, label: str) -> Any:
@@ -86,22 +91,27 @@ def _choose_value(entry: Any, seed: int, label: str) -> Any:
     if "draw" in entry:
         return draw_option(options, seed, entry["draw"])
     cycle, position = divmod(seed, len(options))
-    return sorted(options, key=lambda option: blake2b(f"{label} {cycle} {option}".encode()).digest())[position]
+    shuffled = sorted(options, key=lambda option: blake2b(f"{label} {cycle} {option}".encode()).digest())
+    return shuffled[position]
 
 
 def _fill_placeholders(item: Any, values: Mapping[str, str], path: KeyPath) -> Any:
+    """Return a copy of the item at `path` with the placeholders in all its keys and strings replaced."""
     if isinstance(item, Mapping):
         table = {
             _fill_placeholders(key, values, path): _fill_placeholders(value, values, (*path, key))
             for key, value in item.items()
         }
         # TOML allows a placeholder only in a string.
-        if isinstance(seconds := table.get("wait"), str) and len(table) == 1 and re.fullmatch(r"\d+(\.\d+)?", seconds):
+        seconds = table.get("wait")
+        if len(table) == 1 and isinstance(seconds, str) and re.fullmatch(r"\d+(\.\d+)?", seconds):
             return {"wait": float(seconds)}
         return table
     if isinstance(item, list):
         return [_fill_placeholders(value, values, (*path, index)) for index, value in enumerate(item)]
+    if not isinstance(item, str):
+        return item
     try:
-        return _PLACEHOLDER.sub(lambda match: values[match[1]], item) if isinstance(item, str) else item
+        return _PLACEHOLDER.sub(lambda match: values[match[1]], item)
     except KeyError as error:
         raise TableError(path, describe_unknown("placeholder", error.args[0], values)) from None

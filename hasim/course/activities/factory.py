@@ -39,7 +39,9 @@ def classify_table(table: Table) -> Literal["step", "exercise", "incident", "qui
 
 def build_activity(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Activity:
     """Build one variant of an activity. `tools` affects only its texts."""
-    return (build_question if "ask" in table else build_task)(name, table, seed, tools)
+    if "ask" in table:
+        return build_question(name, table, seed, tools)
+    return build_task(name, table, seed, tools)
 
 
 def build_task(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Task:
@@ -47,17 +49,18 @@ def build_task(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Ta
     variant = _choose_variant(name, table, seed)
     if "trigger" in variant:
         incident = Incident(variant, tools)
-        title, text = Text(partial(incident.format_text, variant["title"])), Text(incident.format_ticket)
+        title = Text(partial(incident.format_text, variant["title"]))
+        text = Text(incident.format_ticket)
         setup = _identify_setup(incident.setup, table, seed)
         return Task(name, title, text, setup, table, seed, variant, build_incident_goals(variant), incident=incident)
-    title, text = Text(variant.get("title", variant["text"]), tools), Text(variant["text"], tools)
+    title = Text(variant.get("title", variant["text"]), tools)
+    text = Text(variant["text"], tools)
     goals = tuple(Goal.from_table({"text": variant["text"]} | goal, tools) for goal in list_items(variant["goals"]))
     mistakes = tuple(
         Misconception(key, Text(item["hint"], tools), item) for key, item in variant.get("misconceptions", {}).items()
     )
-    return Task(
-        name, title, text, _identify_setup(_build_setup(variant), table, seed), table, seed, variant, goals, mistakes
-    )
+    setup = _identify_setup(_build_setup(variant), table, seed)
+    return Task(name, title, text, setup, table, seed, variant, goals, mistakes)
 
 
 def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Question:
@@ -65,6 +68,8 @@ def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -
     variant = _choose_variant(name, table, seed)
     setup = _identify_setup(_build_setup(variant), table, seed)
     inputs = tuple(parse_script(variant["inputs"], setup.nodes, variant.get("node", "")))
+    if not (inputs and is_wait(inputs[-1])):
+        inputs = (*inputs, {"settle": True})
     mistakes = variant.get("misconceptions", {})
     return Question(
         name,
@@ -74,7 +79,7 @@ def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -
         table,
         seed,
         variant,
-        inputs=inputs if inputs and is_wait(inputs[-1]) else (*inputs, {"settle": True}),
+        inputs=inputs,
         question=parse_question(variant["ask"]),
         misconceptions=tuple(
             Distractor(key, item["answer"], Text(item["hint"], tools)) for key, item in mistakes.items()
@@ -100,5 +105,9 @@ def _build_setup(variant: Table) -> ExerciseSetup:
 
 def _identify_setup(setup: ExerciseSetup, table: Table, seed: int) -> ExerciseSetup:
     """Add the header keys from which grading rebuilds the variant."""
-    metadata = {"seed": seed} if table.keys() & {"values", "one_of"} else {}
-    return replace(setup, metadata={"exam": seed} if table.get("exam") else metadata, revision=compute_revision(table))
+    metadata = {}
+    if table.get("exam"):
+        metadata["exam"] = seed
+    elif table.keys() & {"values", "one_of"}:
+        metadata["seed"] = seed
+    return replace(setup, metadata=metadata, revision=compute_revision(table))

@@ -41,17 +41,24 @@ class Incident:
     """
 
     def __init__(self, variant: Table, tools: str = "crm") -> None:
-        self._variant, self._tools, self._home = variant, tools, variant["values"]["home"]
-        base, own, values = variant["base"], variant.get("setup", {}), variant["values"]
+        base, values = variant["base"], variant["values"]
+        self._variant = variant
+        self._tools = tools
+        self._home = values["home"]
+
+        own_setup = variant.get("setup", {})
         start = datetime.fromisoformat(values["start"]) + timedelta(seconds=int(values.get("start_second", 0)))
-        settings = {"start": start.isoformat(), **base["setup"], **own}
-        settings["configure"] = base["setup"]["configure"] + own.get("configure", "")
+        settings = {"start": start.isoformat(), **base["setup"], **own_setup}
+        settings["configure"] = base["setup"]["configure"] + own_setup.get("configure", "")
         self._nodes = settings["nodes"]
-        preparation = self.parse_inputs(base.get("inputs", ()))
-        history = (*preparation, {"wait": 60}, *self.parse_inputs(variant.get("history", ())), {"wait": 300})
-        self.history_index, self.trigger_index = len(preparation), len(history)
-        inputs = (*history, *self.parse_inputs(variant["trigger"]), {"wait": int(values.get("elapsed_seconds", 60))})
-        self.setup = ExerciseSetup("two-servers", inputs, settings)
+
+        inputs = list(self.parse_inputs(base.get("inputs", ())))
+        self.history_index = len(inputs)
+        inputs += [{"wait": 60}, *self.parse_inputs(variant.get("history", ())), {"wait": 300}]
+        self.trigger_index = len(inputs)
+        inputs += [*self.parse_inputs(variant["trigger"]), {"wait": int(values.get("elapsed_seconds", 60))}]
+        self.setup = ExerciseSetup("two-servers", tuple(inputs), settings)
+
         # The fix also shows the solution, so it is never the first hint.
         self._hints = {"look": partial(translate, "incident.default_hint"), **variant.get("hints", {})}
         if "solution" in variant:
@@ -64,7 +71,9 @@ class Incident:
         inputs: list[dict[str, Any]] = []
         for part, following in pairwise([*filter(None, parts), []]):
             is_timed = following and (is_wait(part[-1]) or is_wait(following[0]))
-            inputs += part if is_timed else [*part, {"settle": True}]
+            inputs += part
+            if not is_timed:
+                inputs.append({"settle": True})
         return tuple(inputs)
 
     @cached_property
@@ -83,7 +92,8 @@ class Incident:
         if "{time}" not in text:
             return text
         world = self.start.setup_steps[self.trigger_index - 1].world
-        return text.replace("{time}", f"{datetime.fromtimestamp(world.now, get_timezone(world.timezone)):%H:%M}")
+        trigger_time = datetime.fromtimestamp(world.now, get_timezone(world.timezone))
+        return text.replace("{time}", f"{trigger_time:%H:%M}")
 
     def format_hint(self, stage: str, lang: str) -> str:
         """Return the hint for one of `hint_stages` as Markdown."""
@@ -116,15 +126,20 @@ class Incident:
         start, resources = self.start, self._variant["base"]["failover"]["resources"]
 
         def measure(session: Session) -> float:
-            timeline, total, until = session.timeline(), 0.0, start.time
+            timeline = session.timeline()
             outages = sorted(timeline.select_outages(resources), key=lambda outage: outage.start)
-            was_down = {item.start for item in start.timeline().select_outages(resources)}
+            earlier_starts = {outage.start for outage in start.timeline().select_outages(resources)}
+            total = 0.0
+            counted_until = start.time
             for outage in outages:  # The outages of the resources overlap, and each second counts only once.
-                end = max(until, timeline.resolve_end(outage.end))
-                total += 0 if outage.start in was_down else end - max(until, outage.start)
-                until = end
+                end = max(counted_until, timeline.resolve_end(outage.end))
+                if outage.start not in earlier_starts:
+                    total += end - max(counted_until, outage.start)
+                counted_until = end
             return total
 
-        if not (seconds := measure(attempt)):
+        seconds = measure(attempt)
+        if not seconds:
             return 0.0
-        return max(0.0, seconds - measure(simulate(start, {"wait": attempt.time - start.time}, settle=False)))
+        untouched = simulate(start, {"wait": attempt.time - start.time}, settle=False)
+        return max(0.0, seconds - measure(untouched))

@@ -61,14 +61,17 @@ def _is_graded(table: Table) -> bool:
 
 def read_revisions(compiled: Table, name: str) -> dict[str, Table]:
     """Return the tables of a graded activity by revision, oldest first. The result is empty for any other id."""
-    archive, current = compiled.get("revisions", {}), compiled.get("activities", {}).get(name, {})
-    tables: dict[str, Table] = {
-        revision: {key: value for key, value in current.items() if key not in changes}
-        | {key: archive["parts"][digest] for key, digest in changes.items() if digest}
-        for revision, changes in archive.get("changes", {}).get(name, {}).items()
-    }
+    archive = compiled.get("revisions", {})
+    current = compiled.get("activities", {}).get(name, {})
+    tables: dict[str, Table] = {}
+    for revision, changes in archive.get("changes", {}).get(name, {}).items():
+        unchanged = {key: value for key, value in current.items() if key not in changes}
+        # A key without a digest did not exist in that revision.
+        changed = {key: archive["parts"][digest] for key, digest in changes.items() if digest}
+        tables[revision] = unchanged | changed
     if _is_graded(current):
-        tables.pop(revision := compute_revision(current), None)
+        revision = compute_revision(current)
+        tables.pop(revision, None)  # The current one comes last, even if it is also in the archive.
         tables[revision] = current
     return tables
 
@@ -87,9 +90,11 @@ def update_archive(previous: Table, activities: Mapping[str, Table], *, is_draft
         return digest
 
     for name in sorted(list_graded_ids(previous)):
-        current, tables = activities.get(name, {}), read_revisions(previous, name)
+        current = activities.get(name, {})
+        tables = read_revisions(previous, name)
         if is_draft:
-            tables = {key: tables[key] for key in previous.get("revisions", {}).get("changes", {}).get(name, {})}
+            archived = previous.get("revisions", {}).get("changes", {}).get(name, {})
+            tables = {revision: tables[revision] for revision in archived}
         else:
             tables.pop(compute_revision(current), None)
         for revision, table in tables.items():

@@ -59,15 +59,20 @@ class Goal:
         """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
         # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
         key = lang, len(session.history)
-        if self._last is None or self._last[0] is not session.world or self._last[1] != key:
-            checker = ConditionChecker(session, lang)
-            self._trials = checker.trials
-            try:
-                finding = checker.evaluate(self.condition)
-            except _LEARNER_ERRORS:
-                finding = Finding(False)
-            self._last = session.world, key, Finding(finding.met) if self.is_opaque else finding
-        return self._last[2]
+        if self._last is not None:
+            world, last_key, finding = self._last
+            if world is session.world and last_key == key:
+                return finding
+        checker = ConditionChecker(session, lang)
+        self._trials = checker.trials
+        try:
+            finding = checker.evaluate(self.condition)
+        except _LEARNER_ERRORS:
+            finding = Finding(False)
+        if self.is_opaque:
+            finding = Finding(finding.met)
+        self._last = session.world, key, finding
+        return finding
 
     def list_trials(self, session: Session, lang: str) -> list[FaultTrial]:
         """List the trials that decide the goal. One without a name is named after the goal."""
@@ -82,7 +87,9 @@ class Goal:
     def explain(self, session: Session, lang: str) -> str:
         """Return what was observed and what to do next, or ""."""
         applies = not self.hint_if or Goal.from_table(self.hint_if).is_met(session)
-        return join_sentences([self.examine(session, lang).text, self.hint.render(lang) if applies else ""], lang)
+        observation = self.examine(session, lang).text
+        hint = self.hint.render(lang) if applies else ""
+        return join_sentences([observation, hint], lang)
 
 
 def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
@@ -98,12 +105,12 @@ def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
         "failover": failover,
     }
     hints = {key: partial(translate, f"incident.unmet.{key}") for key in ("up", "answer", "repaired")}
-    opaque = "up", "repaired"
-    return tuple(
-        Goal(Text(partial(translate, f"incident.goal.{key}")), condition, Text(hints.get(key, "")), key in opaque)
-        for key, condition in conditions.items()
-        if condition
-    )
+    goals = []
+    for key, condition in conditions.items():
+        if condition:
+            text = Text(partial(translate, f"incident.goal.{key}"))
+            goals.append(Goal(text, condition, Text(hints.get(key, "")), is_opaque=key in ("up", "repaired")))
+    return tuple(goals)
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,18 +123,29 @@ class Misconception:
 
     def is_present(self, session: Session, goals: Sequence[Goal], lang: str) -> bool:
         """Return whether the learner has made the mistake. The results of the goals and their trials are reused."""
-        if "problem" in self.table:
-            errors = (
-                run_trial(session, **goal.condition["failover"]).error for goal in goals if "failover" in goal.condition
-            )
+        if "problem" in self.table and not self._has_failover_problem(session, goals):
+            return False
+        must_be_met = [goals[number - 1] for number in self.table.get("met", ())]
+        must_be_unmet = [goals[number - 1] for number in self.table.get("unmet", ())]
+        if not all(goal.examine(session, lang).met for goal in must_be_met):
+            return False
+        if any(goal.examine(session, lang).met for goal in must_be_unmet):
+            return False
+        own = {key: value for key, value in self.table.items() if key not in ("example", "met", "unmet", "problem")}
+        return Goal.from_table(own).examine(session, lang).met
+
+    def _has_failover_problem(self, session: Session, goals: Sequence[Goal]) -> bool:
+        """Return whether the failover trial of a goal ends with one of the errors under ``problem``."""
+        for goal in goals:
+            if "failover" not in goal.condition:
+                continue
             try:
-                if not any(error and error.key in self.table["problem"] for error in errors):
-                    return False
+                error = run_trial(session, **goal.condition["failover"]).error
             except _LEARNER_ERRORS:
                 return False
-        own = {key: value for key, value in self.table.items() if key not in ("example", "met", "unmet", "problem")}
-        expected = [(goals[number - 1], key == "met") for key in ("met", "unmet") for number in self.table.get(key, ())]
-        return all(goal.examine(session, lang).met == met for goal, met in [*expected, (Goal.from_table(own), True)])
+            if error and error.key in self.table["problem"]:
+                return True
+        return False
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -293,9 +311,9 @@ class Task:
         solution = tuple(self.list_inputs(session, tools))
         commands = [data for data in solution if not is_wait(data)]
         applied = [data for step in session.history if not is_wait(data := step.input.to_json())]
-        if len(applied) <= len(commands) and all(
-            a.items() >= b.items() for a, b in zip(applied, commands, strict=False)
-        ):
+        is_short_enough = len(applied) <= len(commands)
+        pairs = zip(applied, commands, strict=False)
+        if is_short_enough and all(command.items() <= given.items() for given, command in pairs):
             return ()  # The attempt is the solution.
         if not self.is_step:
             return advice.describe_detours(session, lambda: advice.apply_solution(session, solution), lang)
@@ -331,8 +349,10 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
         if not is_met:
             count = 2 if goal.examine(session, lang).trial else 1  # A test is described before its result.
             text = "".join(_SENTENCE.findall(goal.explain(session, lang))[:count]).strip()
-        observations.append("" if any(text in earlier for earlier in observations) else text)
-    return observations + [result.hint] * (len(result.goals) - len(task.goals))  # What else was harmed.
+        is_repeated = any(text in earlier for earlier in observations)
+        observations.append("" if is_repeated else text)
+    harm_count = len(result.goals) - len(task.goals)  # Harm adds a goal to the result, which its hint describes.
+    return observations + [result.hint] * harm_count
 
 
 def _has_key(value: object, key: str) -> bool:

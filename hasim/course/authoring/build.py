@@ -18,7 +18,7 @@ from hasim.course.authoring.self_test import verify_activity
 from hasim.course.authoring.source import Block, SourceError
 from hasim.course.authoring.stamps import check_stamps, write_stamps
 from hasim.course.authoring.student_copy import remove_solutions
-from hasim.course.errors import ExerciseError
+from hasim.course.errors import ExerciseError, KeyPath
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.lessons.checkpoints import RecordedCell, format_cells, parse_cells
 from hasim.course.lessons.compiled import (
@@ -130,14 +130,16 @@ class LessonBuild(Build):
 
     def simulate(self, recorder: Recorder, report: Reporter) -> dict[Path, str]:
         """Verify the activities, demos, and cells that have changed, and return the new checkpoint files."""
-        lesson, files = self.lesson, super().simulate(recorder, report)
+        lesson = self.lesson
+        files = super().simulate(recorder, report)
         for name, table in lesson.demos.items():
             if self._has_changed(("demos", name), ("lesson", "tools")):
                 report(f"{self.path}: playing the demo {name}")
                 with self._source.demo_blocks[name].locate_errors():
                     verify_demo(table, lesson.tools)
         steps = [("activities", name) for name, table in lesson.activities.items() if classify_table(table) == "step"]
-        has_changed = self._has_changed(*(("lesson", key) for key in ("setups", "clusters", "pause_seconds")), *steps)
+        settings = [("lesson", "setups"), ("lesson", "clusters"), ("lesson", "pause_seconds")]
+        has_changed = self._has_changed(*settings, *steps)
         for tools in lesson.setups:
             if has_changed or not self._has_recorded_cells(tools):
                 report(f"{self.path}: running the cells and steps with {tools}")
@@ -166,12 +168,21 @@ class LessonBuild(Build):
                     result, session = next(results)
                 recorded.append(result)
                 if block.kind in ("lesson", "run") and self.lesson.folder:  # Tests check the built-in lessons' output.
-                    start = len(session.history) - len(result.inputs)
-                    steps = session.setup_steps if result.header else session.history[start:]
-                    for line, failure in _describe_failures(steps):
-                        number = block.find_line(("setup", "inputs") if result.header else (), line)
-                        report(f"{self.path}:{number}: warning: {failure}")
+                    self._report_failures(block, result, session, report)
         return format_cells(recorded)
+
+    def _report_failures(self, block: Block, cell: RecordedCell, session: Session, report: Reporter) -> None:
+        """Warn of each command that has failed in the cell that has just run, or in the setup that it has opened."""
+        steps: Sequence[Step]
+        path: KeyPath
+        if cell.header:
+            steps = session.setup_steps
+            path = ("setup", "inputs")
+        else:
+            steps = session.history[len(session.history) - len(cell.inputs) :]
+            path = ()
+        for line, failure in _describe_failures(steps):
+            report(f"{self.path}:{block.find_line(path, line)}: warning: {failure}")
 
     def _verify_setups(self, tools: str, report: Reporter) -> None:
         """Locate the errors in the lesson's clusters, and warn if the first one cannot start its resources."""

@@ -94,12 +94,14 @@ class LessonSource:
         return [block for cell in self.cells for block in cell.versions if block.kind in kinds]
 
     def _read_settings(self) -> dict[str, Any]:
+        """Return the validated settings with their defaults. They must list every language and tool that a tag uses."""
         table = self.settings_block.parse_table()
         with self.settings_block.locate_errors():
             for tools in TOOLS:
                 validate_table(table | {"setup": resolve_tools(table.get("setup", {}), tools)}, describe_lesson())
         topic = choose_topic(self.name) if self.folder else self.name
-        settings: dict[str, Any] = {"topics": [topic], **(OWN_DEFAULTS if self.folder else COURSE_DEFAULTS), **table}
+        defaults = OWN_DEFAULTS if self.folder else COURSE_DEFAULTS
+        settings: dict[str, Any] = {"topics": [topic], **defaults, **table}
         for tags in (block.tags for cell in self.cells for block in cell.versions):
             for key, tag in (("languages", tags.lang), ("tools", tags.tools)):
                 if tag == settings[key][0]:
@@ -187,14 +189,20 @@ class LessonSource:
         for cell in self._shown:
             if cell.label in used:
                 raise SourceError(cell.original.line, f"the cell ID {cell.label!r} is already in use")
-            used |= {cell.label} - {""}
+            if cell.label:
+                used.add(cell.label)
         stems = [cell.label or self._derive_id(cell.original) for cell in self._shown]
         ids: list[str] = []
         for cell, stem, following in zip(self._shown, stems, [*stems[1:], ""], strict=True):
-            stem = (stem or f"about-{following or 'text' if ids else 'title'}")[:60]
-            names = chain([stem], (f"{stem}-{number}" for number in count(2)))
-            ids.append(cell.label or next(name for name in names if name not in used))
-            used.add(ids[-1])
+            if cell.label:
+                cell_id = cell.label
+            elif stem:
+                cell_id = _choose_unused_id(stem, used)
+            else:  # A text is named after the cell below it.
+                subject = (following or "text") if ids else "title"
+                cell_id = _choose_unused_id(f"about-{subject}", used)
+            ids.append(cell_id)
+            used.add(cell_id)
         return ids
 
     def _derive_id(self, block: Block) -> str:
@@ -207,20 +215,15 @@ class LessonSource:
         if block.kind in ACTIVITY_KINDS:
             return self._format_call(block)
         if block.kind == "fault":
-            arguments = [f"{key}={json.dumps(value, default=str)}" for key, value in block.parse_table().items()]
-            if block.argument == "kill":
-                with block.locate_errors():
-                    validate_table(
-                        block.parse_table(), describe_table({"resource": STRING, "node": STRING}, "resource")
-                    )
-                code = f"board.kill({', '.join(arguments)})"
-            else:
-                code = f"board.fault({', '.join([json.dumps(block.argument), *arguments])})"
+            code = _format_fault(block)
         elif block.kind == "code-cell":
             code = block.body
         else:
-            code = f"{'%%on' if block.kind == 'run' else '%%write'} {block.argument}\n{block.body}"
-        return f"%%predict {block.options['predict']}\n{code}" if "predict" in block.options else code
+            magic = "%%on" if block.kind == "run" else "%%write"
+            code = f"{magic} {block.argument}\n{block.body}"
+        if "predict" in block.options:
+            return f"%%predict {block.options['predict']}\n{code}"
+        return code
 
     def _format_call(self, block: Block) -> str:
         name = self.get_activity_id(block)
@@ -242,6 +245,24 @@ def is_shown(block: Block) -> bool:
 def choose_topic(name: str) -> str:
     """Return the default prefix of the activity ids in an instructor's lesson, which the course does not use."""
     return f"my-{name}" if any(known.startswith(f"{name}/") for known in list_tables()) else name
+
+
+def _choose_unused_id(stem: str, used: set[str]) -> str:
+    """Return the start of `stem`, followed by a number if it is already in use."""
+    short = stem[:60]  # A cell ID has at most 64 characters.
+    names = chain([short], (f"{short}-{number}" for number in count(2)))
+    return next(name for name in names if name not in used)
+
+
+def _format_fault(block: Block) -> str:
+    """Return the call that injects the fault of a ``{fault}`` block."""
+    table = block.parse_table()
+    arguments = [f"{key}={json.dumps(value, default=str)}" for key, value in table.items()]
+    if block.argument == "kill":
+        with block.locate_errors():
+            validate_table(table, describe_table({"resource": STRING, "node": STRING}, "resource"))
+        return f"board.kill({', '.join(arguments)})"
+    return f"board.fault({', '.join([json.dumps(block.argument), *arguments])})"
 
 
 def _add_block(blocks: dict[str, Block], name: str, block: Block) -> None:

@@ -45,8 +45,11 @@ def format_notebook(
             cell.source = _PAGE.sub(lambda match: _select_sections(read_page(match[1]), edition.lang), cell.source)
     _add_preview_note(cells, source.lesson, edition)
     role = {"kind": "lesson" if source.lesson.setups else "page", "language": edition.lang}
-    metadata = {**METADATA, METADATA_KEY: role, **({LANGUAGE_KEY: edition.lang} if source.folder else {})}
-    return str(nbformat.v4.nbjson.JSONWriter().writes(nbformat.v4.new_notebook(cells=cells, metadata=metadata))) + "\n"
+    metadata: dict[str, Any] = {**METADATA, METADATA_KEY: role}
+    if source.folder:
+        metadata[LANGUAGE_KEY] = edition.lang
+    notebook = nbformat.v4.new_notebook(cells=cells, metadata=metadata)
+    return str(nbformat.v4.nbjson.JSONWriter().writes(notebook)) + "\n"
 
 
 def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) -> dict[str, Any]:
@@ -66,7 +69,7 @@ def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) ->
 
 def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
     """Fold the text after each prediction, and the next text up to its heading, which often reveals the result too."""
-    kinds = ""
+    kinds = ""  # One letter for each cell so far: "p" for a prediction, "c" for other code, and "m" for Markdown.
     for cell in cells:
         kinds += "p" if classify_cell(cell.source) == "question" else cell.cell_type[0]
         if re.search("pc?m$", kinds):
@@ -91,8 +94,10 @@ def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) ->
         command = f"hasim lab {lesson.get_notebook_name(edition)}.ipynb"
     else:
         command = f"hasim lab {lesson.name}"
-        command += f" --lang {edition.lang}" if edition.lang != "en" else ""
-        command += f" --tools {edition.tools}" if edition.tools != CRM else ""
+        if edition.lang != "en":
+            command += f" --lang {edition.lang}"
+        if edition.tools != CRM:
+            command += f" --tools {edition.tools}"
     note = render_code_spans(translate("course.preview", edition.lang, command=command))
     text = texts[0].source
     title, _, body = text.partition("\n") if text.startswith("#") else ("", "", text)
@@ -105,7 +110,13 @@ def _select_sections(text: str, lang: str) -> str:
     paragraphs = re.sub(r"<!--.*?-->", "", text[text.index("\n## ") :]).strip().split("\n\n")
     if lang == "en":
         paragraphs = [re.sub(r"^(## .*?) / .*", r"\1", paragraph) for paragraph in paragraphs]
-    return "\n\n".join(each for each in paragraphs if each[:1] in "#|" or bool(_KANA.search(each)) == (lang == "ja"))
+    kept = []
+    for paragraph in paragraphs:
+        is_heading_or_table = paragraph[:1] in "#|"
+        is_japanese = bool(_KANA.search(paragraph))
+        if is_heading_or_table or is_japanese == (lang == "ja"):
+            kept.append(paragraph)
+    return "\n\n".join(kept)
 
 
 def _add_navigation(cells: list[Any], lesson: Lesson, course: Sequence[Lesson], lang: str) -> None:

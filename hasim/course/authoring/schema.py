@@ -135,6 +135,7 @@ _TYPE_NAMES: Final = {
 
 
 def _describe_input(command: Schema, **extras: Schema) -> Schema:
+    """Return the schema of a command line or an input table. Each kind of table also allows the keys in `extras`."""
     faults = {
         inputs.NODE_FAULTS: ["node"],
         inputs.PATH_FAULTS: ["between"],
@@ -165,9 +166,9 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
         "write": describe_table({"at": _NODES, "write": STRING, "text": STRING}, "text"),
         "run": describe_table({"at": _NODES, "run": command, "typed": {"type": "array"}}),
     }
-    schema = describe_table(
-        {key: {} for group in (*(each["properties"] for each in actions.values()), TOOLS) for key in group}
-    )
+    # Each action wraps the schema so far, so the last one is tested first, and this one applies if none is present.
+    known_keys = [key for action in actions.values() for key in action["properties"]]
+    schema = describe_table({key: {} for key in (*known_keys, *TOOLS)})
     schema |= _forbid({}, f"an input needs one of the keys {', '.join(reversed(actions))}")
     for key, action in actions.items():
         schema = _branch({"required": [key]}, action | {"properties": action["properties"] | extras}, schema)
@@ -383,11 +384,14 @@ def validate_table(table: Any, schema: Schema, names: Mapping[str, Collection[st
 
     def check_options(_validator: object, kind: str, value: Any, _schema: object) -> Iterator[ValidationError]:
         # Pacemaker accepts any name, so only one that resembles a known name counts as a mistake.
-        for key in value if names and kind in names and isinstance(value, dict) else ():
-            if names and key not in names[kind] and get_close_matches(key.lower(), names[kind]):
+        if not names or kind not in names or not isinstance(value, dict):
+            return
+        for key in value:
+            if key not in names[kind] and get_close_matches(key.lower(), names[kind]):
                 yield ValidationError(describe_unknown(kind, key, sorted(names[kind])), path=[key])
 
-    validator = validators.extend(Draft202012Validator, {"name": check_name, "options": check_options})(
+    validator_class = validators.extend(Draft202012Validator, {"name": check_name, "options": check_options})
+    validator = validator_class(
         schema | {"$defs": _build_definitions()}, format_checker=Draft202012Validator.FORMAT_CHECKER
     )
     # A misspelled key is also a missing key, but only the former error can suggest the correction.
@@ -396,7 +400,10 @@ def validate_table(table: Any, schema: Schema, names: Mapping[str, Collection[st
 
 
 def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
-    path, schema, value, reason = tuple(error.absolute_path), error.schema, error.instance, error.message
+    """Reword an error of the validator for the author. `top_keys` are those of the outermost table."""
+    path = tuple(error.absolute_path)
+    schema, value = error.schema, error.instance
+    reason = error.message
     match error.validator:
         case "additionalProperties":
             key = next(key for key in value if key not in schema["properties"])
@@ -421,7 +428,8 @@ def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
 
 def validate_names(variant: Table, names: Mapping[str, Collection[str]]) -> None:
     """Raise TableError if an activity has a name, such as that of a "node" or a "resource", that is not in `names`."""
-    validate_table(variant, _describe_forms(len(list_items(variant.get("goals"))))[classify_table(variant)], names)
+    forms = _describe_forms(goal_count=len(list_items(variant.get("goals"))))
+    validate_table(variant, forms[classify_table(variant)], names)
 
 
 def _include_base(table: Table) -> dict[str, Any]:
@@ -430,8 +438,21 @@ def _include_base(table: Table) -> dict[str, Any]:
     base = shared["bases"][table.get("base", "web")]
     base = shared["bases"].get(base.get("extends"), {}) | base
     values = shared["values"] | base.pop("values", {}) | table.get("values", {})
-    values |= shared["question_values"] if "answer" in table else {}
+    if "answer" in table:
+        values |= shared["question_values"]
     return {"kind": KINDS[0], **table, "base": base, "values": values}
+
+
+def _validate_keys(table: Table, form: str, forms: Mapping[str, Schema]) -> None:
+    """Raise TableError if an activity has a key that is unknown, or that belongs to another form."""
+    # The form depends on the keys, so look for misspelled ones first.
+    keys: dict[str, Schema] = {key: {} for schema in forms.values() for key in schema["properties"]}
+    keys |= {"values": _describe_values(), "base": _describe_choice("base", load_toml("incident_bases")["bases"])}
+    validate_table(table, describe_table(keys))
+    for key in table:
+        if key not in forms[form]["properties"]:
+            owners = " or ".join(_FORM_NAMES[other] for other in forms if key in forms[other]["properties"])
+            raise TableError((key,), f"this is {_FORM_NAMES[form]}, but {key!r} belongs to {owners}")
 
 
 def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, Any]:
@@ -441,19 +462,17 @@ def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, A
     Traceback (most recent call last):
     hasim.course.errors.TableError: goals.rnus: unknown condition 'rnus'; did you mean 'runs'?
     """
-    forms = _describe_forms(len(list_items(table.get("goals"))))
-    form = "one_of" if "one_of" in table else classify_table({key: table[key] for key in table.keys() - {"ask"}})
-    form = "quiz" if kind == "question" else form
-    # The form depends on the keys, so look for misspelled ones first.
-    keys: dict[str, Schema] = {key: {} for schema in forms.values() for key in schema["properties"]}
-    keys |= {"values": _describe_values(), "base": _describe_choice("base", load_toml("incident_bases")["bases"])}
-    validate_table(table, describe_table(keys))
-    for key in table:
-        if key not in forms[form]["properties"]:
-            owners = " or ".join(_FORM_NAMES[other] for other in forms if key in forms[other]["properties"])
-            raise TableError((key,), f"this is {_FORM_NAMES[form]}, but {key!r} belongs to {owners}")
+    forms = _describe_forms(goal_count=len(list_items(table.get("goals"))))
+    if kind == "question":
+        form = "quiz"
+    elif "one_of" in table:
+        form = "one_of"
+    else:  # In a task, 'ask' is a misplaced key and must not select the form.
+        form = classify_table({key: value for key, value in table.items() if key != "ask"})
+    _validate_keys(table, form, forms)
     compiled = _include_base(table) if form == "incident" else dict(table)
-    validate_table(variant := build_variant(name, compiled, 0), forms[form])
+    variant = build_variant(name, compiled, 0)
+    validate_table(variant, forms[form])
     if variant.get("kind") == "post-mortem" or variant.keys() & {"question", "answer"}:
         validate_table(variant, {"required": ["question", "answer"]})
     if form == "quiz":

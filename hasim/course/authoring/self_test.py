@@ -43,7 +43,10 @@ def verify_activity(
     A step needs `start`, the lesson's session before it, which is not modified. `thorough` also tests the alternative
     solutions, the wrong ones, and the examples of misconceptions, with the first seed.
     """
-    for seed in seeds if table.keys() & {"values", "one_of"} else seeds[:1]:
+    has_variants = "values" in table or "one_of" in table
+    if not has_variants:
+        seeds = seeds[:1]
+    for seed in seeds:
         with _locate_errors(("setup",)):
             activity = build_activity(name, table, seed)
         try:
@@ -65,9 +68,10 @@ def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | N
     if isinstance(activity, Question):
         _verify_question(activity, _create_session(activity))
         return
-    session = (
-        hide_history(start, len(start.history)) if start is not None and activity.is_step else _create_session(activity)
-    )
+    if start is not None and activity.is_step:
+        session = hide_history(start, len(start.history))
+    else:
+        session = _create_session(activity)
     with _locate_errors(("goals",)):
         _verify_task(activity, session, tools)
         if thorough:
@@ -179,6 +183,7 @@ def _apply_answer(task: Task, start: Session, path: KeyPath, answer: Solution, t
 
 
 def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
+    """Raise TableError unless a task's names exist, doing nothing fails, and the solution for each tool passes."""
     solution = task.variant["solution"]
     distinct = {repr(task.list_solution(tool, start.nodes)): tool for tool in tools}.values()
     solved: list[tuple[KeyPath, Session]] = []
@@ -193,15 +198,23 @@ def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
     if task.incident:
         _require_success(("solution",), steps)
         _verify_incident(task.incident, task.variant, tools)
-    # Letting the cluster settle can be the whole point of a step.
-    for session in [start] if task.is_step else [start, simulate(start, {"settle": True}, settle=False)]:
-        if all(goal.is_met(session) for goal in task.goals):
-            raise TableError(("trigger" if task.incident else "goals",), "the task is solved without any action")
+    _require_action(task, start)
     for place, session in solved:
         _require_pass(task, place, session)
 
 
+def _require_action(task: Task, start: Session) -> None:
+    """Raise TableError if a task's goals are met without any action."""
+    untouched = [start]
+    if not task.is_step:  # Letting the cluster settle can be the whole point of a step.
+        untouched.append(simulate(start, {"settle": True}, settle=False))
+    for session in untouched:
+        if all(goal.is_met(session) for goal in task.goals):
+            raise TableError(("trigger" if task.incident else "goals",), "the task is solved without any action")
+
+
 def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
+    """Raise TableError, with what was observed, unless the answer at `path` has solved the task in a session."""
     if result := task.evaluate(session):
         return
     validate_names(task.variant, _list_options())  # No solution meets a goal with a misspelled option.
@@ -226,8 +239,9 @@ def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -
         raise TableError(("symptom",), f"the symptom is absent: {symptom.text}")
     if "repaired" in variant and checker.evaluate(variant["repaired"]).met:
         raise TableError(("repaired",), "the condition is met before the repair")
+    first_index = -1 if incident.answer else 0  # The line with the answer is listed before the author's evidence.
     for tool in tools:
-        for index, item in enumerate(incident.collect_evidence(tool), -bool(incident.answer)):
+        for index, item in enumerate(incident.collect_evidence(tool), first_index):
             if not item.lines:
                 raise TableError(("evidence", index), f"no line of the output of {item.command!r} matches")
 
@@ -246,6 +260,5 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
             path = ("misconceptions", mistake.name, "example")
             found = task.evaluate(_apply_answer(task, start, path, mistake.table["example"], tools)).misconception
             if found != mistake.name:
-                raise TableError(
-                    path, f"this example is detected as {found!r}" if found else "this example is not detected"
-                )
+                reason = f"this example is detected as {found!r}" if found else "this example is not detected"
+                raise TableError(path, reason)

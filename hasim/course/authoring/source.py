@@ -93,19 +93,26 @@ class Block:
             yield
         except (ValueError, CibError, Unsupported) as error:
             path, quote = (error.path, error.quote) if isinstance(error, TableError) else ((), "")
-            name = match[1] if (match := _QUOTED_NAME.search(str(error))) else ""
+            quoted_name = _QUOTED_NAME.search(str(error))
+            name = quoted_name[1] if quoted_name else ""
             raise SourceError(self.find_line((*prefix, *path), quote, name), error, self.file) from None
 
     def find_line(self, path: KeyPath = (), quote: str = "", name: str = "") -> int:
         """Return the number of the line at a key path that resembles `quote` or has `name`, or else the first line."""
         if quote.startswith("%%predict"):
             return self.line + 1
+        lines = self.body.split("\n")
         if path:
             index = find_line_index(self.body, path, quote, name)
         elif self.kind == "code-cell":
-            index = find_text_index(self.body.split("\n"), quote, name)
-        else:  # The recorded code of the other cells is generated.
-            index = find_text_index(self.body.split("\n"), quote * (self.kind == "run"), name * (self.kind == "fault"))
+            index = find_text_index(lines, quote, name)
+        # The recorded code of the other cells is generated, so only a command or a name can be found in the source.
+        elif self.kind == "run":
+            index = find_text_index(lines, quote=quote)
+        elif self.kind == "fault":
+            index = find_text_index(lines, name=name)
+        else:
+            index = None
         return self.line if index is None else self.body_line + index
 
 
@@ -178,19 +185,20 @@ def _split_parts(text: str) -> Iterator[Block | Tags | str]:
     for token in MarkdownIt().use(myst_block_plugin).disable(["inline", "html_block"]).parse(text):
         if token.map is None:
             continue
-        line = token.map[0] + 1
+        first, end = token.map
+        line = first + 1
         directive = _DIRECTIVE.match(token.info) if token.type == "fence" else None
         if token.type == "fence":
-            _check_fence(token, line, lines[line : token.map[1]])
+            _check_fence(token, line, lines[line:end])
         if directive and token.level:
             raise SourceError(line, "a directive cannot be inside a list or a quotation")
         if token.level or not (directive or token.type.startswith("myst_")):
             continue
         if token.type == "myst_line_comment":
-            lines[slice(*token.map)] = [""] * len(range(*token.map))
+            lines[first:end] = [""] * (end - first)  # Blank lines keep the numbers of the later ones.
             continue
-        yield from _parse_text(lines[start : line - 1], start + 1)
-        start = token.map[1]
+        yield from _parse_text(lines[start:first], start + 1)
+        start = end
         if directive:
             yield from _parse_directive(directive[1], directive[2].strip(), token.content, line)
         elif token.type == "myst_block_break":
@@ -234,6 +242,7 @@ def _parse_tags(text: str, line: int) -> Tags:
 
 
 def _parse_directive(kind: str, argument: str, content: str, line: int) -> Iterator[Block | Tags]:
+    """Yield the block of a directive. One with code can have further versions, each after its tags."""
     if kind not in DIRECTIVES:
         raise SourceError(line, describe_unknown("directive", kind, DIRECTIVES))
     usage, pattern, valid_options = DIRECTIVES[kind]
@@ -250,8 +259,11 @@ def _parse_directive(kind: str, argument: str, content: str, line: int) -> Itera
     for number, text in enumerate(lines, body_line):
         if (option := _OPTION.fullmatch(text.strip())) and option[1] in valid_options:
             raise SourceError(number, f"put :{option[1]}: directly below the line that opens the block, unindented")
-    content = "\n".join(lines)
-    for part in re.split(r"(?m)^(\+\+\+ [\w ]+\n)", content) if kind in CODE_KINDS else [content]:
+    body = "\n".join(lines)
+    parts = [body]
+    if kind in CODE_KINDS:
+        parts = re.split(r"(?m)^(\+\+\+ [\w ]+\n)", body)
+    for part in parts:
         if re.fullmatch(r"\+\+\+ [\w ]+\n", part):
             yield _parse_tags(part.lstrip("+"), body_line)
         else:
@@ -279,7 +291,12 @@ def format_source(cells: Sequence[SourceCell]) -> str:
             body = "\n".join([first.body, *(f"{block.tags}\n{block.body}" for block in others)])
             first, others = replace(first, body=body), []
         follows_text = index and first.kind == cells[index - 1].original.kind == TEXT
-        head = f"({cell.label})=\n" if cell.label else "+++\n" * follows_text
+        if cell.label:
+            head = f"({cell.label})=\n"
+        elif follows_text:
+            head = "+++\n"
+        else:
+            head = ""
         paragraphs += [head + _format_block(first), *(f"{block.tags}\n{_format_block(block)}" for block in others)]
     return "\n\n".join(paragraphs) + "\n"
 
@@ -287,6 +304,7 @@ def format_source(cells: Sequence[SourceCell]) -> str:
 def _format_block(block: Block) -> str:
     if block.kind == TEXT:
         return block.body
-    fence = max(["``", *re.findall("`{3,}", block.body)]) + "`"
-    head = [f"{fence}{{{block.kind}}} {block.argument}", *(f":{key}: {value}" for key, value in block.options.items())]
-    return "\n".join(filter(None, [*map(str.rstrip, head), block.body, fence]))
+    fence = max(["``", *re.findall("`{3,}", block.body)]) + "`"  # It is longer than any fence in the body.
+    opening = f"{fence}{{{block.kind}}} {block.argument}".rstrip()
+    options = [f":{key}: {value}".rstrip() for key, value in block.options.items()]
+    return "\n".join(filter(None, [opening, *options, block.body, fence]))

@@ -41,18 +41,26 @@ def write_stamps(text: str, cells: Sequence[SourceCell], lang: str) -> str:
 
 
 def _compute_stamps(cells: Sequence[SourceCell], lang: str) -> Iterator[tuple[Block, str]]:
+    """Yield each block that has a translation, with the stamp of its present original."""
     for cell in cells:
         for block in cell.versions:
             if block.kind == TEXT:
                 if block.tags.lang:
-                    yield block, compute_stamp(cell.select_version(Tags(tools=block.tags.tools)).body)
-            elif "stamp" in DIRECTIVES[block.kind][2] and (texts := sorted(_list_originals(block.parse_table(), lang))):
+                    original = cell.select_version(Tags(tools=block.tags.tools))
+                    yield block, compute_stamp(original.body)
+                continue
+            _, _, valid_options = DIRECTIVES[block.kind]
+            if "stamp" in valid_options and (texts := sorted(_list_originals(block.parse_table(), lang))):
                 yield block, compute_stamp(" ".join(texts))
 
 
 def _list_originals(value: Any, lang: str) -> Iterator[str]:
+    """Yield the text in `lang` from each table of languages inside a value."""
     if isinstance(value, dict) and lang in value:
         yield str(value[lang])
-    elif isinstance(value, dict | list):
-        for item in value.values() if isinstance(value, dict) else value:
+    elif isinstance(value, dict):
+        for item in value.values():
+            yield from _list_originals(item, lang)
+    elif isinstance(value, list):
+        for item in value:
             yield from _list_originals(item, lang)

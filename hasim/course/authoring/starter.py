@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 
 from hasim.course.authoring.compiler import OWN_DEFAULTS, LessonSource, choose_topic
@@ -29,7 +30,12 @@ _REPLACED_SETTINGS = {"languages", "tools", "topics", "minutes", "prerequisite",
 
 def copy_source(source: LessonSource, name: str, edition: Edition | None) -> str:
     """Return a source for a new lesson with ids of its own. It has one edition or, with None, all of them."""
-    languages, tools = ([edition.lang], [edition.tools]) if edition else (source.lesson.languages, source.lesson.tools)
+    if edition:
+        languages: Sequence[str] = [edition.lang]
+        tools: Sequence[str] = [edition.tools]
+    else:
+        languages = source.lesson.languages
+        tools = source.lesson.tools
     names = _choose_names(source)
     cells = []
     for cell in source.cells:
@@ -54,9 +60,11 @@ def _choose_names(source: LessonSource) -> dict[str, str]:
 
 def _detach_block(block: Block, source: LessonSource, names: dict[str, str], topic: str) -> Block:
     """Remove the links to other notebooks of the course, and rename the activities and the demos."""
-    body, argument = re.sub(r"\[([^\[\]]+)\]\([\w-]+\.ipynb[^)]*\)", r"\1", block.body), block.argument
+    body = re.sub(r"\[([^\[\]]+)\]\([\w-]+\.ipynb[^)]*\)", r"\1", block.body)
+    argument = block.argument
     if block.kind in ACTIVITY_KINDS:
-        argument = names.get(old := source.get_activity_id(block), old)
+        old_id = source.get_activity_id(block)
+        argument = names.get(old_id, old_id)
     elif block.kind == "demo":
         argument = re.sub(r"^\d+", topic, argument)
     elif block.kind in ("lesson", "code-cell"):
@@ -86,8 +94,10 @@ def _keep_variant(document: str, choice: str, variants: set[str]) -> str:
     statements = list(split_statements(document))
     parents = {each.path[: each.path.index(choice)] for each in statements if choice in each.path}
     others = variants - {choice}
-    return "\n".join(
-        re.sub(rf"\.{choice}(?![\w-])", "", key) + text.removeprefix(key)
-        for _, text, path, key in statements
-        if not any(name in others and path[:depth] in parents for depth, name in enumerate(path))
-    )
+    kept = []
+    for _, text, path, key in statements:
+        has_counterpart = any(name in others and path[:depth] in parents for depth, name in enumerate(path))
+        if not has_counterpart:
+            plain_key = re.sub(rf"\.{choice}(?![\w-])", "", key)
+            kept.append(plain_key + text.removeprefix(key))
+    return "\n".join(kept)

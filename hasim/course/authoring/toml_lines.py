@@ -49,19 +49,23 @@ def split_statements(document: str) -> Iterator[Statement]:
     """
     lines, start = document.split("\n"), 0
     table: KeyPath = ()
-    lengths: Counter[KeyPath] = Counter()
+    lengths: Counter[KeyPath] = Counter()  # The number of items so far in each array of tables.
     for end in range(1, len(lines) + 1):
         text = "\n".join(lines[start:end])
         try:
             value = tomllib.loads(text)
         except tomllib.TOMLDecodeError:
-            continue
+            continue  # The statement goes on in the next line.
         if text.lstrip().startswith("["):
-            keys, table = _list_keys(value), ()
+            is_array_item = text.lstrip().startswith("[[")
+            keys = _list_keys(value)
+            table = ()
             for depth, key in enumerate(keys, 1):
                 table += (key,)
-                lengths[table] += depth == len(keys) and text.lstrip().startswith("[[")
-                table += (lengths[table] - 1,) if lengths[table] else ()
+                if is_array_item and depth == len(keys):
+                    lengths[table] += 1
+                if lengths[table]:  # The name of an array stands for its latest item.
+                    table += (lengths[table] - 1,)
             yield Statement(start, text, table)
         elif value and (match := _KEY.match(text)):
             yield Statement(start, text, table + _list_keys(tomllib.loads(f"{match[0]}= 0")), match[0].rstrip())
@@ -75,9 +79,12 @@ def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple
     reason, _, position = str(error).rpartition(" (at ")
     lines = document.split("\n")
     start = sum(statement.text.count("\n") + 1 for statement in split_statements(document))
+    # The message has a line and a column, except at the end of the document.
     index, column = [int(number) - 1 for number in re.findall(r"\d+", position)] or (len(lines), 0)
     # The parser notices a missing end only in a later statement.
-    if start < index and (index >= len(lines) or (_ASSIGNMENT.match(lines[index]) and "Unescaped" not in reason)):
+    is_at_end = index >= len(lines)
+    is_in_next_statement = not is_at_end and _ASSIGNMENT.match(lines[index]) and "Unescaped" not in reason
+    if start < index and (is_at_end or is_in_next_statement):
         return start, "the quotes or brackets that open on this line are not closed"
     character = lines[index][column : column + 1]
     if not character.isascii() and not character.isalpha():
@@ -112,8 +119,11 @@ def find_line_index(document: str, path: Sequence[str | int], quote: str = "", n
     if not count_shared_keys(closest):
         return None
     lines = closest.text.split("\n")
-    start = _find_item(lines, path[len(closest.path) :]) if closest.key and lines[1:] else 0
-    return closest.line_index + start + (find_text_index(lines[start:], quote, name) or 0)
+    start = 0
+    if closest.key and len(lines) > 1:
+        start = _find_item(lines, path[len(closest.path) :])
+    offset = find_text_index(lines[start:], quote, name) or 0
+    return closest.line_index + start + offset
 
 
 def find_text_index(lines: Sequence[str], quote: str = "", name: str = "") -> int | None:
@@ -127,7 +137,7 @@ def find_text_index(lines: Sequence[str], quote: str = "", name: str = "") -> in
 
 def _find_item(lines: Sequence[str], path: Sequence[str | int]) -> int:
     """Return the index of the line of an assignment on which the item at `path` in its value begins."""
-    depths = []
+    depths = []  # How many keys of the path exist after each line.
     for count in range(1, len(lines) + 1):
         text = _KEY.sub("value ", "\n".join(lines[:count]), count=1)
         value, depth = _parse_incomplete(text), 0

@@ -39,6 +39,7 @@ from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.replay.log.inputs import RunAction
+from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
@@ -76,10 +77,6 @@ class _MissingError(Exception):
     """A condition needs a resource that does not exist. Neither the condition nor its negation is met."""
 
 
-def _split_arguments(value: Any) -> tuple[list[Any], Table]:
-    return ([], value) if isinstance(value, Mapping) else ([value], {})
-
-
 def matches_value(actual: str, expected: Any) -> bool:
     """Return whether Pacemaker reads a text as an expected value, one of a list, or a value in a range.
 
@@ -90,27 +87,45 @@ def matches_value(actual: str, expected: Any) -> bool:
         return any(matches_value(actual, item) for item in expected)
     if isinstance(expected, bool):
         return parse_boolean(actual) is expected
-    number = _parse_number(actual)
     if isinstance(expected, Mapping):
-        limits = {key: _parse_number(_format_value(limit)) for key, limit in expected.items()}
-        if limits.keys() - {"min", "max"} or None in limits.values():
-            raise ExerciseError(f"a range has only a numeric min and max: {expected}")
-        lowest, highest = (limits.get(key, number) for key in ("min", "max"))
-        return lowest <= number <= highest if limits and number is not None else bool(actual and not limits)
+        return _is_in_range(actual, expected)
+    number = _parse_number(actual)
     text = _format_value(expected)
-    is_same_role = Role.parse(actual) is Role.parse(text) is not Role.UNKNOWN
+    role = Role.parse(actual)
+    is_same_role = role is not Role.UNKNOWN and role is Role.parse(text)
     return actual == text or is_same_role or (number is not None and number == _parse_number(text))
+
+
+def _is_in_range(actual: str, bounds: Table) -> bool:
+    """Return whether a text is a number between ``min`` and ``max``. Without either, any nonempty text matches."""
+    number = _parse_number(actual)
+    limits = {key: _parse_number(_format_value(limit)) for key, limit in bounds.items()}
+    if limits.keys() - {"min", "max"} or None in limits.values():
+        raise ExerciseError(f"a range has only a numeric min and max: {bounds}")
+    if not limits:
+        return bool(actual)
+    if number is None:
+        return False
+    return bool(limits.get("min", number) <= number <= limits.get("max", number))
 
 
 def _parse_number(text: str) -> Any:
     """Return a score, or a duration in seconds, or None."""
     if _INTEGER.fullmatch(text):
         return parse_score(text)
-    return None if (milliseconds := read_duration(text)) is None else milliseconds / 1000
+    milliseconds = read_duration(text)
+    return None if milliseconds is None else milliseconds / 1000
 
 
 def _format_value(value: Any) -> str:
-    return str(value).lower() if isinstance(value, bool) else re.sub(r"^([+-]?)inf$", r"\1INFINITY", str(value))
+    """Return a value of a table as Pacemaker spells it, such as "true" or "-INFINITY"."""
+    if isinstance(value, bool):
+        return str(value).lower()
+    return re.sub(r"^([+-]?)inf$", r"\1INFINITY", str(value))
+
+
+def _format_agent(leaf: Primitive) -> str:
+    return ":".join(filter(None, leaf.agent))
 
 
 def iter_ordered_pairs(order: Element) -> Iterator[tuple[tuple[str, str], tuple[str, str]]]:
@@ -122,7 +137,8 @@ def iter_ordered_pairs(order: Element) -> Iterator[tuple[tuple[str, str], tuple[
     for element in order.all("resource_set"):
         members = [(member.id, element.get("action") or "start") for member in element.all("resource_ref")]
         yield from product(earlier, members)
-        yield from combinations(members, 2) if parse_boolean(element.get("sequential")) is not False else ()
+        if parse_boolean(element.get("sequential")) is not False:
+            yield from combinations(members, 2)
         earlier += members
 
 
@@ -168,8 +184,16 @@ class ConditionChecker:
             return self._report(False, "missing", resource=error.args[0])
 
     def _evaluate(self, condition: Table) -> Finding:
-        calls = ((getattr(self, f"check_{name}"), *_split_arguments(value)) for name, value in condition.items())
-        return _combine(finding for check, first, keywords in calls for finding in check(*first, **keywords))
+        return _combine(self._iter_findings(condition))
+
+    def _iter_findings(self, condition: Table) -> Iterator[Finding]:
+        """Call the method for each key. Its value is a table of keyword arguments, or else the only argument."""
+        for name, value in condition.items():
+            check = getattr(self, f"check_{name}")
+            if isinstance(value, Mapping):
+                yield from check(**value)
+            else:
+                yield from check(value)
 
     def _report(self, met: object, key: str, **fields: object) -> Finding:
         return Finding(bool(met), translate(f"condition.{key}", self._lang, **fields))
@@ -188,10 +212,13 @@ class ConditionChecker:
             default = load_toml("defaults").get(kind, {}).get(name, "")
             met = matches_value(actual, wanted) or (not actual and matches_value(default, wanted))
             subject = translate("condition.of", self._lang, name=name, owner=owner) if owner else name
-            is_plain = not met and wanted != "" and isinstance(wanted, str | int)
-            key = "unset" if not actual else "wrong_value" if is_plain else "value"
-            if not (met or actual) and name in misplaced:
+            if actual:
+                can_quote_wanted = wanted != "" and isinstance(wanted, str | int)
+                key = "wrong_value" if not met and can_quote_wanted else "value"
+            elif not met and name in misplaced:
                 key = "set_as_parameter" if kind == "meta" else "set_as_meta"
+            else:
+                key = "unset"
             yield self._report(met, key, subject=subject, actual=actual, expected=_format_value(wanted))
 
     @cached_property
@@ -212,7 +239,9 @@ class ConditionChecker:
         return not {leaf.configured_id for leaf in resource.leaves()}.isdisjoint(self._list_primitives(name))
 
     def _list_nodes(self, nodes: Nodes) -> list[str]:
-        return list(self._session.nodes) if nodes == "all" else [nodes] if isinstance(nodes, str) else nodes
+        if nodes == "all":
+            return list(self._session.nodes)
+        return [nodes] if isinstance(nodes, str) else nodes
 
     def _locate(self, name: str, role: str = "") -> set[str]:
         nodes = set(self._session.running().get(name, ()))
@@ -255,8 +284,14 @@ class ConditionChecker:
         others = {node for name in self._list_primitives(other or resource) for node in self._locate(name)}
         for name in self._list_primitives(resource):
             nodes = self._locate(name, role)
-            met = bool(nodes) if on == "anywhere" else nodes == set(() if on == "nowhere" else self._list_nodes(on))
-            fields = {"resource": f"{name} ({role})" if role else name, "nodes": format_list(sorted(nodes), self._lang)}
+            if on == "anywhere":
+                met = bool(nodes)
+            elif on == "nowhere":
+                met = not nodes
+            else:
+                met = nodes == set(self._list_nodes(on))
+            label = f"{name} ({role})" if role else name
+            fields = {"resource": label, "nodes": format_list(sorted(nodes), self._lang)}
             yield self._report(met, "runs" if nodes else "stopped", **fields)
             if other:
                 is_together = nodes <= others if same_node_as else bool(nodes & others)
@@ -281,7 +316,7 @@ class ConditionChecker:
         def compare(leaf: Primitive) -> Iterator[Finding]:
             name = leaf.configured_id
             yield self._report(True, "exists", resource=name)
-            yield from self._compare({"agent": ":".join(filter(None, leaf.agent))}, {"agent": agent}, name)
+            yield from self._compare({"agent": _format_agent(leaf)}, {"agent": agent}, name)
             if clone is not None:
                 yield self._report(bool(leaf.in_clone) == clone, "cloned" if leaf.in_clone else "single", resource=name)
             yield from self._compare({"promotable": leaf.top.promotable}, {"promotable": promotable}, name)
@@ -291,21 +326,33 @@ class ConditionChecker:
             for task, options in operations.items():
                 yield self._compare_operation(leaf, task, options)
 
+        def compare_leaves(resource: Resource) -> Finding:
+            return _combine(finding for leaf in resource.leaves() for finding in compare(leaf))
+
         resources = self._list_resources(id)
         if not id:
             leaves = (leaf for leaf in resources if isinstance(leaf, Primitive))
-            resources = [leaf for leaf in leaves if matches_value(":".join(filter(None, leaf.agent)), agent or {})]
-        findings = (_combine(item for leaf in found.leaves() for item in compare(leaf)) for found in resources)
-        name = id or (agent if isinstance(agent, str) else next(iter(agent or ()), ""))
-        yield _choose(findings, self._report(False, "missing_agent" if agent and not id else "missing", resource=name))
+            resources = [leaf for leaf in leaves if matches_value(_format_agent(leaf), agent or {})]
+        if id or not agent:
+            missing = self._report(False, "missing", resource=id)
+        else:
+            first_agent = agent if isinstance(agent, str) else agent[0]
+            missing = self._report(False, "missing_agent", resource=first_agent)
+        yield _choose(map(compare_leaves, resources), missing)
 
     def _compare_operation(self, leaf: Primitive, task: str, expected: Table) -> Finding:
-        # Only monitors require explicit configuration. Other operations fall back to the defaults.
-        intervals = [ms for name, ms in leaf.operation_by_key if name == task and ms] if task == "monitor" else [0]
-        options = (read_op_options(leaf, task, interval) for interval in intervals)
-        enabled = (values for values in options if parse_boolean(values.get("enabled")) is not False)
-        owner, exists = f"{leaf.configured_id} ({task})", self._report(True, "monitor", resource=leaf.configured_id)
-        findings = (_combine([exists, *self._compare(values, expected, owner)]) for values in enabled)
+        """Return whether one of a primitive's enabled operations named `task` has the expected options."""
+        if task == "monitor":
+            intervals = [interval for name, interval in leaf.operation_by_key if name == task and interval]
+        else:
+            intervals = [0]  # Only monitors require explicit configuration. Other operations have defaults.
+        owner = f"{leaf.configured_id} ({task})"
+        exists = self._report(True, "monitor", resource=leaf.configured_id)
+        findings = []
+        for interval in intervals:
+            options = read_op_options(leaf, task, interval)
+            if parse_boolean(options.get("enabled")) is not False:
+                findings.append(_combine([exists, *self._compare(options, expected, owner)]))
         return _choose(findings, self._report(False, "no_monitor", resource=leaf.configured_id))
 
     def check_group(self, members: list[str], id: str = "") -> Iterator[Finding]:
@@ -345,19 +392,18 @@ class ConditionChecker:
     ) -> Iterator[Finding]:
         """Check that a colocation constraint or a group places a resource relative to a primary resource."""
         findings = []
+        expected = {"score": score, "with-rsc-role": primary_role}
         for item in self._cluster.colocations:
             if self._is_related(item.dependent, resource) and self._is_related(item.primary, primary):
                 role = "Started" if item.primary_role is Role.UNKNOWN else item.primary_role.text
                 actual = {"score": format_score(item.score), "with-rsc-role": role}
                 key = "colocation" if item.score >= 0 else "anti_colocation"
                 found = self._report(True, key, name=item.id, resource=resource, primary=primary, score=actual["score"])
-                compared = self._compare(actual, {"score": score, "with-rsc-role": primary_role}, item.id)
-                findings.append(_combine([*compared, found]))
-        for group in (each for each in self._list_groups(primary, resource) if each.colocated):
-            actual, expected = (
-                {"score": "INFINITY", "with-rsc-role": "Started"},
-                {"score": score, "with-rsc-role": primary_role},
-            )
+                findings.append(_combine([*self._compare(actual, expected, item.id), found]))
+        for group in self._list_groups(primary, resource):
+            if not group.colocated:
+                continue
+            actual = {"score": "INFINITY", "with-rsc-role": "Started"}
             found = self._report(True, "group_colocation", name=group.id, resource=resource, primary=primary)
             findings.append(_combine([*self._compare(actual, expected, group.id), found]))
         if primary_role is None and matches_value("INFINITY", score):
@@ -384,35 +430,45 @@ class ConditionChecker:
                     actual["kind"] = read_order_kind(element)
                     found = self._report(True, "order", name=element.id, first=first, then=then)
                     findings.append(_combine([*self._compare(actual, expected, element.id), found]))
-        for group in (each for each in self._list_groups(first, then) if each.ordered):
+        for group in self._list_groups(first, then):
+            if not group.ordered:
+                continue
             actual = {"first-action": "start", "then-action": "start", "kind": "Mandatory"}
             found = self._report(True, "group_order", name=group.id, first=first, then=then)
             findings.append(_combine([*self._compare(actual, expected, group.id), found]))
         if matches_value("Mandatory", kind) and matches_value("start", first_action) and then_action == "start":
-            links = (
-                link
-                for element in self._cluster.cib.constraints.all("rsc_order")
-                for (before, before_action), (after, after_action) in iter_ordered_pairs(element)
-                if (read_order_kind(element), before_action, after_action) == ("Mandatory", "start", "start")
-                for link in product(self._list_resources(before), self._list_resources(after))
-            )
-            if self._is_chained(first, then, links, "ordered"):
+            if self._is_chained(first, then, self._iter_mandatory_starts(), "ordered"):
                 findings.append(self._report(True, "chained_order", first=first, then=then))
         yield _choose(findings, self._report(False, "no_order", first=first, then=then))
 
+    def _iter_mandatory_starts(self) -> Iterator[tuple[Resource, Resource]]:
+        """Yield each pair of resources of which a constraint requires the first to start before the second."""
+        for element in self._cluster.cib.constraints.all("rsc_order"):
+            for (before, before_action), (after, after_action) in iter_ordered_pairs(element):
+                if read_order_kind(element) == "Mandatory" and before_action == after_action == "start":
+                    yield from product(self._list_resources(before), self._list_resources(after))
+
     def _is_chained(self, first: str, then: str, links: Iterable[tuple[Resource, Resource]], option: str) -> bool:
         """Return whether `links`, and the groups that have the attribute `option`, lead from `first` to `then`."""
-        groups = (each for each in self._list_resources() if isinstance(each, Group) and getattr(each, option))
-        edges = {
-            (before.configured_id, after.configured_id)
-            for link in (*links, *(pair for group in groups for pair in pairwise(group.children)))
-            for before, after in product(link[0].leaves(), link[1].leaves())
-        }
-        reached = {leaf.configured_id for each in self._list_resources(first) for leaf in each.leaves()}
-        found: set[str] = set()
-        while reached := {after for before, after in edges if before in reached} - found:
-            found |= reached
-        return any(leaf.configured_id in found for each in self._list_resources(then) for leaf in each.leaves())
+        pairs = list(links)
+        for group in self._list_resources():
+            if isinstance(group, Group) and getattr(group, option):
+                pairs += pairwise(group.children)
+        edges = set()
+        for earlier, later in pairs:
+            for before, after in product(earlier.leaves(), later.leaves()):
+                edges.add((before.configured_id, after.configured_id))
+
+        # A breadth-first search.
+        frontier = self._find_leaf_ids(first)
+        reached: set[str] = set()
+        while frontier:
+            frontier = {after for before, after in edges if before in frontier} - reached
+            reached |= frontier
+        return not reached.isdisjoint(self._find_leaf_ids(then))
+
+    def _find_leaf_ids(self, name: str) -> set[str]:
+        return {leaf.configured_id for resource in self._list_resources(name) for leaf in resource.leaves()}
 
     def _list_groups(self, first: str, then: str) -> list[Group]:
         """List the groups in which one member comes before another."""
@@ -465,8 +521,11 @@ class ConditionChecker:
         for node in self._list_nodes(name):
             if state is not None:
                 actual = queries.get_node_state(self._session, node)
-                own = self._session.view(node) if actual in ("offline", "unclean") else None
-                key = "node_apart" if own and own.nodes.get(node) == "online" else "node_state"
+                key = "node_state"
+                if actual in ("offline", "unclean"):
+                    own_view = self._session.view(node)
+                    if own_view and own_view.nodes.get(node) == "online":  # It runs in another partition.
+                        key = "node_apart"
                 yield self._report(matches_value(actual, state), key, node=node, state=actual)
             known = self._cluster.node(node)
             yield from self._compare(known.attributes if known else {}, attributes, node)
@@ -495,7 +554,8 @@ class ConditionChecker:
         self, name: str, on: Nodes = "all", active: bool | None = None, enabled: bool | None = None
     ) -> Iterator[Finding]:
         """Check whether a systemd unit is active or starts at boot. By default, it must be active."""
-        active = True if active is None and enabled is None else active
+        if active is None and enabled is None:
+            active = True
         for node in self._list_nodes(on):
             for state, negation, wanted in (("active", "inactive", active), ("enabled", "disabled", enabled)):
                 if wanted is not None:
@@ -537,17 +597,26 @@ class ConditionChecker:
         for node in self._list_nodes(on):
             met = queries.can_be_fenced(self._session.world, node)
             seconds = 0 if met else find_long_fence_delay(self._session.world, node)
-            key = "fenceable" if met else "fenced_late" if seconds else "not_fenceable"
+            if met:
+                key = "fenceable"
+            elif seconds:
+                key = "fenced_late"
+            else:
+                key = "not_fenceable"
             yield self._report(met, key, node=node, seconds=seconds)._replace(is_from_copy=True)
 
     def check_failover(self, /, **options: Any) -> Iterator[Finding]:
         """Check on a copy that a service survives faults. See `FailoverTrial` for the options."""
         injections, error = run_trial(self._session, **options)
         for event, before, after in injections:
-            inputs, start = tuple(entry.to_json() for entry in after.inputs), len(before.inputs)
+            inputs = tuple(entry.to_json() for entry in after.inputs)
+            start = len(before.inputs)
             is_survived = error is None or error.step is not after
             self.trials.append(FaultTrial(event.describe(self._lang), inputs[start:], is_survived, inputs[:start]))
-        yield Finding(False, error.describe(self._lang), error.list_inputs()) if error else Finding(True)
+        if error:
+            yield Finding(False, error.describe(self._lang), error.list_inputs())
+        else:
+            yield Finding(True)
 
     def check_check(self, name: str, **arguments: Any) -> Iterator[Finding]:
         """Run one of the named checks, which are written in Python."""
@@ -559,29 +628,37 @@ class ConditionChecker:
         self, pattern: str = "", on: Nodes = "", status: Any = 0, output: str = "", before: str = ""
     ) -> Iterator[Finding]:
         """Check that the learner ran a matching command, optionally before the primitive `before` first started."""
+
+        def is_match(step: Step) -> bool:
+            action = step.input.action
+            if not isinstance(action, RunAction):
+                return False
+            if on and action.node not in self._list_nodes(on):
+                return False
+            command = " ".join([action.line, *map(str, action.typed or ())])
+            if not re.search(pattern, command) or not matches_value(str(step.result.exit), status):
+                return False
+            return bool(re.search(output, step.result.stdout + step.result.stderr, re.MULTILINE))
+
         steps = []
         for step in self._session.history:
             steps.append(step)
             operations = (record for record in step.records if isinstance(record, OperationStartRecord))
             if any((record.resource, record.operation) == (before, "start") for record in operations):
                 break
-        met = any(
-            isinstance(action := step.input.action, RunAction)
-            and (not on or action.node in self._list_nodes(on))
-            and re.search(pattern, " ".join([action.line, *map(str, action.typed or ())]))
-            and matches_value(str(step.result.exit), status)
-            and re.search(output, step.result.stdout + step.result.stderr, re.MULTILINE)
-            for step in steps
-        )
+        met = any(map(is_match, steps))
         yield self._report(met, "ran" if met else "not_run")
 
     def check_answer(self, match: str | list[str], last: bool = False) -> Iterator[Finding]:
         """Check that the answer has the time and the groups of a match in the journals of the initial cluster."""
         expected = log_answers.find_answer(self._session.initial_world, match, last)
         given = log_answers.read_answer(self._session.history)
-        met = bool(given) and expected.matches(given)
-        key = "answer" if met else "wrong_answer" if given else "no_answer"
-        yield self._report(met, key)
+        if not given:
+            yield self._report(False, "no_answer")
+        elif expected.matches(given):
+            yield self._report(True, "answer")
+        else:
+            yield self._report(False, "wrong_answer")
 
     def check_event(self, kind: str, **details: Any) -> Iterator[Finding]:
         """Check that an event of a kind, such as "monitor-failed", has occurred with these attributes.
@@ -614,12 +691,11 @@ class ConditionChecker:
     def check_interrupted(self, resources: list[str], /) -> Iterator[Finding]:
         """Check that the cluster has stopped one of the primitives."""
         records = (record for step in self._session.history for record in step.records)
-        stops = (item for item in records if isinstance(item, OperationStartRecord) and item.operation == "stop")
-        findings = (
-            self._report(stop.resource in resources, "interrupted", resource=stop.resource, node=stop.node)
-            for stop in stops
-        )
-        yield next((finding for finding in findings if finding.met), self._report(False, "not_interrupted"))
+        for record in records:
+            if isinstance(record, OperationStartRecord) and record.operation == "stop" and record.resource in resources:
+                yield self._report(True, "interrupted", resource=record.resource, node=record.node)
+                return
+        yield self._report(False, "not_interrupted")
 
     def check_downtime(self, max: float) -> Iterator[Finding]:
         """Check that the website was down for at most `max` seconds."""

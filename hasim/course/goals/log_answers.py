@@ -22,6 +22,13 @@ _SECONDS_PER_DAY: Final = 86_400
 _MARKER: Final = " # answer"
 _OPERATIONS: Final = "start|stop|monitor|promote|demote|migrate_to|migrate_from|reload|notify"
 _SYNONYMS: Final = {"start": "starting|起動|開始", "stop": "stopping|停止", "monitor": "monitoring|監視|モニター?"}
+_STAMP, _TIME_OF_DAY = slice(0, 15), slice(7, 15)
+"""Where a journal line has "Jan 01 09:00:00", and only "09:00:00"."""
+
+
+class _JournalLine(NamedTuple):
+    node: str
+    text: str
 
 
 class LogAnswer(NamedTuple):
@@ -45,18 +52,22 @@ class LogAnswer(NamedTuple):
         time, *names = (normalize("NFKC", field) for field in given)
         # A line that recalls an earlier event ends with the time of that event.
         recalled = re.search(r" at (\w{3} .*)", time)
-        if not any(is_same_time(recalled[1] if recalled else time, each) for each in self.times):
+        given_time = recalled[1] if recalled else time
+        if not any(is_same_time(given_time, each) for each in self.times):
             return False
-        return all(
-            (self._find_names(" ".join(names), name) or self._find_names(time, name)) == {name.lower()}
-            for name in self.words[1:]
-        )
+        for name in self.words[1:]:
+            offered = self._find_names(" ".join(names), name) or self._find_names(time, name)
+            if offered != {name.lower()}:
+                return False
+        return True
 
     def _find_names(self, text: str, name: str) -> set[str]:
         """Return what a text offers in place of a name, so that listing all candidates is not an answer."""
         # A pasted line can mention two nodes, and the question's pattern selects the one that is meant.
         groups = [group for each in self.patterns for found in re.finditer(each, text) for group in found.groups()]
-        text, kind = " ".join(groups) if name in groups else text, self.get_kind(name)
+        if name in groups:
+            text = " ".join(groups)
+        kind = self.get_kind(name)
         text = re.sub("fail-count-|last-failure-", "", text.lower())
         text = re.sub("(?<=[a-z0-9])[\u2010-\u2015\u2212ー]", "-", text)  # Input methods replace the hyphen.
         if kind == "operation":
@@ -74,26 +85,28 @@ def find_answer(world: World, match: str | Sequence[str], last: bool = False) ->
     match, or of its last match with `last`. Raises ExerciseError if a pattern does not match.
     """
     first, *others = [match] if isinstance(match, str) else match
-    lines = [(node, line) for node, machine in world.machines.items() for line in str(machine.journal).splitlines()]
-    times = {stamp: parse_log_time(stamp, world.now, world.timezone) for stamp in _list_stamps(lines)}
-    lines = sorted((item for item in lines if item[1][:15] in times), key=lambda item: times[item[1][:15]])
+    lines = _merge_journals(world)
 
     def search(pattern: str, start: int, is_last: bool = False) -> tuple[int, re.Match[str]]:
         indexes = range(start, len(lines))
-        for index in reversed(indexes) if is_last else indexes:
-            if found := re.search(pattern, lines[index][1]):
+        if is_last:
+            indexes = indexes[::-1]
+        for index in indexes:
+            if found := re.search(pattern, lines[index].text):
                 return index, found
         raise ExerciseError(f"no line of the journals matches {pattern!r}")
 
     index, found = search(first, 0, last)
     node, line = lines[index]
-    words, event_times = [line[7:15], *found.groups()], [line[7:15]]
+    words = [line[_TIME_OF_DAY], *found.groups()]
+    event_times = [line[_TIME_OF_DAY]]
     if failure := re.search(r"Result of (\S+) operation for (\S+) on (\S+): (?!ok)", line):
         # The controller logs when a failed operation ended. The scheduler and the status show when it began.
         report = re.escape("recorded for {} of {} on {} at ".format(*failure.groups()))
-        same_second = [text[:15] for _, text in lines].index(line[:15])
+        same_second = [text[_STAMP] for _, text in lines].index(line[_STAMP])
         with suppress(ExerciseError):
-            event_times.append(search(f"{report}(.*)", same_second)[1][1])
+            _, reported = search(f"{report}(.*)", same_second)
+            event_times.append(reported[1])
     for pattern in others:
         index, found = search(pattern, index)
         words += found.groups()
@@ -104,9 +117,16 @@ def find_answer(world: World, match: str | Sequence[str], last: bool = False) ->
     return LogAnswer(tuple(words), node, line, tuple(event_times), (first, *others), kinds)
 
 
-def _list_stamps(lines: Sequence[tuple[str, str]]) -> set[str]:
-    """Return the timestamps. The further lines of a long message have none."""
-    return {line[:15] for _, line in lines if re.match(r"[A-Z][a-z]{2} \d\d \d\d:\d\d:\d\d ", line)}
+def _merge_journals(world: World) -> list[_JournalLine]:
+    """Return the lines of all journals in order of time, except the further lines of long messages."""
+    lines = []
+    for node, machine in world.machines.items():
+        for text in str(machine.journal).splitlines():
+            lines.append(_JournalLine(node, text))
+    stamps = {text[_STAMP] for _, text in lines if re.match(r"[A-Z][a-z]{2} \d\d \d\d:\d\d:\d\d ", text)}
+    times = {stamp: parse_log_time(stamp, world.now, world.timezone) for stamp in stamps}
+    stamped = [line for line in lines if line.text[_STAMP] in times]
+    return sorted(stamped, key=lambda line: times[line.text[_STAMP]])
 
 
 def format_command(fields: Sequence[str]) -> str:

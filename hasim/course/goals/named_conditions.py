@@ -50,13 +50,14 @@ RECOVERY_MARGIN_SECONDS: Final = 1
 def is_one_cluster(session: Session) -> bool:
     """Return whether both nodes see each other online, have quorum and agree on the DC."""
     views = [session.view(node) for node in session.nodes]
-    return (
-        all(
-            view is not None and view.quorate and all(view.nodes.get(node) == "online" for node in session.nodes)
-            for view in views
-        )
-        and len({view.dc for view in views if view is not None}) == 1
-    )
+    dcs = set()
+    for view in views:
+        if view is None or not view.quorate:
+            return False
+        if any(view.nodes.get(node) != "online" for node in session.nodes):
+            return False
+        dcs.add(view.dc)
+    return len(dcs) == 1
 
 
 def has_two_node_quorum(session: Session) -> bool:
@@ -76,7 +77,9 @@ def is_port_closed(session: Session, node: str, port: str) -> bool:
 def get_interval(session: Session) -> float:
     """Return the shortest interval, in seconds, of httpd's enabled monitors, or infinity if it has none."""
     httpd = find_element(session, "httpd")
-    operations = [] if httpd is None else [op for op in httpd.walk() if op.tag == "op" and op.get("name") == "monitor"]
+    if httpd is None:
+        return inf
+    operations = [op for op in httpd.walk() if op.tag == "op" and op.get("name") == "monitor"]
     intervals = [parse_duration(op.get("interval", "0")) for op in operations if is_true(op.get("enabled", "true"))]
     return min((interval / 1000 for interval in intervals if interval), default=inf)
 
@@ -90,7 +93,9 @@ def crash(session: Session) -> Session:
 def count_crashes_until_failover(session: Session) -> float:
     """Count the crashes needed for another node to take over the site. Return infinity if five are not enough."""
     node = get_site_node(session)
-    for count in range(1, 6) if node else ():
+    if not node:
+        return inf
+    for count in range(1, 6):
         session = crash(session)
         if get_site_node(session) not in (node, ""):
             return count
@@ -189,7 +194,9 @@ def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
     passed, errors = True, ""
     for action, status, processes in MANUAL_TEST:
         result = probe.run(node, f"{AGENT} {action}")
-        passed &= (result.exit, len(probe.run(node, "pgrep -x sleep").stdout.split())) == (status, processes)
+        process_ids = probe.run(node, "pgrep -x sleep").stdout.split()
+        if result.exit != status or len(process_ids) != processes:
+            passed = False
         errors += result.stderr
     return passed, errors
 
@@ -197,14 +204,19 @@ def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
 def run_after_crash(session: Session, node: str, action: str) -> int | None:
     """Return an action's exit status after a crash outside the cluster, or None if the agent starts no process."""
     probe = _prepare_manual_test(session, node)
-    return (
-        None if probe.run(node, f"{AGENT} start; pkill -9 -x sleep").exit else probe.run(node, f"{AGENT} {action}").exit
-    )
+    if probe.run(node, f"{AGENT} start; pkill -9 -x sleep").exit:
+        return None
+    return probe.run(node, f"{AGENT} {action}").exit
 
 
 def _is_agent_correct(session: Session, node: str) -> bool:
-    monitor, stop = (run_after_crash(session, node, action) for action in ("monitor", "stop"))
-    return bool(monitor) and stop == 0 and run_manual_test(session, node)[0]
+    """Return whether the agent reports a crash, stops successfully after one, and passes the manual test."""
+    monitor_status = run_after_crash(session, node, "monitor")
+    stop_status = run_after_crash(session, node, "stop")
+    if not monitor_status or stop_status != 0:
+        return False
+    passed, _ = run_manual_test(session, node)
+    return passed
 
 
 def _leaves_process(session: Session, node: str) -> bool:
@@ -246,9 +258,10 @@ def recovers_in_order(session: Session, first: str, then: str) -> bool:
 
 def has_same_resources(session: Session) -> bool:
     """Return whether no primitive has been added or removed."""
-    cibs = get_current_cib(session.initial_world), get_cib(session)
-    before, after = ({primitive.id for primitive in list_primitives(cib)} if cib else None for cib in cibs)
-    return before == after
+    initial, current = get_current_cib(session.initial_world), get_cib(session)
+    if initial is None:
+        return False
+    return {each.id for each in list_primitives(initial)} == {each.id for each in list_primitives(current)}
 
 
 def is_unchanged(session: Session, resource: str) -> bool:
@@ -265,9 +278,14 @@ NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset["Normalized
 def _normalize(element: Element) -> NormalizedElement:
     """Return an element's content without ids, target-role and empty children, which tools may add."""
     attributes = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
-    children = (child for child in element.children if child.get("name") != "target-role")
-    normalized = frozenset(_normalize(child) for child in children)
-    return element.tag, attributes, frozenset(child for child in normalized if child[1] or child[2])
+    children = set()
+    for child in element.children:
+        if child.get("name") == "target-role":
+            continue
+        tag, child_attributes, grandchildren = _normalize(child)
+        if child_attributes or grandchildren:
+            children.add((tag, child_attributes, grandchildren))
+    return element.tag, attributes, frozenset(children)
 
 
 CHECKS: Final[Mapping[str, Callable[..., bool]]] = {

@@ -95,7 +95,8 @@ def measure_downtime(session: Session) -> float:
     start = session.initial_world.time
     # Subtracting the uptime also counts the periods in which the address was deleted or changed.
     served = (span for span in session.timeline().service_spans if span.address == VIRTUAL_ADDRESS)
-    return (session.world.time - start - sum(max(0, span.end - max(span.start, start)) for span in served)) / 1000
+    uptime_ms = sum(max(0, span.end - max(span.start, start)) for span in served)
+    return (session.world.time - start - uptime_ms) / 1000
 
 
 def was_multiple_active(session: Session, resource: str) -> bool:
@@ -136,4 +137,5 @@ def run_trial(session: Session, **options: Any) -> TrialOutcome:
         if len(_trials) >= _MAX_CACHED_TRIALS:
             del _trials[next(iter(_trials))]
         _trials[key] = session.world, FailoverTrial(**options).run(session.world)
-    return _trials[key][1]
+    _, outcome = _trials[key]
+    return outcome

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum, auto
 from itertools import islice
@@ -162,7 +162,9 @@ class SessionGrade:
 
 def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
     """Return at most `limit` characters of untrusted text, replacing those that cannot be encoded."""
-    return (text if len(text) <= limit else text[: limit - 1] + "…").encode(errors="replace").decode()
+    if len(text) > limit:
+        text = text[: limit - 1] + "…"
+    return text.encode(errors="replace").decode()
 
 
 def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeStatus.FAILED) -> SessionGrade:
@@ -214,7 +216,8 @@ def grade_session(
     >>> grade.points, grade.misconception
     (50, 'cleanup-moves-back')
     """
-    grade, lesson = SessionGrade(learner), load_exercise_file(exercises) if exercises else {}
+    grade = SessionGrade(learner)
+    lesson = load_exercise_file(exercises) if exercises else {}
     if text.count("\n") > MAX_INPUTS:
         return mark_ungraded(grade, translate("grade.too-many-steps", lang, count=MAX_INPUTS))
     try:
@@ -229,7 +232,9 @@ def grade_session(
         raise
     except Exception as error:  # Submitted files are untrusted.
         problem = translate("grade.error", lang, reason=f"{type(error).__name__}: {error}")
-    return _mark_other_version(grade, lang, problem) if _has_other_version(grade) else mark_ungraded(grade, problem)
+    if _has_other_version(grade):
+        return _mark_other_version(grade, lang, problem)
+    return mark_ungraded(grade, problem)
 
 
 def _identify_attempt(grade: SessionGrade, text: str) -> SessionGrade:
@@ -272,36 +277,64 @@ def _grade_attempt(
     seed = header.get("seed", 0)
     if not isinstance(seed, int) or seed.bit_length() > MAX_SEED_BITS:
         raise SessionError("seed must be a 64-bit integer")
-    names = list(revisions)
-    is_known = claim.revision in revisions
-    tables = [revisions[name] for name in names[names.index(claim.revision) if is_known else -1 :]]
+    tables = _select_tables(revisions, claim.revision)
     if tables[0].get("exam") and header.get("exam") != exam:
         return mark_ungraded(claim, translate("grade.other-exam", lang, number=exam), GradeStatus.REJECTED)
 
-    session = Session.loads(format_session_file({**header, "lang": lang}, ()) + text.lstrip().partition("\n")[2])
+    _, _, input_lines = text.lstrip().partition("\n")
+    session = Session.loads(format_session_file({**header, "lang": lang}, ()) + input_lines)
     tools = _detect_tools(session)
-    activities = [build_activity(claim.exercise, each, exam if each.get("exam") else seed, tools) for each in tables]
-    origin = activities[0]
-    if not origin.setup.is_origin_of(session):
-        if is_known and not _has_other_version(claim):
+    activities = []
+    for table in tables:
+        variant = exam if table.get("exam") else seed
+        activities.append(build_activity(claim.exercise, table, variant, tools))
+    if not activities[0].setup.is_origin_of(session):
+        if claim.revision in revisions and not _has_other_version(claim):
             return mark_ungraded(claim, translate("grade.wrong-initial-state", lang), GradeStatus.REJECTED)
         return _mark_other_version(claim, lang)
+    return _grade_replay(claim, session, activities, revisions, lang)
+
+
+def _select_tables(revisions: Mapping[str, Table], claimed: str) -> list[Table]:
+    """Return the table of the claimed revision and all later ones, or only the current one if it is unknown."""
+    tables = list(revisions.values())
+    if claimed not in revisions:
+        return tables[-1:]
+    return tables[list(revisions).index(claimed) :]
+
+
+def _grade_replay(
+    claim: SessionGrade, session: Session, activities: Sequence[Activity], revisions: Mapping[str, Table], lang: str
+) -> SessionGrade:
+    """Grade a session that has started from the first of `activities`. The others are its later revisions."""
+    origin, *later = activities
+    current = list(revisions)[-1]
+    is_known = claim.revision in revisions
     is_foreign = bool(claim.revision) and not is_known
     if isinstance(origin, Question) and is_foreign:
         return _mark_other_version(claim, lang)
 
     # The later goals of a task with the same setup may be corrections, so the best result counts.
-    claim = replace(claim, max_points=get_max_points(tables[-1]))
-    later = [each for each in activities[1:] if isinstance(origin, Task) and each.setup == origin.setup]
-    grades = [_evaluate_session(claim, each, session, lang) for each in (origin, *later)]
-    grade = max(reversed(grades), key=lambda each: (each.points, each.done))
-    if not grade.done and (is_foreign or (_has_other_version(claim) and _has_diverged(session, grade))):
+    candidates = [origin]
+    if isinstance(origin, Task):
+        candidates += [each for each in later if each.setup == origin.setup]
+    claim = replace(claim, max_points=get_max_points(revisions[current]))
+    grades = [_evaluate_session(claim, each, session, lang) for each in candidates]
+    best = max(reversed(grades), key=lambda each: (each.points, each.done))  # Of equal grades, the newest counts.
+    if not best.done and (is_foreign or (_has_other_version(claim) and _has_diverged(session, best))):
         return _mark_other_version(claim, lang)
-    if claim.revision == names[-1]:
-        return grade
-    key = "unknown" if not is_known else "compared" if grades[-1].revision == names[-1] else "earlier"
-    remark = translate(f"grade.revision.{key}", lang, revision=claim.revision, points=f"{grades[-1].points:g}")
-    return replace(grade, is_superseded=is_known, revision_remark=remark)
+    if claim.revision == current:
+        return best
+
+    newest = grades[-1]
+    if not is_known:
+        key = "unknown"
+    elif newest.revision == current:
+        key = "compared"
+    else:
+        key = "earlier"
+    remark = translate(f"grade.revision.{key}", lang, revision=claim.revision, points=f"{newest.points:g}")
+    return replace(best, is_superseded=is_known, revision_remark=remark)
 
 
 def _detect_tools(session: Session) -> str:
@@ -320,7 +353,9 @@ def _has_diverged(session: Session, grade: SessionGrade) -> bool:
 
 
 def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session, lang: str) -> SessionGrade:
-    first_answer, help_used = session.header.get(FIRST_ANSWER_KEY), session.header.get(ATTEMPT_KEY, {})
+    """Return a copy of `grade` with the result of one revision of the exercise."""
+    first_answer = session.header.get(FIRST_ANSWER_KEY)
+    help_used = session.header.get(ATTEMPT_KEY, {})
     answer = str(first_answer or session.header.get("answer", ""))
     result = exercise.evaluate(session, answer, lang)
     grade = replace(
@@ -353,10 +388,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
             correct_answer="" if result.done else exercise.format_choice(exercise.solve(), lang),
         )
     if not result.done and session.history:
-        start = session.fork()
-        start.reset()
-        hundredths = grade.max_points * _compute_percentage(exercise.evaluate(start), result)
-        grade = replace(grade, points=hundredths / 100 if hundredths % 100 else hundredths // 100)
+        grade = replace(grade, points=_compute_partial_points(exercise, session, result, grade.max_points))
     return replace(
         grade,
         unmet_goals=tuple((number, text) for number, (text, met) in enumerate(result.goals, 1) if not met),
@@ -374,10 +406,20 @@ def _list_advice(exercise: Activity, session: Session, result: ExerciseResult, l
     return tuple(shorten(text, MAX_ADVICE_CHARACTERS) for text in dict.fromkeys(texts) if text)
 
 
-def _compute_percentage(initial: ExerciseResult, final: ExerciseResult) -> int:
-    """Return the share of the points for an unsolved task, as described in `SessionGrade`."""
-    outcomes = [is_met for (_, was_met), (_, is_met) in zip(initial.goals, final.goals, strict=False) if not was_met]
-    return (100 * sum(outcomes) - 50 * all(outcomes)) // len(outcomes) if outcomes else 0
+def _compute_partial_points(task: Task, session: Session, result: ExerciseResult, max_points: int) -> float:
+    """Return the points for an unsolved task, as described in `SessionGrade`. A whole number is an int."""
+    start = session.fork()
+    start.reset()
+    pairs = zip(task.evaluate(start).goals, result.goals, strict=False)
+    outcomes = [is_met for (_, was_met), (_, is_met) in pairs if not was_met]
+    if not outcomes:
+        return 0
+    earned = 100 * outcomes.count(True)
+    if all(outcomes):  # Something else is broken, so one goal counts half.
+        earned -= 50
+    percentage = earned // len(outcomes)
+    hundredths = max_points * percentage
+    return hundredths / 100 if hundredths % 100 else hundredths // 100
 
 
 def _describe_actions(steps: Iterable[Step]) -> Iterator[str]:
@@ -389,4 +431,5 @@ def _describe_actions(steps: Iterable[Step]) -> Iterator[str]:
                 words = [f"{node}#", line, *(typed or ())]
             case _:
                 words = list(SessionInput(action).to_json().values())
-        yield shorten(" ".join(" ".join(map(str, words)).split()), MAX_ACTION_CHARACTERS)
+        text = " ".join(map(str, words))
+        yield shorten(" ".join(text.split()), MAX_ACTION_CHARACTERS)

@@ -82,7 +82,9 @@ def _find_last_action(text: str) -> str:
         journal = parse_journal(text)
     except SessionError:
         return ""
-    descriptions = (_describe_input(data) for data in reversed(journal.done if journal is not None else ()))
+    if journal is None:
+        return ""
+    descriptions = map(_describe_input, reversed(journal.done))
     return next(filter(None, descriptions), "")
 
 
@@ -95,37 +97,43 @@ def _describe_input(data: Any) -> str:
 def format_progress_table(rows: Iterable[LearnerProgress], lang: str) -> str:
     """Format the progress table. Learners without sessions come first, then those idle the longest."""
     ordered = sorted(rows, key=lambda row: (row.idle_minutes is not None, -(row.idle_minutes or 0), row.learner))
-    cells = [[translate(f"class.{name}", lang) for name in _COLUMNS], *(_format_row(row, lang) for row in ordered)]
-    widths = [max(map(measure_width, column)) for column in zip(*cells, strict=True)]
+    headings = [translate(f"class.{name}", lang) for name in _COLUMNS]
+    table = [headings, *(_format_row(row, lang) for row in ordered)]
     notes = ["", *(_format_problems(row, lang) for row in ordered)]
-    return "".join(
-        "  ".join([*map(_pad, line, widths), note]).rstrip() + "\n" for line, note in zip(cells, notes, strict=True)
-    )
+    widths = [max(map(measure_width, column)) for column in zip(*table, strict=True)]
+    lines = []
+    for cells, note in zip(table, notes, strict=True):
+        padded = map(_pad, cells, widths)
+        lines.append("  ".join([*padded, note]).rstrip() + "\n")
+    return "".join(lines)
 
 
 def _format_problems(row: LearnerProgress, lang: str) -> str:
     """Format the first problem, followed by the number of remaining problems."""
     if not row.problems:
         return ""
-    more = f" ({translate('explanation.more', lang, count=len(row.problems) - 1)})" if row.problems[1:] else ""
-    return f"! {_truncate(row.problems[0], _MAX_PROBLEM_WIDTH)}{more}"
+    first, *others = row.problems
+    text = f"! {_truncate(first, _MAX_PROBLEM_WIDTH)}"
+    if others:
+        text += f" ({translate('explanation.more', lang, count=len(others))})"
+    return text
 
 
 def _format_row(row: LearnerProgress, lang: str) -> list[str]:
     if row.idle_minutes is None:
         return ["-", _truncate(row.learner), translate("class.nothing", lang), "", "", "", ""]
-    counts = row.progress.render(lang) if row.progress else "", str(row.solved or "")
-    return [
-        f"{row.idle_minutes:.0f}",
-        *map(_truncate, (row.learner, row.notebook, *counts, "; ".join(row.unsolved), row.last_action)),
-    ]
+    progress = row.progress.render(lang) if row.progress else ""
+    texts = [row.learner, row.notebook, progress, str(row.solved or ""), "; ".join(row.unsolved), row.last_action]
+    return [f"{row.idle_minutes:.0f}", *map(_truncate, texts)]
 
 
 def _truncate(text: str, width: int = _MAX_CELL_WIDTH) -> str:
     """Truncate text to the cell width and replace control characters, which could affect the terminal."""
     line = "".join(char if char.isprintable() else " " for char in text[: width + 1])
     while measure_width(line) > width:
-        line = line[: width - 1 if len(line) > width else -2] + "…"
+        # Wide characters can make a line too wide even if it has no more characters than columns.
+        kept = line[: width - 1] if len(line) > width else line[:-2]
+        line = kept + "…"
     return line
 
 

@@ -36,8 +36,10 @@ def detect_language(submission: LearnerSubmission, default: str) -> str:
     languages = []
     for session in submission.sessions:
         with suppress(ValueError, TypeError, KeyError, RecursionError):
-            languages.append(json.loads(session.text.lstrip().partition("\n")[0])["lang"])
-    return str(mode([lang for lang in languages if lang in tuple(LANGUAGES)] or [default]))
+            header = json.loads(session.text.lstrip().partition("\n")[0])
+            if header["lang"] in tuple(LANGUAGES):
+                languages.append(header["lang"])
+    return str(mode(languages)) if languages else default
 
 
 def translate_grades(

@@ -44,23 +44,35 @@ def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str,
     writer.writerow(
         [translate("grade.learner", lang), *names, *(translate(f"grade.{column}", lang) for column in trailing_columns)]
     )
-    rows, similar = [list_counted_grades(learner, names) for learner in learners], defaultdict(list)
+    rows = [list_counted_grades(learner, names) for learner in learners]
+    similar = defaultdict(list)
     for pair in find_similar_work(grade for row in rows for grade in row.values()):
         similar[pair.learner, pair.task].append(pair.other)
         similar[pair.other, pair.task].append(pair.learner)
     for learner, counted in zip(learners, rows, strict=True):
-        points = [f"{counted[name].points:g}" if name in counted else "" for name in names]
-        misconceptions = [f"{name}: {grade.misconception}" for name, grade in counted.items() if grade.misconception]
-        duplicates = [
-            f"{name}: {format_list(others, lang)}" for name in names if (others := similar.get((learner.name, name)))
-        ]
-        remarks = list_remarks(learner, counted, lang)
-        if not any(grade.points for grade in counted.values()):  # The row would look like that of an absent learner.
-            remarks += [f"{lesson}: {progress.render(lang)}" for lesson, progress in learner.progress.items()]
-        texts = ["; ".join(items) for items in (misconceptions, duplicates, remarks)]
-        totals = format_total(learner, counted), sum(max_points.values())
-        writer.writerow([_sanitize_cell(learner.name), *points, *totals, *map(_sanitize_cell, texts)])
+        writer.writerow(_format_row(learner, counted, max_points, similar, lang))
     return BOM + out.getvalue()
+
+
+def _format_row(
+    learner: LearnerGrades,
+    counted: Mapping[str, SessionGrade],
+    max_points: Mapping[str, int],
+    similar: Mapping[tuple[str, str], list[str]],
+    lang: str,
+) -> list[object]:
+    """Return the cells of a learner's row. `similar` has the learners with similar work, by learner and task."""
+    points = [f"{counted[name].points:g}" if name in counted else "" for name in max_points]
+    misconceptions = [f"{name}: {grade.misconception}" for name, grade in counted.items() if grade.misconception]
+    duplicates = []
+    for name in max_points:
+        if others := similar.get((learner.name, name)):
+            duplicates.append(f"{name}: {format_list(others, lang)}")
+    remarks = list_remarks(learner, counted, lang)
+    if not any(grade.points for grade in counted.values()):  # The row would look like that of an absent learner.
+        remarks += [f"{lesson}: {progress.render(lang)}" for lesson, progress in learner.progress.items()]
+    texts = [_sanitize_cell("; ".join(items)) for items in (misconceptions, duplicates, remarks)]
+    return [_sanitize_cell(learner.name), *points, format_total(learner, counted), sum(max_points.values()), *texts]
 
 
 def format_total(learner: LearnerGrades, counted: Mapping[str, SessionGrade]) -> str:
@@ -96,7 +108,8 @@ def list_remarks(learner: LearnerGrades, counted: Mapping[str, SessionGrade], la
     """List the remarks on a learner's files and on the attempts that count. Every output shows all of them."""
     remarks = list(learner.remarks)
     for name, grade in counted.items():
-        if len(scores := sorted({each.points for each in _list_quiz_answers(learner, name)})) > 1:
+        scores = sorted({answer.points for answer in _list_quiz_answers(learner, name)})
+        if len(scores) > 1:
             remarks.append(translate("grade.conflict", lang, exercise=name, points=", ".join(map(str, scores))))
         if grade.uses_solution:
             remarks.append(translate("grade.assisted", lang, exercise=name))

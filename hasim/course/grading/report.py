@@ -50,14 +50,19 @@ class ClassReport:
     """
 
     def __init__(self, learners: Sequence[LearnerGrades], options: GradingOptions, tasks: Iterable[str] = ()) -> None:
-        own = load_exercise_file(options.exercise_file) if options.exercise_file else None
-        attempted = {grade.exercise for learner in learners for grade in learner.grades}
-        built_in = [name for name in list_gradable_ids() if name in attempted]
-        self.tasks = list(dict.fromkeys(list(tasks) or [*built_in, *(list_graded_ids(own) if own else ())]))
-        revisions = {task: read_revisions(own or {}, task) or find_revisions(task) for task in self.tasks}
-        self._tables = {task: [*tables.values()][-1] for task, tables in revisions.items()}
+        own = load_exercise_file(options.exercise_file) if options.exercise_file else {}
+        names = list(tasks)
+        if not names:
+            attempted = {grade.exercise for learner in learners for grade in learner.grades}
+            names = [name for name in list_gradable_ids() if name in attempted] + list_graded_ids(own)
+        self.tasks = list(dict.fromkeys(names))
+        self._tables = {}
+        for task in self.tasks:
+            revisions = read_revisions(own, task) or find_revisions(task)
+            self._tables[task] = list(revisions.values())[-1]  # The newest one.
         self.max_points = {task: get_max_points(table) for task, table in self._tables.items()}
-        self._learners, self._lang = learners, options.lang
+        self._learners = learners
+        self._lang = options.lang
         self._rows = [list_counted_grades(learner, self.tasks) for learner in learners]
         self._grades = [grade for row in self._rows for grade in row.values()]
 
@@ -104,17 +109,21 @@ class ClassReport:
             task), and ``misconception`` (the id that was detected in most of these learners' work, or "").
         """
         worked = [grade for grade in self._grades if grade.actions and not grade.is_quiz]
-        attempted, groups = Counter(grade.exercise for grade in worked), defaultdict(list)
+        attempted = Counter(grade.exercise for grade in worked)
+        groups = defaultdict(list)
         for grade in worked:
             for number, text in grade.unmet_goals:  # The text depends on the variant.
                 groups[grade.exercise, grade.revision, number].append((text, grade.misconception))
         rows = []
-        for (task, _, _), group in groups.items():
+        ranked = sorted(groups, key=lambda key: (-len(groups[key]), attempted[key[0]]))
+        for task, revision, number in ranked:
+            group = groups[task, revision, number]
             texts, mistakes = zip(*group, strict=True)
-            mistake = mode(mistakes) if 2 * mistakes.count(mode(mistakes)) > len(group) else ""
-            rows.append((task, mode(texts), len(group), attempted[task], mistake))
+            commonest = mode(mistakes)
+            is_majority = mistakes.count(commonest) > len(group) / 2
+            rows.append((task, mode(texts), len(group), attempted[task], commonest if is_majority else ""))
         dtypes = {"task": str, "goal": str, "learners": int, "attempted": int, "misconception": str}
-        return build_frame(sorted(rows, key=lambda row: (-row[2], row[3])), dtypes)
+        return build_frame(rows, dtypes)
 
     def wrong_answers(self) -> pd.DataFrame:
         """Return the wrong first answers to predictions and graded questions, most frequent first.
@@ -129,26 +138,29 @@ class ClassReport:
         answers = [answer for learner in self._learners for answer in learner.predictions]
         answers += [
             SubmittedAnswer(
-                grade.exercise,
-                grade.exercise,
-                grade.title,
-                grade.answer,
-                grade.answer_label,
-                grade.done,
-                grade.correct_answer,
+                key=grade.exercise,
+                context=grade.exercise,
+                question=grade.title,
+                value=grade.answer,
+                label=grade.answer_label,
+                is_correct=grade.done,
+                correct_label=grade.correct_answer,
             )
             for grade in self._grades
             if grade.is_quiz
         ]
-        answered, groups = Counter(answer.key for answer in answers), defaultdict(list)
+        answered = Counter(answer.key for answer in answers)
+        groups = defaultdict(list)
         for answer in answers:
             if not answer.is_correct:
-                groups[answer.key, answer.value].append(
-                    (answer.context, answer.question, answer.label, answer.correct_label)
-                )
-        rows = [(*mode(texts), len(texts), answered[key]) for (key, _), texts in groups.items()]
+                groups[answer.key, answer.value].append(answer)
+        ranked = sorted(groups.values(), key=lambda group: (-len(group), answered[group[0].key]))
+        rows = []
+        for group in ranked:
+            # The texts depend on the learner's language.
+            texts = mode((each.context, each.question, each.label, each.correct_label) for each in group)
+            rows.append((*texts, len(group), answered[group[0].key]))
         dtypes = dict.fromkeys(("context", "question", "answer", "correct_answer"), str)
-        rows.sort(key=lambda row: (-row[4], row[5]))
         return build_frame(rows, dtypes | {"learners": int, "answered": int})
 
     def hints(self) -> pd.DataFrame:
@@ -159,9 +171,9 @@ class ClassReport:
         pandas.DataFrame
             The columns are ``task``, ``learner``, ``hints`` (int), and ``saw_solution`` (bool).
         """
-        rows = [(grade.exercise, grade.learner, grade.hints, grade.uses_solution) for grade in self._grades]
-        dtypes = {"task": str, "learner": str, "hints": int, "saw_solution": bool}
-        return build_frame((row for row in rows if any(row[2:])), dtypes)
+        helped = [grade for grade in self._grades if grade.hints or grade.uses_solution]
+        rows = [(grade.exercise, grade.learner, grade.hints, grade.uses_solution) for grade in helped]
+        return build_frame(rows, {"task": str, "learner": str, "hints": int, "saw_solution": bool})
 
     def similar_work(self) -> pd.DataFrame:
         """Return the pairs of attempts that share a random variant or an unusual sequence of commands.
@@ -211,7 +223,8 @@ class ClassReport:
         return self._select_text(self._tables.get(task, {}).get("title", "")) or task
 
     def _get_hint(self, task: str, mistake: str) -> str:
-        return self._select_text(self._tables.get(task, {}).get("misconceptions", {}).get(mistake, {}).get("hint", ""))
+        misconceptions = self._tables.get(task, {}).get("misconceptions", {})
+        return self._select_text(misconceptions.get(mistake, {}).get("hint", ""))
 
     def _select_text(self, versions: object) -> str:
         text = str(select_variant(versions, self._lang, "crm"))
@@ -220,7 +233,9 @@ class ClassReport:
 
 def list_exam_tasks(exam: int | None, own: Iterable[str]) -> list[str]:
     """Return the ids that are graded for an exam number, or [] to grade everything."""
-    return [] if exam is None else [*(task.name for task in build_exam(exam or PRACTICE_EXAM)), *own]
+    if exam is None:
+        return []
+    return [*(task.name for task in build_exam(exam or PRACTICE_EXAM)), *own]
 
 
 def grade_submissions(

@@ -32,25 +32,40 @@ def parse_roster(text: str) -> list[RosterEntry]:
     lines = [line for line in text.splitlines() if line.strip()]
     if lines and lines[0].startswith("sep="):  # A hint for Excel.
         del lines[0]
+    entries = dict.fromkeys(_read_entries(lines))
+    learners = [entry for entry in entries if entry.name not in ("", _CANVAS_SUBHEADING)]
+    if not learners:
+        raise ValueError(f"no learners found; {_FORMAT_ADVICE}")
+    return learners
+
+
+def _read_entries(lines: list[str]) -> list[RosterEntry]:
+    """Return an entry for each row of a table, or for each line of a list. A table without names has none."""
+    heading, *rows = _split_table(lines)
+    columns = [_normalize(cell) or "-" for cell in heading]
+    name_column = next((name for name in NAME_COLUMNS if name in columns), "")
+    id_column = next((name for name in ID_COLUMNS if name in columns), "")
+    if name_column and len(columns) > 1:
+        entries = []
+        for row in rows:
+            cells = dict(zip(columns, map(str.strip, row), strict=False))
+            identifier = cells.get(id_column, "").rpartition(" ")[2]  # Moodle writes "Participant 123".
+            entries.append(RosterEntry(cells.get(name_column, ""), identifier))
+        return entries
+    if id_column:
+        return []
+    names = lines[1:] if name_column else lines
+    return [RosterEntry(_parse_name(line)) for line in names]
+
+
+def _split_table(lines: list[str]) -> list[list[str]]:
+    """Return at least one row of cells, split at the delimiter that gives the most known column headings."""
     try:
         # csv.Sniffer is misled by the commas in names such as "Lee, Ann".
         tables = [list(csv.reader(lines, delimiter=each, skipinitialspace=True)) or [[]] for each in _DELIMITERS]
     except csv.Error as error:
         raise ValueError(str(error)) from None
-    heading, *rows = max(tables, key=lambda table: _count_known_columns(table[0]))
-    columns = [_normalize(cell) or "-" for cell in heading]
-    name_column, id_column = (next(filter(columns.__contains__, names), "") for names in (NAME_COLUMNS, ID_COLUMNS))
-    if name_column and len(columns) > 1:
-        cells = (dict(zip(columns, map(str.strip, row), strict=False)) for row in rows)
-        # Moodle writes "Participant 123".
-        entries = [RosterEntry(row.get(name_column, ""), row.get(id_column, "").rpartition(" ")[2]) for row in cells]
-    else:
-        names = lines[1:] if name_column else lines
-        entries = [] if id_column else [RosterEntry(_parse_name(line)) for line in names]
-    entries = [entry for entry in dict.fromkeys(entries) if entry.name not in ("", _CANVAS_SUBHEADING)]
-    if not entries:
-        raise ValueError(f"no learners found; {_FORMAT_ADVICE}")
-    return entries
+    return max(tables, key=lambda table: _count_known_columns(table[0]))
 
 
 def _count_known_columns(heading: Iterable[str]) -> int:

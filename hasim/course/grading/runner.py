@@ -30,6 +30,7 @@ from hasim.course.grading.autograde import (
 from hasim.course.grading.exercise_file import list_lessons_beside
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, read_exercise_name
+from hasim.course.lessons.compiled import Lesson
 from hasim.course.lessons.progress import count_started
 from hasim.i18n import translate
 
@@ -132,35 +133,52 @@ def grade_class(
     progress: Callable[[int, int], None],
 ) -> list[LearnerGrades]:
     """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each learner."""
-    learners, lang, own = [], options.lang, list_lessons_beside(options.exercise_file)
+    own_lessons = list_lessons_beside(options.exercise_file)
     results = SessionGrader(options).grade_all(submissions, tasks, progress)
-    for submission, graded in zip(submissions, results, strict=True):
-        name = shorten(submission.learner, MAX_REMARK_CHARACTERS)  # A name in a zip archive can have 64 KiB.
-        grades = tuple(replace(grade, learner=name) for grade in graded.values())
-        remarks = [
-            *([] if submission.is_on_roster else [translate("grade.not-on-roster", lang)]),
-            *submission.remarks,
-            *(f"{item.name}: {grade.remark}" for item, grade in graded.items() if grade.remark),
-        ]
-        started = count_started(submission.done_keys, own)
-        if not grades and submission.unused:
-            names = ", ".join(submission.unused[:MAX_LISTED_FILES]) + (
-                ", …" if submission.unused[MAX_LISTED_FILES:] else ""
-            )
-            remarks.append(translate("grade.no-work", lang, files=names))
-        elif not (grades or remarks or started):
-            remarks.append(translate("grade.nothing", lang))
-        predictions = tuple(submission.predictions.values())
-        has_unread_work = bool(submission.remarks or (submission.unused and not (grades or predictions or started)))
-        shown = _limit_remarks(remarks, lang)
-        learners.append(LearnerGrades(name, grades, shown, predictions, has_unread_work, started))
-    return learners
+    return [
+        _collect_grades(submission, graded, own_lessons, options.lang)
+        for submission, graded in zip(submissions, results, strict=True)
+    ]
+
+
+def _collect_grades(
+    submission: LearnerSubmission,
+    graded: Mapping[SubmittedSession, SessionGrade],
+    own_lessons: Sequence[Lesson],
+    lang: str,
+) -> LearnerGrades:
+    """Combine the grades of one learner's sessions with their progress and the remarks on their files."""
+    name = shorten(submission.learner, MAX_REMARK_CHARACTERS)  # A name in a zip archive can have 64 KiB.
+    grades = tuple(replace(grade, learner=name) for grade in graded.values())
+    predictions = tuple(submission.predictions.values())
+    started = count_started(submission.done_keys, own_lessons)
+
+    remarks = []
+    if not submission.is_on_roster:
+        remarks.append(translate("grade.not-on-roster", lang))
+    remarks += submission.remarks
+    remarks += [f"{session.name}: {grade.remark}" for session, grade in graded.items() if grade.remark]
+    if not grades and submission.unused:
+        remarks.append(translate("grade.no-work", lang, files=_format_file_names(submission.unused)))
+    elif not (grades or remarks or started):
+        remarks.append(translate("grade.nothing", lang))
+
+    has_work = any((grades, predictions, started))
+    has_unread_work = bool(submission.remarks or (submission.unused and not has_work))
+    return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work, started)
+
+
+def _format_file_names(names: Sequence[str]) -> str:
+    text = ", ".join(names[:MAX_LISTED_FILES])
+    return f"{text}, …" if len(names) > MAX_LISTED_FILES else text
 
 
 def _limit_remarks(remarks: Sequence[str], lang: str) -> tuple[str, ...]:
     unique = tuple(dict.fromkeys(shorten(remark, MAX_REMARK_CHARACTERS) for remark in remarks))
     omitted = len(unique) - MAX_REMARKS
-    return (*unique[:MAX_REMARKS], translate("explanation.more", lang, count=omitted)) if omitted > 0 else unique
+    if omitted <= 0:
+        return unique
+    return (*unique[:MAX_REMARKS], translate("explanation.more", lang, count=omitted))
 
 
 def _create_aborted_grade(remark: str) -> SessionGrade:
@@ -180,7 +198,9 @@ def _count_aborted(grades: Mapping[SubmittedSession, SessionGrade]) -> int:
 
 def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
     """Return whether a session belongs to a requested exercise, or is corrupt and needs a remark."""
-    return exercise is None or (exercise in tasks if tasks else exercise != "")
+    if exercise is None:
+        return True
+    return exercise in tasks if tasks else exercise != ""
 
 
 def _count_cpus() -> int:

@@ -37,20 +37,30 @@ def find_similar_work(grades: Iterable[SessionGrade]) -> list[SimilarPair]:
 
 
 def _compare_attempts(attempts: list[SessionGrade]) -> Iterator[SimilarPair]:
-    limit = max(MAX_RARE_LEARNERS, MAX_RARE_FRACTION * len(attempts))
-    seeds = Counter(attempt.seed for attempt in attempts)
-    assigned = [seed for seed, count in seeds.items() if count > max(MAX_RARE_LEARNERS, len(attempts) / 2)]
-    uses = Counter(action for attempt in attempts for action in set(attempt.actions))
-    rare = {action for action, count in uses.items() if 1 < count <= limit}
+    """Yield the pairs of attempts at one task that have the same random variant, or mostly the same actions."""
+    assigned_seeds = _find_assigned_seeds(attempts)
+    rare = _find_rare_actions(attempts)
     for first, second in combinations(attempts, 2):
-        same_seed = first.seed == second.seed and first.seed not in (*DEFAULT_SEEDS, *assigned)
-        saw_solution = first.uses_solution and second.uses_solution
-        if same_seed or (
-            not saw_solution and len(rare.intersection(first.actions, second.actions)) >= MIN_RARE_ACTIONS
-        ):
-            shared = sum(
-                block.size for block in SequenceMatcher(None, first.actions, second.actions).get_matching_blocks()
-            )
-            shorter = min(len(first.actions), len(second.actions))  # Padding a copy does not hide it.
-            if same_seed or shared >= max(MIN_SHARED_ACTIONS, MIN_SHARED_FRACTION * shorter):
-                yield SimilarPair(first.exercise, first.learner, second.learner, same_seed, shared)
+        same_seed = first.seed == second.seed and first.seed not in (*DEFAULT_SEEDS, *assigned_seeds)
+        both_saw_solution = first.uses_solution and second.uses_solution
+        if not same_seed:
+            if both_saw_solution or len(rare.intersection(first.actions, second.actions)) < MIN_RARE_ACTIONS:
+                continue
+        blocks = SequenceMatcher(None, first.actions, second.actions).get_matching_blocks()
+        shared = sum(block.size for block in blocks)
+        shorter = min(len(first.actions), len(second.actions))  # Padding a copy does not hide it.
+        if same_seed or shared >= max(MIN_SHARED_ACTIONS, MIN_SHARED_FRACTION * shorter):
+            yield SimilarPair(first.exercise, first.learner, second.learner, same_seed, shared)
+
+
+def _find_assigned_seeds(attempts: list[SessionGrade]) -> list[int | None]:
+    """Return the seeds that most of the class has, which were assigned rather than drawn at random."""
+    counts = Counter(attempt.seed for attempt in attempts)
+    return [seed for seed, count in counts.items() if count > max(MAX_RARE_LEARNERS, len(attempts) / 2)]
+
+
+def _find_rare_actions(attempts: list[SessionGrade]) -> set[str]:
+    """Return the actions that more than one learner, but only a few, have used."""
+    limit = max(MAX_RARE_LEARNERS, MAX_RARE_FRACTION * len(attempts))
+    uses = Counter(action for attempt in attempts for action in set(attempt.actions))
+    return {action for action, count in uses.items() if 1 < count <= limit}

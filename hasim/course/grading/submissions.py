@@ -11,6 +11,7 @@ from contextlib import suppress
 from glob import glob
 from itertools import takewhile
 from pathlib import Path
+from zipfile import ZipInfo
 
 from hasim.course.grading.submitted_files import (
     ARCHIVE_SUFFIX,
@@ -66,29 +67,53 @@ def find_submissions(patterns: Sequence[str], lang: str = "en", *, exclude: str 
     is an instructor's file in the class folder. Raises OSError for a missing path or an unreadable class archive.
     """
     paths = list(dict.fromkeys(path for item in patterns for path in _expand_pattern(item)))
-    found: list[LearnerSubmission] = []
-    learners = _ClassReader(lang)
-    if all(_is_class_archive(path, is_only=len(paths) == 1) for path in paths):
-        found = [submission for path in paths for submission in _read_class_archive(path, lang)]
-    elif len(paths) == 1 and paths[0].is_dir() and paths[0].name != LESSONS_FOLDER:
-        for path in sorted(paths[0].iterdir()):
-            is_folder = os.path.isdir(path) or os.path.islink(path)
-            if _is_learner_entry(path.name, is_folder) and str(path) != os.path.abspath(exclude):
-                learners.get_reader(path.name).read_path(path)
-    elif len(paths) == 1 and not paths[0].is_dir():
-        learners.get_reader(paths[0].name).read_path(paths[0])
-    else:
-        prefix, suffix = _split_common_parts(paths)
-        names = {"/".join(path.parts[len(prefix.parts) : len(path.parts) - len(suffix.parts)]): path for path in paths}
-        for name, path in names.items():
-            link = next((part for part in path.parents[: len(suffix.parts[1:])] if os.path.islink(part)), None)
-            learners.get_reader(name).read_path(link or path)
-        found += _find_missing_learners(prefix, suffix, names, lang)
     by_name: dict[str, LearnerSubmission] = {}
-    for submission in (*found, *learners.list_submissions()):
-        if (first := by_name.setdefault(submission.learner, submission)) is not submission:
-            first.extend(submission)
+    for submission in _read_paths(paths, lang, exclude):
+        if submission.learner in by_name:
+            by_name[submission.learner].extend(submission)
+        else:
+            by_name[submission.learner] = submission
     return [by_name[name] for name in sorted(by_name)]
+
+
+def _read_paths(paths: Sequence[Path], lang: str, exclude: str) -> list[LearnerSubmission]:
+    """Read class archives, a class folder, a single file, or one path per learner. A learner may occur twice."""
+    is_single = len(paths) == 1
+    if all(_is_class_archive(path, is_only=is_single) for path in paths):
+        return [submission for path in paths for submission in _read_class_archive(path, lang)]
+    first = paths[0]
+    if is_single and not first.is_dir():
+        learners = _ClassReader(lang)
+        learners.get_reader(first.name).read_path(first)
+        return learners.list_submissions()
+    if is_single and first.name != LESSONS_FOLDER:
+        return _read_class_folder(first, lang, exclude)
+    return _read_learner_paths(paths, lang)
+
+
+def _read_class_folder(folder: Path, lang: str, exclude: str) -> list[LearnerSubmission]:
+    learners = _ClassReader(lang)
+    for path in sorted(folder.iterdir()):
+        is_folder = os.path.isdir(path) or os.path.islink(path)
+        if _is_learner_entry(path.name, is_folder) and str(path) != os.path.abspath(exclude):
+            learners.get_reader(path.name).read_path(path)
+    return learners.list_submissions()
+
+
+def _read_learner_paths(paths: Sequence[Path], lang: str) -> list[LearnerSubmission]:
+    """Read one path per learner, whose name is the part in which the paths differ."""
+    prefix, suffix = _split_common_parts(paths)
+    by_name = {}
+    for path in paths:
+        own_parts = path.parts[len(prefix.parts) : len(path.parts) - len(suffix.parts)]
+        by_name["/".join(own_parts)] = path
+    learners = _ClassReader(lang)
+    for name, path in by_name.items():
+        # A folder between the learner's own and the path may be a link, which the reader reports instead of following.
+        inner_folders = path.parents[: len(suffix.parts[1:])]
+        link = next((folder for folder in inner_folders if os.path.islink(folder)), None)
+        learners.get_reader(name).read_path(link or path)
+    return _find_missing_learners(prefix, suffix, by_name, lang) + learners.list_submissions()
 
 
 def _match_lms_name(name: str) -> re.Match[str] | None:
@@ -115,23 +140,32 @@ def _read_class_archive(path: Path, lang: str) -> list[LearnerSubmission]:
     with open_archive(path, lang) as archive:
         entries = [(split_entry_name(entry), entry) for entry in archive.infolist()]
         entries = [(parts, entry) for parts, entry in entries if parts and parts[0] not in IGNORED]
-        tops = {
-            "/" if len(parts) == 1 and not entry.is_dir() else parts[0]
-            for parts, entry in entries
-            if not escapes_archive(entry)
-        }
-        # Compressing a class folder puts everything into one folder.
-        start = int(len(tops) == 1 and "/" not in tops and not _match_lms_name(*tops))
+        depth = 1 if _has_wrapping_folder(entries) else 0  # The index of the learner's name in a path.
         for parts, entry in entries:
-            name = "".join(parts[start : start + 1])
-            if escapes_archive(entry) and not entry.filename[0].isalnum():  # No learner's name comes first.
+            is_escaping = escapes_archive(entry)
+            if is_escaping and not entry.filename[0].isalnum():  # No learner's name comes first.
                 learners.get_reader(path.name).read_entries(archive, [entry])
-            elif name and (escapes_archive(entry) or _is_learner_entry(name, len(parts) > start + 1 or entry.is_dir())):
-                learners.get_reader(name).read_entries(archive, [entry])
+            elif len(parts) > depth:
+                name = parts[depth]
+                is_folder = len(parts) > depth + 1 or entry.is_dir()
+                if is_escaping or _is_learner_entry(name, is_folder):
+                    learners.get_reader(name).read_entries(archive, [entry])
     submissions = learners.list_submissions()
     for submission in submissions:
         submission.files.append(path)
     return submissions
+
+
+def _has_wrapping_folder(entries: Sequence[tuple[list[str], ZipInfo]]) -> bool:
+    """Return whether all entries are in one folder that is not a learner's, as after compressing a class folder."""
+    top_folders = set()
+    for parts, entry in entries:
+        if escapes_archive(entry):
+            continue
+        if len(parts) == 1 and not entry.is_dir():
+            return False
+        top_folders.add(parts[0])
+    return len(top_folders) == 1 and not _match_lms_name(top_folders.pop())
 
 
 def _expand_pattern(pattern: str) -> list[Path]:

@@ -126,7 +126,9 @@ def split_entry_name(entry: ZipInfo) -> list[str]:
     if not entry.flag_bits & _UTF8_FLAG:
         data = name.encode("cp437")
         with suppress(UnicodeError):
-            name = name if _MISREAD_ACCENT.search(japanese := data.decode("cp932")) else japanese
+            japanese = data.decode("cp932")
+            if not _MISREAD_ACCENT.search(japanese):
+                name = japanese
         with suppress(UnicodeError, UnknownEncodingError):
             name = decode_bytes(data)
     return [part for part in name.replace("\\", "/").split("/") if part not in ("", ".")]
@@ -158,7 +160,8 @@ class SubmissionReader:
                     self._read_file(Path(folder, name))
                 elif not name.startswith("."):
                     self.submission.unused.append(name)
-            if subfolders and (count >= MAX_FOLDERS or len(Path(folder).parts) - len(path.parts) >= MAX_DEPTH):
+            depth = len(Path(folder).parts) - len(path.parts)
+            if subfolders and (count >= MAX_FOLDERS or depth >= MAX_DEPTH):
                 subfolders.clear()
                 self._report("", "grade.too-many-folders")
 
@@ -249,14 +252,20 @@ class SubmissionReader:
     def _add_predictions(self, record: NotebookRecord) -> None:
         predictions = self.submission.predictions
         for key, data in record.select(PREDICTION_PREFIX).answers.items():
+            if len(predictions) >= MAX_FILES:
+                return
             match data:
-                case {"question": str(question), "answer": str(value), "correct": bool(is_correct)} if (
-                    len(predictions) < MAX_FILES
-                ):
-                    texts = (key, data.get("cell"), question, value, data.get("label", value), data.get("truth"))
-                    key, context, question, value, label, truth = map(_clean_text, texts)
-                    answer = SubmittedAnswer(key, context, question, value, label, is_correct, truth)
-                    predictions.setdefault(key, answer)
+                case {"question": str(question), "answer": str(value), "correct": bool(is_correct)}:
+                    answer = SubmittedAnswer(
+                        key=_clean_text(key),
+                        context=_clean_text(data.get("cell")),
+                        question=_clean_text(question),
+                        value=_clean_text(value),
+                        label=_clean_text(data.get("label", value)),
+                        is_correct=is_correct,
+                        correct_label=_clean_text(data.get("truth")),
+                    )
+                    predictions.setdefault(answer.key, answer)
 
     def _report_folder(self, error: OSError) -> None:
         self._report("", "grade.unreadable", reason=f"{error.strerror} ({Path(str(error.filename)).name})")
@@ -286,5 +295,7 @@ def read_exercise_name(text: str) -> str | None:
         header = json.loads(text.lstrip().partition("\n")[0])
     except (ValueError, RecursionError):
         return None
-    name = header.get("exercise", "") if isinstance(header, dict) and "hasim" in header else None
+    if not isinstance(header, dict) or "hasim" not in header:
+        return None
+    name = header.get("exercise", "")
     return name if isinstance(name, str) else None

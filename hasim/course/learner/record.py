@@ -50,10 +50,15 @@ class NotebookRecord:
         """Parse the output of `to_json`, skipping damaged entries. Raise ValueError if it has another version."""
         if not isinstance(data, dict) or data.get("version") != RECORD_VERSION:
             raise ValueError("the record is damaged or was written by a newer version of hasim")
-        sections = (data.get(name) for name in ("sessions", "attempts", "answers"))
-        *files, answers = (section if isinstance(section, dict) else {} for section in sections)
-        sessions, attempts = ({key: text for key, text in part.items() if isinstance(text, str)} for part in files)
-        return cls(sessions, attempts, dict(answers))
+
+        def read_section(name: str) -> dict[str, Any]:
+            section = data.get(name)
+            return dict(section) if isinstance(section, dict) else {}
+
+        def read_files(name: str) -> dict[str, str]:
+            return {key: text for key, text in read_section(name).items() if isinstance(text, str)}
+
+        return cls(read_files("sessions"), read_files("attempts"), read_section("answers"))
 
     @classmethod
     def from_notebook(cls, notebook: Any) -> NotebookRecord:
@@ -93,5 +98,8 @@ class NotebookRecord:
 
     def select(self, *prefixes: str) -> NotebookRecord:
         """Return a record of the entries whose keys start with one of the prefixes."""
-        sections = (self.sessions, self.attempts, self.answers)
-        return NotebookRecord(*({key: part[key] for key in part if key.startswith(prefixes)} for part in sections))
+
+        def keep(section: dict[str, Any]) -> dict[str, Any]:
+            return {key: value for key, value in section.items() if key.startswith(prefixes)}
+
+        return NotebookRecord(keep(self.sessions), keep(self.attempts), keep(self.answers))

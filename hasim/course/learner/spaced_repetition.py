@@ -6,7 +6,7 @@ Attempts are logged as JSON Lines next to the learner's saved sessions.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from itertools import groupby
@@ -30,7 +30,9 @@ class PracticeAttempt:
     @property
     def status(self) -> str:
         """The outcome: "solved", "helped" or "failed". The last two are misses."""
-        return "failed" if not self.solved else "helped" if self.was_helped else "solved"
+        if not self.solved:
+            return "failed"
+        return "helped" if self.was_helped else "solved"
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,9 +61,8 @@ def _schedule_review(name: str, attempts: Sequence[PracticeAttempt]) -> Schedule
     for _, same_day in groupby(attempts, key=lambda attempt: attempt.day):
         first, *_ = same_day
         streak = streak + 1 if first.status == "solved" else 0  # Only the first attempt of a day counts.
-    return ScheduledReview(
-        name, last + timedelta(INTERVAL_DAYS[min(max(streak - 1, 0), len(INTERVAL_DAYS) - 1)]), last, streak
-    )
+    level = min(max(streak, 1), len(INTERVAL_DAYS))
+    return ScheduledReview(name, last + timedelta(days=INTERVAL_DAYS[level - 1]), last, streak)
 
 
 def recommend_exercise(topics: Mapping[str, str], attempts: Iterable[PracticeAttempt]) -> str:
@@ -69,12 +70,29 @@ def recommend_exercise(topics: Mapping[str, str], attempts: Iterable[PracticeAtt
 
     A miss is followed by a new exercise on its topic, and comes up again after two other exercises.
     """
-    latest = {each.exercise: (index, each.status) for index, each in enumerate(attempts) if each.exercise in topics}
-    tried = sorted(latest, key=lambda name: latest[name])
-    missed = [name for name in tried if latest[name][1] != "solved"]
-    new = [name for name in topics if name not in latest]
-    related = [name for name in new if missed and missed[-1] == tried[-1] and topics[name] == topics[missed[-1]]]
-    return (related or [name for name in tried[:-2] if name in missed] or new or missed or tried)[0]
+    statuses = _find_latest_statuses(attempts, topics)
+    tried = list(statuses)
+    missed = [name for name in tried if statuses[name] != "solved"]
+    new = [name for name in topics if name not in statuses]
+    if tried and tried[-1] in missed:
+        for name in new:
+            if topics[name] == topics[tried[-1]]:
+                return name
+    for name in tried[:-2]:
+        if name in missed:
+            return name
+    candidates = new or missed or tried
+    return candidates[0]
+
+
+def _find_latest_statuses(attempts: Iterable[PracticeAttempt], exercises: Container[str]) -> dict[str, str]:
+    """Return the status of the latest attempt at each of `exercises`, with the most recent exercise last."""
+    statuses: dict[str, str] = {}
+    for attempt in attempts:
+        if attempt.exercise in exercises:
+            statuses.pop(attempt.exercise, None)
+            statuses[attempt.exercise] = attempt.status
+    return statuses
 
 
 def read_attempts(folder: Path | None) -> list[PracticeAttempt]:

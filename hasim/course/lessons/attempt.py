@@ -110,11 +110,14 @@ def _replay_lesson(step: str, lang: str) -> Session:
     lessons = (name for name, each in load_builtin().items() if step in each["activities"])
     for lesson in lessons:
         cells = parse_cells(get_builtin_path(lesson, "crm").read_text("utf-8"))
-        for index in (index for index, cell in enumerate(cells) if f'your_turn("{step}")' in cell.source):
-            first = max(number for number in range(index) if cells[number].header)
-            session = Session.from_header({**cells[first].header, "lang": lang})
-            for data in (data for cell in cells[first:index] for data in cell.inputs):
-                session.apply(data)
+        for index, cell in enumerate(cells):
+            if f'your_turn("{step}")' not in cell.source:
+                continue
+            opening = max(number for number in range(index) if cells[number].header)
+            session = Session.from_header({**cells[opening].header, "lang": lang})
+            for earlier in cells[opening:index]:
+                for data in earlier.inputs:
+                    session.apply(data)
             return hide_history(session, len(session.history))
     raise KeyError(f"{step!r} is not a step of a built-in lesson")
 

@@ -9,7 +9,6 @@ import json
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from hashlib import sha256
-from itertools import takewhile
 from pathlib import Path
 from typing import Any, Final
 
@@ -91,9 +90,10 @@ class Checkpoints:
     def advance(self) -> bool:
         """Compute one more state, and return False if all of them are known."""
         position = len(self._reference.history)
-        if position < len(self._inputs):
-            self._reference.apply(self._inputs[position])
-        return position < len(self._inputs)
+        if position >= len(self._inputs):
+            return False
+        self._reference.apply(self._inputs[position])
+        return True
 
     def get(self, position: int) -> Session:
         """Return a new session in the state at a position."""
@@ -105,8 +105,11 @@ class Checkpoints:
 
     def can_continue(self, session: Session, start: int, end: int) -> bool:
         """Return whether the inputs between two positions have their recorded effect on a learner's session."""
-        pairs = zip(session.history, self._actions, strict=False)
-        shared = sum(1 for _ in takewhile(lambda pair: pair[0].input.action == pair[1], pairs))
+        shared = 0  # The number of inputs at the start of the session that are the recorded ones.
+        for step, action in zip(session.history, self._actions, strict=False):
+            if step.input.action != action:
+                break
+            shared += 1
         if shared > len(self._reference.history):  # Reuse the states that the learner has already computed.
             self._reference = session.fork()
             self._reference.seek(shared)
@@ -135,10 +138,14 @@ class Checkpoints:
 
         Waits and read-only commands are not changes.
         """
-        commands, count = [action for action in self._actions if not _is_wait(action)], 0
+        commands = [action for action in self._actions if not _is_wait(action)]
+        steps = list(session.history)
+        if with_undone:
+            steps += session.redo_stack
+        count = 0
         world = session.initial_world
-        for step in (*session.history, *(session.redo_stack if with_undone else ())):
-            if [step.input.action] == commands[count : count + 1]:
+        for step in steps:
+            if count < len(commands) and step.input.action == commands[count]:
                 count += 1
             elif not (_is_wait(step.input.action) or is_read_only(world, step)):
                 return None
@@ -213,21 +220,15 @@ def summarize_status(world: World, resources: Container[str] | None = None) -> o
 
     If `resources` is given, the failures of other resources are left out.
     """
-    machines = {
-        name: (
-            machine.power,
-            machine.chains,
-            {unit for unit, state in machine.units.items() if state.active == "active"},
-        )
-        for name, machine in world.machines.items()
-    }
-    statuses = {
-        node: (
-            (view.dc, view.quorate, view.nodes, view.settled),
-            {name: counts for name, counts in view.failcounts.items() if resources is None or name in resources},
-        )
-        for node, view in read_statuses(world).items()
-    }
+    machines = {}
+    for name, machine in world.machines.items():
+        active_units = {unit for unit, state in machine.units.items() if state.active == "active"}
+        machines[name] = machine.power, machine.chains, active_units
+    statuses = {}
+    for node, view in read_statuses(world).items():
+        membership = view.dc, view.quorate, view.nodes, view.settled
+        failures = {name: counts for name, counts in view.failcounts.items() if resources is None or name in resources}
+        statuses[node] = membership, failures
     network = replace(world.network, hypervisor_keys=frozenset())  # Each generated key is different.
     return machines, network, find_running(world), statuses
 

@@ -126,7 +126,9 @@ class Lesson:
 
     def get_notebook_name(self, edition: Edition) -> str:
         """Return a notebook's name without its extension. The built-in editions differ by their folders instead."""
-        tags = [tag for tag in edition if self.folder and tag not in self.editions[0]]
+        if self.folder is None:
+            return self.name
+        tags = [tag for tag in edition if tag not in self.editions[0]]  # The original edition needs none.
         return "-".join([self.name, *tags])
 
     def get_checkpoints_path(self, tools: str) -> Path:
@@ -143,7 +145,10 @@ class Lesson:
         """Return the cell that imports `functions` and starts the lesson, in the form that the front end recognizes."""
         if not self.setups:
             return f"from hasim.lab import {', '.join(sorted(functions))}"
-        arguments = [json.dumps(self.name), f"lang={json.dumps(edition.lang)}"] if self.folder else [str(self.number)]
+        if self.folder:
+            arguments = [json.dumps(self.name), f"lang={json.dumps(edition.lang)}"]
+        else:
+            arguments = [str(self.number)]
         if self.folder or edition.tools != CRM:
             arguments.append(f"tools={json.dumps(edition.tools)}")
         names = ", ".join(sorted({*functions, "start_lesson"}))

@@ -8,8 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import takewhile
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from hasim.course.lessons.cell_kinds import CARD_KINDS
 from hasim.course.lessons.checkpoints import (
@@ -66,6 +65,11 @@ class Reset:
 Entry: TypeAlias = Keep | Credit | Reset
 
 
+class _Positions(NamedTuple):
+    start: int
+    end: int
+
+
 class ClusterProgress:
     """The learner's progress on one cluster of a lesson.
 
@@ -80,8 +84,11 @@ class ClusterProgress:
     """
 
     def __init__(self, cells: Sequence[RecordedCell], opening: int, session: Session) -> None:
-        self._cells, self._opening, self._initial = cells, opening, session.fork()
+        self._cells = cells
+        self._opening = opening
+        self._initial = session.fork()
         self._stop = next((index for index in range(opening + 1, len(cells)) if cells[index].header), len(cells))
+        """The cell that starts the next cluster, or the number of cells."""
         self._reached = session.history
         """The history when a cell last started or finished. Later steps are the learner's own."""
         self._accepted_status: object = None
@@ -105,9 +112,9 @@ class ClusterProgress:
     def _count_inputs(self, index: int) -> int:
         return sum(len(cell.inputs) for cell in self._cells[self._opening : index])
 
-    def _locate(self, index: int) -> tuple[int, int]:
+    def _locate(self, index: int) -> _Positions:
         """Return the positions of the recorded states before and after a cell. The opening cell has already run."""
-        return self._count_inputs(max(index, self._opening + 1)), self._count_inputs(index + 1)
+        return _Positions(self._count_inputs(max(index, self._opening + 1)), self._count_inputs(index + 1))
 
     # Decisions
 
@@ -116,7 +123,7 @@ class ClusterProgress:
 
         With `is_attended`, the learner can get credit, and a card waits for them instead of applying its inputs.
         """
-        checkpoint = self._checkpoints.get(self._locate(index)[0])
+        checkpoint = self._checkpoints.get(self._locate(index).start)
         if not self.is_own(session):
             return Reset(checkpoint, is_in_use=True)
         if keep := self._try_keeping(index, session, may_ask=is_attended):
@@ -131,7 +138,8 @@ class ClusterProgress:
         has_worked = summarize_state(before.world) != summarize_state(session.world)
         has_undone = start < len(self._reached)
         has_resumed = not self._has_entered and self.has_own_work(self._initial) and self.has_own_work(session)
-        return Reset(checkpoint, follows_solution, has_worked or has_undone or has_resumed or follows_solution)
+        is_in_use = has_worked or has_undone or has_resumed or follows_solution
+        return Reset(checkpoint, follows_solution, is_in_use)
 
     def is_own(self, session: Session) -> bool:
         """Return whether a session is one of this cluster, and not a file that the learner has opened."""
@@ -143,7 +151,8 @@ class ClusterProgress:
 
     def has_only_waited(self, index: int, session: Session) -> bool:
         """Return whether a session has exactly the recorded commands before a cell, so a reset needs no notice."""
-        return self._checkpoints.find_position(session) == self._checkpoints.count_commands(self._locate(index)[0])
+        expected = self._checkpoints.count_commands(self._locate(index).start)
+        return self._checkpoints.find_position(session) == expected
 
     def has_own_work(self, session: Session) -> bool:
         """Return whether a reset would lose anything, including undone steps, that running the cells cannot restore."""
@@ -164,6 +173,7 @@ class ClusterProgress:
         return list_correct_choices(self._parse(index), before, after) == self.list_answers(index)
 
     def _try_keeping(self, index: int, session: Session, *, may_ask: bool) -> Keep | None:
+        """Return how a cell starts on the session as it is, or None if it would not have its recorded effect."""
         kind = self._cells[index].kind
         if self._is_accepted(index, session):
             # The sample solution need not fit the learner's configuration, but extra failures must not get in its way.
@@ -172,27 +182,31 @@ class ClusterProgress:
                 return Keep(session.fork())
             trial = self._checkpoints.try_inputs(session, *self._locate(index))
             if trial is not None and self._has_recorded_answer(index, session, trial):
-                return Keep(session.fork(), None if may_ask and kind in CARD_KINDS else trial)
+                waits_for_learner = may_ask and kind in CARD_KINDS
+                return Keep(session.fork(), None if waits_for_learner else trial)
         return Keep(session.fork()) if self.can_continue(index, session) else None
 
     def _follow(self, index: int, session: Session, start: int) -> Keep | Credit | None:
         """Match the learner's steps from `start` with this cell and the next ones. None of them may be left over."""
         if index == self._stop or self._cells[index].kind not in ("shell", *CARD_KINDS):
             return None
-        before, history, present = rewind(session, start), session.history, summarize_state(session.world)
+        history = session.history
+        before = rewind(session, start)
+        present = summarize_state(session.world)
         trial = self._checkpoints.try_inputs(before, *self._locate(index))
         if trial is None or not has_same_files(before.world, trial.world):  # The status does not show an edited file.
             return None
-        steps, target = trial.history[start:], summarize_state(trial.world)
+        steps = trial.history[start:]
+        target = summarize_state(trial.world)
         if target == summarize_state(before.world):
             return None
         for end in range(start + 1, len(history) + 1):
             if summarize_state(history[end - 1].world) != target:
                 continue
             after = rewind(session, end)
-            if self._has_recorded_answer(index, before, after) and (
-                target == present or self._follow(index + 1, session, end)
-            ):
+            if not self._has_recorded_answer(index, before, after):
+                continue
+            if target == present or self._follow(index + 1, session, end):
                 return Credit(before, after, steps)
         is_begun = self._cells[index].kind == "step" and any(summarize_state(step.world) == present for step in steps)
         return Keep(before) if is_begun else None
@@ -204,19 +218,27 @@ class ClusterProgress:
         self._reached = session.history
 
     def _count_reached(self, session: Session) -> int:
-        pairs = zip(self._reached, session.history, strict=False)
-        return sum(1 for _ in takewhile(lambda pair: pair[0] is pair[1], pairs))
+        """Return how many steps at the start of a session the lesson has accounted for."""
+        count = 0
+        for reached, step in zip(self._reached, session.history, strict=False):
+            if reached is not step:
+                break
+            count += 1
+        return count
 
     def accept(self, index: int, result: Session, session: Session) -> None:
         """Note that `result` is a correct outcome of a cell. The note is saved in the header of `session`."""
         self._accepted_status = summarize_status(result.world)
-        accepted, position = _read_accepted(session), str(self._count_inputs(index + 1))
-        if accepted.get(position) != (digest := hash_configuration(result.world)):
+        accepted = _read_accepted(session)
+        position = str(self._count_inputs(index + 1))
+        digest = hash_configuration(result.world)
+        if accepted.get(position) != digest:
             session.set_metadata(ACCEPTED_KEY, accepted | {position: digest})
 
     def _is_accepted(self, index: int, session: Session) -> bool:
         """Return whether a session has the configuration of a correct answer to the cells before `index`."""
-        return _read_accepted(session).get(str(self._locate(index)[0])) == hash_configuration(session.world)
+        position = str(self._locate(index).start)
+        return _read_accepted(session).get(position) == hash_configuration(session.world)
 
     def enter(self, index: int, session: Session, entry: Entry) -> None:
         """Note that a cell has started as `entry` says. After a `Reset`, `session` is the restored one."""

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from hasim.course.errors import ExerciseError, TableError
+from hasim.course.errors import ExerciseError, KeyPath, TableError
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.goals.conditions import ConditionChecker
 from hasim.course.lessons.setup_errors import create_session, quote_input
@@ -40,30 +40,41 @@ def build_demo(table: Mapping[str, Any], lang: str, tools: str) -> tuple[Session
 
 
 def _list_rows(scene: Mapping[str, Any], nodes: Sequence[str]) -> list[Row]:
+    """Return the inputs of a scene. Its note goes to the first row, and its expected placement to the last."""
     rows = list(parse_script(scene.get("inputs", []), nodes))
     if "note" in scene:
         rows = rows or [{}]
         rows[0] |= {key: scene[key] for key in ("note", "hide") if key in scene}
-        rows[-1] |= {"running": scene["running"]} if "running" in scene else {}
+        if "running" in scene:
+            rows[-1] |= {"running": scene["running"]}
     return rows
 
 
 def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
     """Play a demo with each tool, and raise TableError if an input is invalid or has an unexpected result."""
-    versions = [resolve_tools(table, name) for name in tools]
-    for version in (each for index, each in enumerate(versions) if each not in versions[:index]):
+    versions = []
+    for name in tools:
+        version = resolve_tools(table, name)
+        if version not in versions:
+            versions.append(version)
+    for version in versions:
         session = create_session(ExerciseSetup.from_table(version["setup"]), ("setup",))
-        for index, scene in enumerate([version, *version["scenes"]], -1):
-            try:
-                for row in _list_rows(scene, session.nodes):
-                    _verify_row(row, session)
-                if "expect" in scene:
-                    _verify_condition(scene["expect"], session)
-            except (ExerciseError, SessionError) as error:
-                path = () if scene is version else ("scenes", index)
-                if isinstance(error, TableError):
-                    raise TableError((*path, *error.path), error.reason, error.quote) from None
-                raise TableError(path or ("inputs",), str(error)) from None
+        _verify_scene(version, session, ())  # The demo's own inputs precede its first scene.
+        for index, scene in enumerate(version["scenes"]):
+            _verify_scene(scene, session, ("scenes", index))
+
+
+def _verify_scene(scene: Mapping[str, Any], session: Session, path: KeyPath) -> None:
+    """Play the scene at `path` of a demo on a session, and raise TableError if it goes wrong."""
+    try:
+        for row in _list_rows(scene, session.nodes):
+            _verify_row(row, session)
+        if "expect" in scene:
+            _verify_condition(scene["expect"], session)
+    except TableError as error:
+        raise TableError((*path, *error.path), error.reason, error.quote) from None
+    except (ExerciseError, SessionError) as error:
+        raise TableError(path or ("inputs",), str(error)) from None
 
 
 def _verify_condition(condition: Mapping[str, Any], session: Session) -> None:

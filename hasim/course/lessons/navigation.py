@@ -49,16 +49,14 @@ def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> st
 
 def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] | None = None) -> str:
     """Return a Continue button and the table of lessons. `done_keys` has the latest card last, if cards are known."""
-    columns = ["lesson", "path", "duration", "prerequisite"] + ["progress"] * (done_keys is not None)
-    rows = [[translate(f"course.column.{column}", lang) for column in columns], [":--"] * len(columns)]
+    columns = ["lesson", "path", "duration", "prerequisite"]
+    if done_keys is not None:
+        columns.append("progress")
+    headings = [translate(f"course.column.{column}", lang) for column in columns]
+    rows = [headings, [":--"] * len(columns)]
+    # A workshop is listed only after the learner has started it.
     workshops = [each for each in GUIDED_NOTEBOOKS if not each.minutes and count_progress(each, done_keys or ()).done]
-    for lesson in (*course, *workshops):
-        path = translate("course.core" if lesson.is_core else "course.optional", lang)
-        duration = translate("course.minutes", lang, count=lesson.minutes) if lesson.minutes else ""
-        rows.append([_link(lesson, lang), path, duration, _link_prerequisite(course, lesson, lang)])
-        if done_keys is not None:
-            progress = count_progress(lesson, done_keys)
-            rows[-1].append(f"**{progress.render(lang)}**" if progress.done else progress.render(lang))
+    rows += [_format_index_row(course, lesson, lang, done_keys) for lesson in (*course, *workshops)]
     table = "\n".join(f"| {' | '.join(row)} |" for row in rows)
     following = _recommend_lesson([*course, *workshops], done_keys) if done_keys else course[0]
     if following is None:
@@ -67,16 +65,30 @@ def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] |
     return f"[{label}]({following.name}.ipynb)\n\n{table}"
 
 
+def _format_index_row(
+    course: Sequence[Lesson], lesson: Lesson, lang: str, done_keys: Sequence[str] | None
+) -> list[str]:
+    path = translate("course.core" if lesson.is_core else "course.optional", lang)
+    duration = translate("course.minutes", lang, count=lesson.minutes) if lesson.minutes else ""
+    cells = [_link(lesson, lang), path, duration, _link_prerequisite(course, lesson, lang)]
+    if done_keys is not None:
+        progress = count_progress(lesson, done_keys)
+        cells.append(f"**{progress.render(lang)}**" if progress.done else progress.render(lang))
+    return cells
+
+
 def _recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Lesson | None:
     """Choose the latest lesson until its last card is done. Skipped cards do not hold the learner back."""
     cards = {lesson.name: list(list_cards(lesson).values()) for lesson in course}
     remaining = [lesson for lesson in course if cards[lesson.name][-1] not in done_keys]
     reached = max((each.number for each in course if each.is_core and each not in remaining), default=0)
-    return min(
-        remaining,
-        key=lambda each: (done_keys[-1] not in cards[each.name], not each.is_core, each.number < reached),
-        default=None,
-    )
+
+    def rank(lesson: Lesson) -> tuple[bool, bool, bool]:
+        is_latest = done_keys[-1] in cards[lesson.name]
+        was_skipped = lesson.number < reached
+        return is_latest, lesson.is_core, not was_skipped
+
+    return max(remaining, key=rank, default=None)
 
 
 def _link(lesson: Lesson, lang: str) -> str:

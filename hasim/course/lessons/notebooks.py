@@ -68,9 +68,8 @@ def find_lesson(name: str, lang: str) -> str | None:
     wanted = Path(name).stem
     for lesson in lessons:
         number, _, title = lesson.partition("-")
-        if wanted in (lesson, number, title) or (
-            wanted.isdecimal() and number.isdecimal() and int(wanted) == int(number)
-        ):
+        has_number = wanted.isdecimal() and number.isdecimal() and int(wanted) == int(number)
+        if has_number or wanted in (lesson, number, title):
             return lesson
     return None
 
@@ -116,11 +115,15 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
     # The folder name selects the interface language, so a language without lessons gets a copy of the English ones.
     for lang in LANGUAGES:
         if resolve_lesson_language(lang) != lang:
-            sources |= {Path(lang + path.parent.name[2:], path.name): path for path in root.glob("en*/*.ipynb")}
+            for path in root.glob("en*/*.ipynb"):
+                edition = lang + path.parent.name.removeprefix("en")
+                sources[Path(edition, path.name)] = path
     for name, source in sorted(sources.items()):
-        lesson, target = json.loads(source.read_bytes()), folder / name
+        lesson = json.loads(source.read_bytes())
+        target = folder / name
         try:
-            if (exists := os.path.lexists(target)) and not _prepare_refresh(folder, name, lesson, report):
+            exists = os.path.lexists(target)
+            if exists and not _prepare_refresh(folder, name, lesson, report):
                 continue
             lesson["metadata"][COPY_KEY] = _hash_cells(lesson)
             target.parent.mkdir(parents=True, exist_ok=True)
@@ -129,7 +132,8 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
             report.failed[name] = error
             report.damaged.pop(name, None)
         else:
-            report.refreshed += [name] if exists else []
+            if exists:
+                report.refreshed.append(name)
     return report
 
 
@@ -142,12 +146,9 @@ def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyRe
     data = target.read_bytes()
     try:
         copy = json.loads(data)
-        current, original = _hash_cells(copy), copy["metadata"].get(COPY_KEY)
-        was_run = METADATA_KEY in copy["metadata"] or any(
-            cell.get("outputs") or cell.get("execution_count") or cell.get("attachments")
-            for cell in copy["cells"]
-            if not "".join(cell["source"]).endswith(INDEX_CALL)
-        )
+        current_hash = _hash_cells(copy)
+        original_hash = copy["metadata"].get(COPY_KEY)
+        was_run = _was_run(copy)
     except (ValueError, RecursionError):
         is_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
         if is_truncated and data:
@@ -155,15 +156,27 @@ def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyRe
         return is_truncated
     except (AttributeError, KeyError, TypeError):
         return False
-    if _hash_cells(lesson) in (current, original):
+    if _hash_cells(lesson) in (current_hash, original_hash):
         return False
-    # A copy without a hash is from an earlier release. Jupyter changes its metadata as soon as it has a kernel.
-    if was_run or (current != original if original else copy["metadata"] != lesson["metadata"]):
+    if original_hash:
+        has_changed = current_hash != original_hash
+    else:
+        # A copy without a hash is from an earlier release. Jupyter changes its metadata as soon as it has a kernel.
+        has_changed = copy["metadata"] != lesson["metadata"]
+    if was_run or has_changed:
         report.outdated.append(name)
         return False
-    if not original:  # It may have been edited with another program.
+    if not original_hash:  # It may have been edited with another program.
         _back_up(folder, name, data)
     return True
+
+
+def _was_run(notebook: Any) -> bool:
+    """Return whether a notebook has a record of work, or a cell with an output, an execution count or an attachment."""
+    if METADATA_KEY in notebook["metadata"]:
+        return True
+    cells = (cell for cell in notebook["cells"] if not "".join(cell["source"]).endswith(INDEX_CALL))
+    return any(cell.get("outputs") or cell.get("execution_count") or cell.get("attachments") for cell in cells)
 
 
 def _hash_cells(notebook: Any) -> str:
@@ -198,8 +211,9 @@ def language() -> str:
     'ja'
     """
     for name in (*_list_edition_names(), os.environ.get("HASIM_LANG", "")):
-        if name.partition("-")[0] in LANGUAGES:
-            return name.partition("-")[0]
+        lang = name.partition("-")[0]
+        if lang in LANGUAGES:
+            return lang
     return detect_system_language()
 
 
@@ -221,5 +235,6 @@ def _list_edition_names() -> tuple[str, ...]:
 def detect_system_language() -> str:
     """Return the system language, or "en" if it is unsupported."""
     setting = next((os.environ[name] for name in ("LC_ALL", "LC_MESSAGES", "LANG") if os.environ.get(name)), "")
-    code = re.split("[.@]", setting or locale.getlocale()[0] or "")[0]
-    return next((lang for lang in (code, code[:2].lower().replace("jp", "ja")) if lang in LANGUAGES), "en")
+    code = re.split("[.@]", setting or locale.getlocale()[0] or "")[0]  # "ja_JP.UTF-8" becomes "ja_JP".
+    short_code = code[:2].lower().replace("jp", "ja")
+    return next((lang for lang in (code, short_code) if lang in LANGUAGES), "en")

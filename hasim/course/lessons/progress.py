@@ -22,7 +22,8 @@ class Progress(NamedTuple):
 
     def render(self, lang: str) -> str:
         """Return a text such as "3 of 12 done"."""
-        return translate("course.progress", lang, done=self.done, total=self.total) + " ✔" * (self.done == self.total)
+        text = translate("course.progress", lang, done=self.done, total=self.total)
+        return f"{text} ✔" if self.done == self.total else text
 
 
 def list_cards(lesson: Lesson) -> dict[str, str]:
@@ -42,5 +43,7 @@ def count_progress(lesson: Lesson, done_keys: Collection[str]) -> Progress:
 
 def count_started(done_keys: Collection[str], own: Iterable[Lesson] = ()) -> dict[str, Progress]:
     """Return the progress of each built-in or `own` lesson that has a finished card, by name."""
-    counts = {lesson.name: count_progress(lesson, done_keys) for lesson in (*GUIDED_NOTEBOOKS, *own) if done_keys}
+    if not done_keys:
+        return {}
+    counts = {lesson.name: count_progress(lesson, done_keys) for lesson in (*GUIDED_NOTEBOOKS, *own)}
     return {name: progress for name, progress in counts.items() if progress.done}

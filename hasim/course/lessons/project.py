@@ -42,6 +42,7 @@ def build_sample_project(tools: str) -> Session:
     """Return the cluster that the solutions of the project's steps build."""
     cells = parse_cells(PROJECT.get_checkpoints_path(tools).read_text(encoding="utf-8"))
     session = Session.from_header(cells[0].header)
-    for line in (line for cell in cells for line in cell.inputs):
-        session.apply(line)
+    for cell in cells:
+        for line in cell.inputs:
+            session.apply(line)
     return session

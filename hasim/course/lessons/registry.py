@@ -70,14 +70,17 @@ def get_table(name: str) -> Table:
 
 def expand_id(name: str) -> str:
     """Return the id for the name of a built-in incident. Return any other name unchanged."""
-    return INCIDENT_PREFIX + name if INCIDENT_PREFIX + name in list_tables() | _registered else name
+    incident_id = INCIDENT_PREFIX + name
+    return incident_id if incident_id in list_tables() | _registered else name
 
 
 def require_id(name: str, *kinds: str) -> str:
     """Return the full id of an activity of one of the kinds. Raise KeyError, with the nearest id, if there is none."""
-    if (name := expand_id(name)) not in (known := list_ids(*kinds)):
-        raise KeyError(describe_unknown(kinds[0], name, (each.removeprefix(INCIDENT_PREFIX) for each in known)))
-    return name
+    full_id = expand_id(name)
+    known = list_ids(*kinds)
+    if full_id not in known:
+        raise KeyError(describe_unknown(kinds[0], full_id, (each.removeprefix(INCIDENT_PREFIX) for each in known)))
+    return full_id
 
 
 def load_step(name: str, tools: str = "crm") -> Task:

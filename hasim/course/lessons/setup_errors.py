@@ -34,16 +34,25 @@ def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
     if "configure" not in setup.settings:
         return None
     start = replace(setup, inputs=({"settle": True},)).create_session()
-    placements = [session.running() for session in (start, *later)]
-    stopped = [name for name in placements[0] if not any(each.get(name) for each in placements)]
+    initial = start.running()
+    placements = [initial, *(session.running() for session in later)]
+    stopped = [name for name in initial if not any(each.get(name) for each in placements)]
     lines = [line.strip() for line in setup.settings["configure"].split("\n")]
-    for record in start.initial_world.setup_transitions:
-        if isinstance(record, OperationResultRecord) and record.failed and record.resource in stopped:
-            return next((line for line in lines if line.startswith(f"primitive {record.resource} ")), "")
-    if not stopped or len(stopped) < len(placements[0]):
+    if resource := _find_failed_resource(start, stopped):
+        return next((line for line in lines if line.startswith(f"primitive {resource} ")), "")
+    if not stopped or len(stopped) < len(initial):
         return None
+    # Nothing runs, so look for a setting that the diagnosis names.
     settings = set(re.findall(r"[\w-]+=[\w-]+", " ".join(list_causes(start))))
     return next((line for line in lines if settings.intersection(line.split())), "")
+
+
+def _find_failed_resource(start: Session, names: list[str]) -> str:
+    """Return the first of the resources on which an operation failed during the setup, or ""."""
+    for record in start.initial_world.setup_transitions:
+        if isinstance(record, OperationResultRecord) and record.failed and record.resource in names:
+            return record.resource
+    return ""
 
 
 def quote_input(entry: Mapping[str, Any]) -> str:
@@ -100,13 +109,20 @@ def _try_settings(setup: ExerciseSetup, settings: Mapping[str, Any]) -> str:
 def _locate_setting(setup: ExerciseSetup, path: KeyPath, reason: str) -> TableError:
     """Blame the setting without which the error disappears, and the first of its lines that brings the error back."""
     settings = dict(setup.settings)
-    errors = {key: _try_settings(setup, {k: v for k, v in settings.items() if k != key}) for key in settings}
-    suspects = sorted((key for key in settings if errors[key] != reason), key=lambda key: bool(errors[key]))
+    errors_without = {}
+    for key in settings:
+        others = {name: value for name, value in settings.items() if name != key}
+        errors_without[key] = _try_settings(setup, others)
+    suspects = [key for key in settings if errors_without[key] != reason]
     if not suspects:
         return TableError(path, reason)
-    key, first = suspects[0], reason.partition("; ")[0]
-    lines = settings[key].split("\n") if key == "configure" else []
-    for count, line in enumerate(lines, 1):
-        if line.strip() and first in _try_settings(setup, settings | {key: "\n".join(lines[:count]).rstrip("\\ ")}):
-            return TableError((*path, key), reason, line)
-    return TableError((*path, key), reason)
+    # Prefer a setting without which there is no error at all.
+    culprit = next((key for key in suspects if not errors_without[key]), suspects[0])
+    if culprit == "configure":
+        first_reason = reason.partition("; ")[0]
+        lines = settings[culprit].split("\n")
+        for count, line in enumerate(lines, 1):
+            beginning = "\n".join(lines[:count]).rstrip("\\ ")
+            if line.strip() and first_reason in _try_settings(setup, settings | {culprit: beginning}):
+                return TableError((*path, culprit), reason, line)
+    return TableError((*path, culprit), reason)

@@ -54,7 +54,8 @@ def find_service_parts(session: Session, resource: str) -> dict[str, ServicePart
 
 def list_fenced_nodes(session: Session, before: Session | None) -> list[str]:
     """List the nodes that were fenced, or that fenced themselves, after `before`."""
-    records = session.records()[len(before.records()) if before else 0 :]
+    first = len(before.records()) if before else 0
+    records = session.records()[first:]
     fenced = [record.target for record in records if isinstance(record, FenceSuccessRecord)]
     return fenced + [record.node for record in records if isinstance(record, WatchdogRecord | PanicRecord)]
 
@@ -108,9 +109,11 @@ def find_outages(session: Session, before: Session | None, resource: str) -> lis
     if is_down(session, resource):
         session = session.fork("")
         session.wait(RECOVERY_WAIT_SECONDS)
-    outages, counted_until = [], before.time if before else 0.0
+    outages = []
+    counted_until = before.time if before else 0.0
     for start, end in _list_outages(session, resource):
-        if (until := inf if end is None else end) > counted_until:
+        until = inf if end is None else end
+        if until > counted_until:
             outages.append((max(start, counted_until), until))
             counted_until = until
     return outages

@@ -82,7 +82,9 @@ class PredictionLog:
 
     def load_json(self, rows: Any) -> None:
         """Restore the output of `to_json`, skipping invalid rows."""
-        for row in rows if isinstance(rows, list) else []:
+        if not isinstance(rows, list):
+            return
+        for row in rows:
             match row:
                 case [kind, resource, node, answer, int() | float() as time, truth, int() | float() as revealed]:
                     if all(isinstance(text, str) for text in (kind, resource, node, answer, truth)) and kind in KINDS:

@@ -196,7 +196,8 @@ def _list_single_answers(nodes: Sequence[str]) -> list[str]:
 
 def _list_location_answers(question: ClusterQuestion, before: Session) -> list[str]:
     cib = before.cib()
-    is_cloned = any(item.id == question.resource and item.cloned for item in (list_primitives(cib) if cib else []))
+    primitives = list_primitives(cib) if cib else []
+    is_cloned = any(item.id == question.resource and item.cloned for item in primitives)
     return list_subset_answers(before.machines) if is_cloned else _list_single_answers(before.machines)
 
 
@@ -215,8 +216,12 @@ def _solve_role(question: ClusterQuestion, session: Session, _: Session | None) 
 
 def _solve_fail_count(question: ClusterQuestion, session: Session, _: Session | None) -> str:
     # Another partition cannot see what happens on the node in question.
-    view = (session.view(question.node) if question.node in session.nodes else None) or session.view()
-    return format_score(view.failcounts.get(question.resource, {}).get(question.node, 0)) if view else ""
+    own_view = session.view(question.node) if question.node in session.nodes else None
+    view = own_view or session.view()
+    if not view:
+        return ""
+    counts = view.failcounts.get(question.resource, {})
+    return format_score(counts.get(question.node, 0))
 
 
 def _solve_score(question: ClusterQuestion, session: Session, _: Session | None) -> str:

@@ -21,11 +21,11 @@ def parse_question(text: str) -> ClusterQuestion:
     if kind not in KINDS:
         raise TableError(("ask",), describe_unknown("question", word, (name.replace("_", "-") for name in KINDS)))
     arguments = KINDS[kind].arguments.split()
-    if not sum("[" not in name for name in arguments) <= len(values) <= len(arguments):
+    required = [name for name in arguments if "[" not in name]
+    if not len(required) <= len(values) <= len(arguments):
         raise TableError(("ask",), f"expected {' '.join([word, *arguments])!r}")
-    return ClusterQuestion(
-        kind, **{name.strip("[]").lower(): value for name, value in zip(arguments, values, strict=False)}
-    )
+    fields = [name.strip("[]").lower() for name in arguments]
+    return ClusterQuestion(kind, **dict(zip(fields, values, strict=False)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,8 +92,10 @@ class Question:
 
     def list_choices(self, session: Session) -> tuple[str, ...]:
         """Return the answers offered for `session`, a session of this exercise."""
-        if self.choices or self.question.kind == "where":
-            return self.choices or (*session.nodes, NOWHERE)
+        if self.choices:
+            return self.choices
+        if self.question.kind == "where":
+            return (*session.nodes, NOWHERE)
         return tuple(KINDS[self.question.kind].list_answers(self.question, session))
 
     def format_choice(self, answer: str, lang: str) -> str:

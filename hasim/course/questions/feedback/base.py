@@ -1,6 +1,6 @@
 """The states and records that a reason can use, and the tests of whether the scheduler agrees with them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from hasim.core.resource import Primitive
@@ -24,26 +24,51 @@ LASTING_PROBLEMS = ("stopped", "blocked", "waiting", "stop-blocked", "unmanaged"
 """The situations that describe the present state of a resource, rather than a planned action."""
 
 
+def _split_names(names: str) -> list[str]:
+    return [] if names == NOWHERE else names.split(",")
+
+
 class Explainer:
     """A base class. Each ``_explain_<kind>`` method of a subclass yields sentences, which may be empty."""
 
     def __init__(self, question: ClusterQuestion, answer: str, truth: str, before: Session, after: Session, lang: str):
-        self.question, self.answer, self.truth, self.lang = question, answer, truth, lang
-        self.before, self.after, self.world, self.resource = before, after, after.world, question.resource
-        self.events, self.zone = after.records()[len(before.records()) :], get_timezone(after.world.timezone)
+        self.question = question
+        self.resource = question.resource
+        self.answer = answer
+        self.truth = truth
+        self.lang = lang
+        self.before = before
+        self.after = after
+        self.world = after.world
+        self.zone = get_timezone(after.world.timezone)
+        self.events = after.records()[len(before.records()) :]
         self.episodes = after.timeline().episodes
-        self.chosen, self.actual = ([] if names == NOWHERE else names.split(",") for names in (answer, truth))
-        if answer == SEVERAL or answer.startswith("#"):
-            names = measurements.list_running_services(before) if question.kind == "restarted" else after.machines
-            self.chosen = list(names) if answer == SEVERAL or int(answer[1:]) > len(self.actual) else []
+        self.actual = _split_names(truth)
+        self.chosen = self._list_chosen()
+
+    def _list_chosen(self) -> list[str]:
+        """List the names in the answer. One that gives only a number stands for all names or, if too low, for none."""
+        is_count = self.answer.startswith("#")
+        if self.answer != SEVERAL and not is_count:
+            return _split_names(self.answer)
+        if is_count and int(self.answer[1:]) <= len(self.actual):
+            return []
+        if self.question.kind == "restarted":
+            return measurements.list_running_services(self.before)
+        return list(self.after.machines)
 
     def explain(self) -> Iterator[str]:
         """Explain the subject of the question or, if the answer is a set, the names on which it is wrong."""
         kind = self.question.kind
         extra = [name for name in self.chosen if name not in self.actual]
         omitted = [name for name in self.actual if name not in self.chosen]
-        names = extra[:1] + omitted[:1] if kind in ("fenced", "restarted") else extra[:2] or omitted[:1]
-        for name in [self.question.node] if kind in ("fail_count", "score", "role", "downtime") else names:
+        if kind in ("fail_count", "score", "role", "downtime"):
+            names = [self.question.node]
+        elif kind in ("fenced", "restarted"):
+            names = extra[:1] + omitted[:1]
+        else:
+            names = extra[:2] or omitted[:1]
+        for name in names:
             yield from getattr(self, f"_explain_{kind}")(name)
 
     def _say(self, key: str, **fields: object) -> str:
@@ -65,12 +90,16 @@ class Explainer:
 
     def _search(self, node: str = "", past: TransitionRecord | None = None) -> BlockerSearch:
         """Run the scheduler on the input of a past transition, or on the present CIB as `node` sees it."""
-        node = node if node in self.after.nodes and self.after.cib(node) else ""
-        if (cib := past.cib if past else self.after.cib(node or None)) is None:
+        if not (node in self.after.nodes and self.after.cib(node)):
+            node = ""
+        cib = past.cib if past else self.after.cib(node or None)
+        if cib is None:
             raise LookupError("no cluster is running")
-        now = int(self.world.start + past.time / 1000 if past else self.world.now)
-        decision = schedule(cib, now, explain=True, zone=self.zone)
-        return BlockerSearch(decision) if past else BlockerSearch(decision, collect_runtime_facts(self.world, node))
+        if past:
+            then = int(self.world.start + past.time / 1000)
+            return BlockerSearch(schedule(cib, then, explain=True, zone=self.zone))
+        decision = schedule(cib, int(self.world.now), explain=True, zone=self.zone)
+        return BlockerSearch(decision, collect_runtime_facts(self.world, node))
 
     def _list_members(self, node: str) -> Sequence[str]:
         state = self.world.stacks[node].corosync if self.world.machines[node].on else None
@@ -89,6 +118,10 @@ class Explainer:
 
     def _is_current(self, cause: Cause) -> bool:
         return is_current(cause, self.world)
+
+    def _select_causes(self, causes: Iterable[Cause], node: str) -> list[Cause]:
+        """Return the causes that still hold and that apply to a node. One that names no nodes applies to all."""
+        return [cause for cause in causes if (not cause.nodes or node in cause.nodes) and self._is_current(cause)]
 
     def _diagnose(self, search: BlockerSearch, resource: str) -> Explanation:
         now = search.cluster.now
@@ -116,8 +149,11 @@ class Explainer:
             return ""
         if state.situation == "unmanaged" and not actual:
             return self._say("unmanaged", resource=state.primitive, causes=self._join(state.causes[:1]))
+        if state.situation == "unmanaged" and set(state.nodes) != set(actual):
+            return ""
         if state.situation in LASTING_PROBLEMS:
-            return "" if state.situation == "unmanaged" and {*state.nodes} != {*actual} else state.cause
+            return state.cause
         unnoticed = find_unnoticed_failure(self.world, search.cib, state.primitive, self.lang)
-        is_monitored = unnoticed and self._list_members(unnoticed.nodes[0])
-        return unnoticed.cause if unnoticed and is_monitored and state.situation == "running" else ""
+        if unnoticed and self._list_members(unnoticed.nodes[0]) and state.situation == "running":
+            return unnoticed.cause
+        return ""

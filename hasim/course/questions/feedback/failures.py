@@ -1,10 +1,12 @@
 """The reasons for the answers about fail counts, downtime and stopped resources."""
 
 from collections.abc import Iterator, Mapping
+from typing import Any
 
 from hasim.course.questions import measurements
 from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import MANUAL
+from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.scheduling.reason_text import TIMED_OUT
@@ -21,39 +23,65 @@ class FailureExplainer(Explainer):
 
     def _explain_fail_count(self, node: str) -> Iterator[str]:
         """Tell the events that changed the count, if they add up to it. Other partitions keep their own counts."""
-        search, old = self._search(node), self.question.solve(self.before)
+        search = self._search(node)
+        old = self.question.solve(self.before)
         leaf = self._find_leaf(search, node)
         events = self._select(records.FailCountRecord, records.OperationResultRecord, resource=self.resource, node=node)
-        resets = [event for event in events if event.kind == "fail-count" and (event.forgotten or not event.value)]
-        if resets and (resets[-1].cause != "lost" or self.truth == "0" or not self._was_cut_off(node)):
-            cause = resets[-1].cause if resets[-1].cause != "expired" or leaf.failure_timeout else ""
-            yield self._say(
-                f"reset.{cause}" if cause in ("expired", "lost") else "reset", node=node, seconds=leaf.failure_timeout
-            )
-            events, old = events[events.index(resets[-1]) + 1 :], "0"
-        else:
-            resets = []
+        reset = self._find_reset(events, node)
+        if reset is not None:
+            has_reason = reset.cause == "lost" or (reset.cause == "expired" and leaf.failure_timeout)
+            key = f"reset.{reset.cause}" if has_reason else "reset"
+            yield self._say(key, node=node, seconds=leaf.failure_timeout)
+            # Counting starts again from here.
+            events = events[events.index(reset) + 1 :]
+            old = "0"
         results = [event for event in events if isinstance(event, records.OperationResultRecord)]
         failed = [result.operation for result in results if result.failed]
-        fatal = [name for name in failed if name in ("start", "stop")]
-        unnoticed = None if leaf.failed else find_unnoticed_failure(self.world, search.cib, self.resource, self.lang)
+        if sentences := self._describe_increase(node, old, failed):
+            yield from sentences
+        elif reset is None and old == self.truth:
+            yield from self._explain_unchanged_count(search, node, results)
+
+    def _find_reset(self, events: list[Any], node: str) -> Any:
+        """Return the last event that cleared the node's own fail count, or None."""
+        resets = [event for event in events if event.kind == "fail-count" and (event.forgotten or not event.value)]
+        if not resets:
+            return None
+        last = resets[-1]
+        is_only_elsewhere = last.cause == "lost" and self.truth != "0" and self._was_cut_off(node)
+        return None if is_only_elsewhere else last
+
+    def _describe_increase(self, node: str, old: str, failed: list[str]) -> list[str]:
+        """Describe how the `failed` operations have raised the count from `old`, if they account for the result."""
+        fatal = [operation for operation in failed if operation in ("start", "stop")]
         if fatal and self.truth == "INFINITY":
-            yield self._say("count.infinite", node=node, operation=fatal[-1])
-        elif failed and old.isdecimal() and str(int(old) + len(failed)) == self.truth:
-            yield self._say("count.added", node=node, old=old, count=len(failed))
-            yield self._say("count.finite") if self.answer == "INFINITY" else ""
-        elif old != self.truth or resets:
-            return
-        elif unnoticed and node in unnoticed.nodes and not failed and self.after.cib(node):
-            causes = [*search.find_unmanaged_causes(leaf), *unnoticed.causes]
-            yield self._say("count.undetected", node=node, causes=self._join(causes[:1]))
-        else:
-            yield self._say("count.uncounted" if failed else "count.unchanged", node=node, old=old)
-            cleaned = {event.node for event in self._select(records.CleanupRecord, resource=self.resource)}
-            if old != "0" and node not in cleaned:
-                yield self._say("count.cleaned_elsewhere" if cleaned else "count.kept", nodes=sorted(cleaned))
-            elif not failed and any(result.operation == "stop" for result in results):
-                yield self._say("count.stopped")
+            return [self._say("count.infinite", node=node, operation=fatal[-1])]
+        adds_up = old.isdecimal() and str(int(old) + len(failed)) == self.truth
+        if not (failed and adds_up):
+            return []
+        sentences = [self._say("count.added", node=node, old=old, count=len(failed))]
+        if self.answer == "INFINITY":
+            sentences.append(self._say("count.finite"))
+        return sentences
+
+    def _explain_unchanged_count(
+        self, search: BlockerSearch, node: str, results: list[records.OperationResultRecord]
+    ) -> Iterator[str]:
+        """Explain why a fail count is the same as before the question, given the operations since then."""
+        leaf = self._find_leaf(search, node)
+        has_failed = any(result.failed for result in results)
+        if not (has_failed or leaf.failed):
+            unnoticed = find_unnoticed_failure(self.world, search.cib, self.resource, self.lang)
+            if unnoticed and node in unnoticed.nodes and self.after.cib(node):
+                causes = [*search.find_unmanaged_causes(leaf), *unnoticed.causes]
+                yield self._say("count.undetected", node=node, causes=self._join(causes[:1]))
+                return
+        yield self._say("count.uncounted" if has_failed else "count.unchanged", node=node, old=self.truth)
+        cleaned = {event.node for event in self._select(records.CleanupRecord, resource=self.resource)}
+        if self.truth != "0" and node not in cleaned:
+            yield self._say("count.cleaned_elsewhere" if cleaned else "count.kept", nodes=sorted(cleaned))
+        elif not has_failed and any(result.operation == "stop" for result in results):
+            yield self._say("count.stopped")
 
     def _was_cut_off(self, node: str) -> bool:
         """Return whether a node lost other members, which then discard only their own copy of its fail counts."""
@@ -84,12 +112,16 @@ class FailureExplainer(Explainer):
                     yield self._say(f"phase.{phase}", seconds=format_seconds(phases.seconds[phase]))
 
     def _describe_lasting_outage(self, parts: Mapping[str, ServicePartKind]) -> str:
+        """Describe why a service stays down: one of its parts runs twice, or does not run."""
         running, timeline = self.after.running(), self.after.timeline()
         answers = [each for each in self.after.records() if isinstance(each, records.ClientRecord)]
         is_website = not (self.resource or timeline.main_resource)
-        for name, kind in parts.items() if not is_website or (answers and answers[-1].servers[1:]) else ():
-            if kind is not ServicePartKind.PROGRAM and name not in timeline.cloned and running.get(name, [])[1:]:
-                return self._say("duplicate", resource=name, nodes=running[name])
+        has_several_servers = bool(answers) and len(answers[-1].servers) > 1
+        if not is_website or has_several_servers:
+            for name, kind in parts.items():
+                must_run_once = kind is not ServicePartKind.PROGRAM and name not in timeline.cloned
+                if must_run_once and len(running.get(name, ())) > 1:
+                    return self._say("duplicate", resource=name, nodes=running[name])
         problems = (self._describe_problem(self._search(), name) for name in parts if not running.get(name))
         return next(filter(None, problems), "")
 
@@ -133,7 +165,9 @@ class FailureExplainer(Explainer):
             if state.situation not in ("running", "instance") or node not in state.nodes:
                 return self._describe_problem(search)
         leaf = self._find_leaf(searches[0])
-        if [each.meta.get("target-role", "").lower() for each in (leaf, leaf.top)] == ["started", "stopped"]:
+        own_role = leaf.meta.get("target-role", "").lower()
+        parent_role = leaf.top.meta.get("target-role", "").lower()
+        if own_role == "started" and parent_role == "stopped":
             return self._say("kept.override", parent=leaf.top.id)
         if stopped := [name for name in self.actual if not running.get(name)]:
             return self._say("kept.independent", others=stopped)

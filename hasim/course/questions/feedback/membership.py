@@ -1,8 +1,9 @@
 """The reasons for the answers about quorum, the DC, online nodes and fencing."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from hasim.course.questions.feedback.base import Explainer
+from hasim.explain.cause import Cause
 from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.explanation import Reaction
 from hasim.explain.live.reactions import ReactionExplainer
@@ -32,36 +33,60 @@ class MembershipExplainer(Explainer):
         elif not (view.dc or leaders):
             yield self._say("dc.none", node=node)
         elif leaders == [view.dc]:
-            key = "other" if view.dc != node else "split" if self.actual[1:] else "elected"
-            is_apart = all({*self._list_members(name)} & {*self.actual} == {name} for name in self.actual)
-            yield self._say(f"dc.{key}", node=node, dc=view.dc, nodes=self.actual) if key != "split" or is_apart else ""
+            if view.dc != node:
+                key = "dc.other"
+            elif len(self.actual) == 1:
+                key = "dc.elected"
+            elif self._are_apart(self.actual):
+                key = "dc.split"
+            else:
+                return
+            yield self._say(key, node=node, dc=view.dc, nodes=self.actual)
+
+    def _are_apart(self, nodes: list[str]) -> bool:
+        """Return whether each node is the only one of `nodes` in its partition."""
+        return all(set(self._list_members(node)) & set(nodes) == {node} for node in nodes)
 
     def _explain_online(self, node: str) -> Iterator[str]:
         viewer = self.question.node
-        state, search = self.world.stacks[viewer].corosync, self._search(viewer)
-        member, links = search.cluster.node(node), self.world.network.links
+        state = self.world.stacks[viewer].corosync
+        search = self._search(viewer)
+        member = search.cluster.node(node)
         if node in self.actual:
-            down = {number for name, number in state.down_links if name == node} if state else set()
-            up = {number for number, link in enumerate(links) if link.is_connected(viewer, node)}
             if member and member.is_remote:
                 yield self._say("online.remote", node=node)
-            elif node in self._list_members(viewer):
-                is_rerouted = len(down) == 1 and up - down and self._list_members(node)
-                key = "self" if node == viewer else "link" if is_rerouted else "member"
-                yield self._say(f"online.{key}", node=node, viewer=viewer)
+            else:
+                yield self._describe_membership(node, viewer)
         elif absence := self._describe_absence(node):
             yield absence
         elif state and not state.conf.provider:
             yield self._say("votes.none", node=viewer)
         elif state and self.after.cib(node) and node not in state.members:
             yield self._say("online.unreachable", node=node, viewer=viewer)
-            if obstacles := list(diagnose_link(self.world, viewer, node))[:1]:
-                yield translate("actual_state.separate", self.lang, cause=self._join(obstacles))
+            if obstacles := list(diagnose_link(self.world, viewer, node)):
+                yield translate("actual_state.separate", self.lang, cause=self._join(obstacles[:1]))
         elif member:
-            causes = [
-                each.describe(self.lang) for each in search.find_node_problems(member) if each.key != "offline-network"
-            ][-1:]
-            yield self._say("online.not", node=node, causes=causes) if causes else ""
+            yield self._describe_node_problem(node, search.find_node_problems(member))
+
+    def _describe_membership(self, node: str, viewer: str) -> str:
+        """Say that a node is in the viewer's partition, and whether another link has replaced a failed one."""
+        state = self.world.stacks[viewer].corosync
+        if state is None or node not in self._list_members(viewer):
+            return ""
+        down = {number for name, number in state.down_links if name == node}
+        up = {number for number, link in enumerate(self.world.network.links) if link.is_connected(viewer, node)}
+        if node == viewer:
+            key = "online.self"
+        elif len(down) == 1 and up - down and self._list_members(node):
+            key = "online.link"
+        else:
+            key = "online.member"
+        return self._say(key, node=node, viewer=viewer)
+
+    def _describe_node_problem(self, node: str, problems: Iterable[Cause]) -> str:
+        """Describe the last of the reasons why Pacemaker does not report a node as online, or return ""."""
+        causes = [cause.describe(self.lang) for cause in problems if cause.key != "offline-network"]
+        return self._say("online.not", node=node, causes=causes[-1:]) if causes else ""
 
     def _explain_fenced(self, node: str) -> Iterator[str]:
         resets = self._select(records.WatchdogRecord, records.PanicRecord, node=node)

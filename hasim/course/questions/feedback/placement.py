@@ -7,11 +7,13 @@ from hasim.core.cib.score import format_score
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.unpack.colocation import GROUP_COLOCATION_ID
+from hasim.core.scores import ScoreCause
 from hasim.course.questions import measurements
 from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import ClusterQuestion
 from hasim.explain import describe_score_cause
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.explanation import Explanation
 from hasim.explain.live.history import find_colocation_root, find_last_placement
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
@@ -26,6 +28,7 @@ class PlacementExplainer(Explainer):
     """Explains questions about where resources run."""
 
     def _describe_ban(self, search: BlockerSearch, name: str, key: str = "banned", skip: tuple[str, ...] = ()) -> str:
+        """Describe the most direct cause that rules out the node `name`, except those with a prefix in `skip`."""
         node = search.cluster.node(name)
         causes = search.reset().find_blockers_on_node(self._find_leaf(search), node) if node else ()
         bans = [each for each in causes if name in (each.nodes or [name])]
@@ -40,74 +43,117 @@ class PlacementExplainer(Explainer):
         total = search.scores.get_breakdown(leaf.id, node)
         if (score := total.score) is None:
             return ""
-        terms, texts = [term for term in total.causes if term.score], []
-        if abs(score) >= INFINITY:
+        terms = [term for term in total.causes if term.score]
+        if abs(score) >= INFINITY:  # One infinite term decides.
             terms = [term for term in terms if term.score == score][:1]
-        for term in terms if sum(term.score for term in terms) == score else ():
-            root = term.because[0] if len(term.because) == 1 else term
-            reason = describe_score_cause(root, self.lang)
-            reason = reason if root.resource or root is term else self._say("for", term=reason, resource=term.resource)
-            reason = self._say("group", other=root.resource) if root.id == GROUP_COLOCATION_ID else reason
-            texts.append(reason if term.score == score else self._say("term", term=reason, score=term.score))
-        key = ("score" if texts else "score.plain") + (".then" if is_past else "")
+        texts = []
+        if sum(term.score for term in terms) == score:
+            texts = [self._describe_term(term, score) for term in terms]
+        key = "score" if texts else "score.plain"
+        if is_past:
+            key += ".then"
         return self._say(key, resource=leaf.configured_id, node=node, score=format_score(score), terms=texts)
 
+    def _describe_term(self, term: ScoreCause, total: int) -> str:
+        """Describe where one term of a score comes from, with its value unless that is the total."""
+        root = term.because[0] if len(term.because) == 1 else term
+        if root.id == GROUP_COLOCATION_ID:
+            reason = self._say("group", other=root.resource)
+        else:
+            reason = describe_score_cause(root, self.lang)
+            if root is not term and not root.resource:
+                reason = self._say("for", term=reason, resource=term.resource)
+        if term.score == total:
+            return reason
+        return self._say("term", term=reason, score=term.score)
+
     def _explain_where(self, node: str) -> Iterator[str]:
-        if node not in self.actual and not self._has_pacemaker(node):
+        """Explain why the resource does or does not run on a node."""
+        runs_here = node in self.actual
+        if not runs_here and not self._has_pacemaker(node):
             yield self._describe_absence(node)
             return
         search = self._search(node)
-        leaf, state = self._find_leaf(search, node), self._diagnose(search, self.resource)
-        is_steady = state.situation in ("running", "instance", "unpromoted") and {*state.nodes} == {*self.actual}
-        causes = [each for each in state.causes if node in (each.nodes or [node]) and self._is_current(each)]
+        leaf = self._find_leaf(search, node)
+        state = self._diagnose(search, self.resource)
+        is_steady = state.situation in ("running", "instance", "unpromoted") and set(state.nodes) == set(self.actual)
+        expects_copies = len(self.actual) == 1 and len(self.chosen) > 1
         yield self._describe_merge()
-        if is_steady and len(self.actual) == 1 < len(self.chosen) and not leaf.in_clone:
+        if is_steady and expects_copies and not leaf.in_clone:
             yield self._say("single")
-        elif node not in self.actual and (votes := [each for each in causes if each.key.startswith("no-quorum")]):
-            yield self._say("banned", node=node, causes=self._join(votes[:1]))
-        elif node not in self.actual and (ban := self._describe_ban(search, node)):
-            yield ban
-        elif node not in self.actual and state.situation == "stopped" and causes and self._is_informed(search):
-            yield self._say("banned", node=node, causes=self._join(causes[:1]))
-        elif not is_steady:
-            others = [name for name in self.actual if name not in state.nodes]
-            is_unseen = (
-                others and not leaf.in_clone and state.situation == "running" and {*state.nodes} <= {*self.actual}
-            )
-            yield from self._explain_copy(node, others[0]) if is_unseen else [self._describe_problem(search)]
-        elif isinstance(leaf.in_clone, Clone):
+        elif not runs_here and (exclusion := self._describe_exclusion(search, state, node)):
+            yield exclusion
+        elif is_steady:
+            yield from self._explain_steady_placement(search, leaf, node)
+        elif not leaf.in_clone and (other := self._find_unseen_copy(state)):
+            yield from self._explain_copy(node, other)
+        else:
+            yield self._describe_problem(search)
+
+    def _describe_exclusion(self, search: BlockerSearch, state: Explanation, node: str) -> str:
+        """Describe what keeps the resource off a node: no quorum, a ban, or the cause of its being stopped."""
+        causes = self._select_causes(state.causes, node)
+        quorum_causes = [cause for cause in causes if cause.key.startswith("no-quorum")]
+        if quorum_causes:
+            return self._say("banned", node=node, causes=self._join(quorum_causes[:1]))
+        if ban := self._describe_ban(search, node):
+            return ban
+        if state.situation == "stopped" and causes and self._is_informed(search):
+            return self._say("banned", node=node, causes=self._join(causes[:1]))
+        return ""
+
+    def _find_unseen_copy(self, state: Explanation) -> str:
+        """Return a node that runs the resource in addition to those that the scheduler knows of, or ""."""
+        if state.situation != "running" or not set(state.nodes) <= set(self.actual):
+            return ""
+        return next((name for name in self.actual if name not in state.nodes), "")
+
+    def _explain_steady_placement(self, search: BlockerSearch, leaf: Primitive, node: str) -> Iterator[str]:
+        """Explain a placement on which the scheduler and the actual state agree."""
+        if isinstance(leaf.in_clone, Clone):
             if node in self.actual or len(self.actual) == leaf.in_clone.clone_max:
                 yield self._say("clone", count=leaf.in_clone.clone_max, nodes=self.actual)
-        elif self.actual and self._has_pacemaker(self.actual[0]):
-            count = ClusterQuestion("fail_count", self.resource, self.actual[0]).solve(self.after)
-            has_failed = self._select(records.MonitorFailureRecord, resource=self.resource, node=self.actual[0])
-            if has_failed and count.isdecimal() and 0 < int(count) < leaf.migration_threshold < INFINITY:
-                yield self._say("below_threshold", node=self.actual[0], failures=count, limit=leaf.migration_threshold)
-            yield from [self._say("allowed", node=node)] if node in self.actual else self._compare(search, node)
+            return
+        if not self.actual or not self._has_pacemaker(self.actual[0]):
+            return
+        host = self.actual[0]
+        count = ClusterQuestion("fail_count", self.resource, host).solve(self.after)
+        has_failed = self._select(records.MonitorFailureRecord, resource=self.resource, node=host)
+        if has_failed and count.isdecimal() and 0 < int(count) < leaf.migration_threshold < INFINITY:
+            yield self._say("below_threshold", node=host, failures=count, limit=leaf.migration_threshold)
+        if node in self.actual:
+            yield self._say("allowed", node=node)
+        else:
+            yield from self._compare(search, node)
 
     def _describe_merge(self) -> str:
         """Name the partition whose configuration replaced that of another one, if there is one."""
         cibs = {name: cib for name in measurements.list_dc_nodes(self.before) if (cib := self.before.cib(name))}
         if len(cibs) != 2 or not (merged := self.after.cib()):
             return ""
-        loser, winner = sorted(cibs, key=lambda name: cibs[name].version[:2])
+        epochs = {name: cib.version[:2] for name, cib in cibs.items()}  # The last part counts status updates.
+        loser, winner = sorted(cibs, key=lambda name: epochs[name])
         lost, kept, now = ((cib.resources, cib.constraints, cib.nodes) for cib in (cibs[loser], cibs[winner], merged))
-        is_replaced = cibs[loser].version[:2] < cibs[winner].version[:2] and lost != kept == now
-        return self._say("merged", node=winner) if is_replaced and loser in self._list_members(winner) else ""
+        is_replaced = epochs[loser] < epochs[winner] and lost != kept and now == kept
+        if is_replaced and loser in self._list_members(winner):
+            return self._say("merged", node=winner)
+        return ""
 
-    def _explain_copy(self, node: str, other: str) -> Iterator[str]:
-        """Explain a copy on `other` that `node` does not know about."""
-        node = next((name for name in (node, *self._list_members(node)) if name in self.actual), node)
+    def _explain_copy(self, asked: str, other: str) -> Iterator[str]:
+        """Explain a copy on `other` that the partition of the node `asked` does not know about."""
+        partition = (asked, *self._list_members(asked))
+        node = next((name for name in partition if name in self.actual), asked)
         if not self._has_pacemaker(other) and (self._describe_absence(other) or not self._list_members(other)):
             yield self._say("left_running", other=other)
         elif other in self._list_members(node) or self.world.stacks[other].remoted:
             yield self._say("untracked", other=other)
-        elif (
-            node in self.actual and (view := self.after.view(other)) and other in view.resources.get(self.resource, ())
-        ):
-            yield self._say("split", node=node, other=other)
-            is_fenced = any(self._search(name).cluster.options.fencing_enabled for name in (node, other))
-            yield "" if is_fenced else self._say("no_fencing")
+        elif node in self.actual:
+            view = self.after.view(other)
+            if view and other in view.resources.get(self.resource, ()):
+                yield self._say("split", node=node, other=other)
+                is_fenced = any(self._search(name).cluster.options.fencing_enabled for name in (node, other))
+                if not is_fenced:
+                    yield self._say("no_fencing")
 
     def _compare(self, search: BlockerSearch, node: str) -> Iterator[str]:
         """Compare an eligible node with the chosen one, at the time when the scheduler chose."""
@@ -115,39 +161,64 @@ class PlacementExplainer(Explainer):
         outcomes = (outcome for episode in self.episodes for outcome in self._list_outcomes(episode))
         placement = find_last_placement(outcomes, self.resource, [host])
         past = placement.decision if placement else None
-        search = self._search(past=past) if past else search
-        if past and (ban := self._describe_ban(search, node, "banned.then")):
-            yield ban
-            return
-        leaf = find_colocation_root(self._find_leaf(search))
-        if leaf.in_clone or not leaf.assigned or leaf.assigned.name != host:
-            is_missing = leaf.configured_id != self.resource and node not in self.after.running()[leaf.configured_id]
-            yield self._say("follows", other=leaf.configured_id) if is_missing else ""
-            return
-        own, best = (search.scores.get_breakdown(leaf.id, name).score for name in (node, host))
+        if past:
+            search = self._search(past=past)
+            if ban := self._describe_ban(search, node, "banned.then"):
+                yield ban
+                return
+        root = find_colocation_root(self._find_leaf(search))
+        is_assigned_to_host = root.assigned is not None and root.assigned.name == host
+        if is_assigned_to_host and not root.in_clone:
+            yield from self._compare_scores(search, root, node, is_past=past is not None)
+        elif root.configured_id != self.resource and node not in self.after.running()[root.configured_id]:
+            yield self._say("follows", other=root.configured_id)
+
+    def _compare_scores(self, search: BlockerSearch, root: Primitive, node: str, *, is_past: bool) -> Iterator[str]:
+        """Compare the scores on a node and on the chosen one. `root` is the resource, or the one that it follows."""
+        host = self.actual[0]
+        own = search.scores.get_breakdown(root.id, node).score
+        best = search.scores.get_breakdown(root.id, host).score
         if own is None or best is None or own > best:
             return
         for order in search.cib.constraints.all("rsc_order"):
             others = {order.get("first"), order.get("then")} - {self.resource}
             if len(others) == 1 and node in self.after.running().get(others.pop() or "", ()):
                 yield self._say("order", id=order.id)
-        is_staying = leaf.current_node and leaf.current_node.name == host
-        if own == best and (search.cluster.options.placement_strategy == "default" or (is_staying and best > 0)):
-            key = "tie" if not is_staying else "tie.stays" if best > 0 else "tie.current"
-            yield self._say(key, resource=leaf.configured_id, node=node, other=host)
-        yield self._say("follows", other=leaf.configured_id) if leaf.configured_id != self.resource else ""
-        for name in (host, node) if own or best else ():
-            yield self._describe_score(search, leaf, name, is_past=past is not None)
+        if own == best:
+            yield self._describe_tie(search, root, node, best)
+        if root.configured_id != self.resource:
+            yield self._say("follows", other=root.configured_id)
+        if own or best:
+            yield self._describe_score(search, root, host, is_past=is_past)
+            yield self._describe_score(search, root, node, is_past=is_past)
+
+    def _describe_tie(self, search: BlockerSearch, root: Primitive, node: str, score: int) -> str:
+        """Say why a node lost with the same score as the chosen one, unless a placement strategy may have decided."""
+        host = self.actual[0]
+        is_staying = root.current_node is not None and root.current_node.name == host
+        if is_staying and score > 0:
+            key = "tie.stays"
+        elif search.cluster.options.placement_strategy != "default":
+            return ""
+        elif is_staying:
+            key = "tie.current"
+        else:
+            key = "tie"
+        return self._say(key, resource=root.configured_id, node=node, other=host)
 
     def _describe_final_score(self, node: str, viewer: str = "") -> str:
         """Describe the score that the question counts, which for a clone is that of its best instance."""
         search = self._search(viewer)
-        score = (measurements.read_scores(self.after, self.resource, viewer) or {}).get(node, -INFINITY)
-        for skip in ((*POLICY_CAUSES, *NODE_CAUSES, "limit"), POLICY_CAUSES) if score <= -INFINITY else ():
-            if ban := self._describe_ban(search, node, skip=skip):
-                return ban
-        if score <= -INFINITY and (member := search.cluster.node(node)) and any(search.find_node_problems(member)):
-            return ""
+        scores = measurements.read_scores(self.after, self.resource, viewer) or {}
+        score = scores.get(node, -INFINITY)
+        if score <= -INFINITY:
+            # Prefer a ban of the resource itself to the state of the node.
+            for skip in ((*POLICY_CAUSES, *NODE_CAUSES, "limit"), POLICY_CAUSES):
+                if ban := self._describe_ban(search, node, skip=skip):
+                    return ban
+            member = search.cluster.node(node)
+            if member and any(search.find_node_problems(member)):
+                return ""
         for leaf in search.cluster.leaves():
             if leaf.configured_id == self.resource and search.scores.get_breakdown(leaf.id, node).score == score:
                 return self._describe_score(search, leaf, node)
@@ -162,19 +233,24 @@ class PlacementExplainer(Explainer):
         yield from map(self._describe_final_score, (node, *self.actual[:2]))
 
     def _explain_score(self, node: str) -> Iterator[str]:
-        yield "" if node in self.after.nodes and self.after.cib(node) else self._describe_viewpoint()
+        if not (node in self.after.nodes and self.after.cib(node)):
+            yield self._describe_viewpoint()
         reason = self._describe_final_score(node, node)
         if reason != self._say("score.plain", node=node, score=self.truth):
             yield reason
         elif self.truth == "0":
             search = self._search(node)
             terms = search.scores.get_breakdown(self._find_leaf(search, node).id, node).causes
-            yield "" if any(term.score for term in terms) else self._say("score.none", node=node)
-        yield self._say("ban_wins") if self.truth == "-INFINITY" else ""
+            if not any(term.score for term in terms):
+                yield self._say("score.none", node=node)
+        if self.truth == "-INFINITY":
+            yield self._say("ban_wins")
 
     def _explain_promoted(self, node: str) -> Iterator[str]:
-        search, promoted = self._search(node), measurements.list_promoted_nodes(self.after, self.resource)
-        leaf, self.actual = self._find_leaf(search, node), self.after.running().get(self.resource, [])
+        search = self._search(node)
+        leaf = self._find_leaf(search, node)
+        promoted = measurements.list_promoted_nodes(self.after, self.resource)
+        self.actual = self.after.running().get(self.resource, [])
         is_promotable = leaf.in_clone and leaf.in_clone.promotable
         if node not in self.actual and (is_promotable or self.question.kind == "role"):
             yield from self._explain_where(node)
@@ -182,16 +258,24 @@ class PlacementExplainer(Explainer):
             yield self._say("not_promotable")
         elif not (self._is_informed(search) and self._is_promoted_as_planned(search, promoted)):
             return
-        elif node not in promoted and (causes := list(search.find_blockers(leaf, promoted=True))):
-            causes = [each for each in causes if node in (each.nodes or [node]) and self._is_current(each)]
-            yield self._say("not_promoted", node=node, causes=self._join(causes[:1])) if causes else ""
+        elif node not in promoted and (blockers := list(search.find_blockers(leaf, promoted=True))):
+            if causes := self._select_causes(blockers, node):
+                yield self._say("not_promoted", node=node, causes=self._join(causes[:1]))
         else:
-            found = {name: search.get_promotion_score(self._find_leaf(search, name))[1] for name in (node, *promoted)}
-            scores = {name: record.score for name, record in found.items() if record}
-            if promoted and len(scores) == len(found) and all(scores[name] >= scores[node] for name in promoted):
-                for name, score in scores.items():
-                    yield self._say("promotion_score", node=name, score=format_score(score))
-                yield self._say("promotion_wins")
+            yield from self._compare_promotion_scores(search, node, promoted)
+
+    def _compare_promotion_scores(self, search: BlockerSearch, node: str, promoted: Sequence[str]) -> Iterator[str]:
+        """Give the promotion scores of a node and of the promoted ones, if all are known and account for the result."""
+        scores = {}
+        for name in (node, *promoted):
+            _, record = search.get_promotion_score(self._find_leaf(search, name))
+            if not record:
+                return
+            scores[name] = record.score
+        if promoted and all(scores[name] >= scores[node] for name in promoted):
+            for name, score in scores.items():
+                yield self._say("promotion_score", node=name, score=format_score(score))
+            yield self._say("promotion_wins")
 
     def _is_promoted_as_planned(self, search: BlockerSearch, promoted: Sequence[str]) -> bool:
         leaves = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == self.resource]
