@@ -33,9 +33,13 @@ def parse_solution(
     """
     for item in list_items(solution, tools=tools):
         data = {"run": item} if isinstance(item, str) else item
-        parts = [data | {"tools": tools} if find_board_action(data) else data]
         if "run" in data:
-            parts = [data | {"run": line} for line in split_commands(select_variant(data["run"], tools=tools))]
+            commands = split_commands(select_variant(data["run"], tools=tools))
+            parts = [data | {"run": line} for line in commands]
+        elif find_board_action(data):
+            parts = [data | {"tools": tools}]
+        else:
+            parts = [data]
         yield from _address_inputs(parts, nodes, node)
 
 

@@ -98,11 +98,12 @@ def update_archive(previous: Table, activities: Mapping[str, Table], *, is_draft
         else:
             tables.pop(compute_revision(current), None)
         for revision, table in tables.items():
-            changes.setdefault(name, {})[revision] = {
-                key: store(table[key]) if key in table else None
-                for key in sorted({*table, *current})
-                if json.dumps(table.get(key)) != json.dumps(current.get(key))  # The order of `values` matters.
-            }
+            digests = {}
+            for key in sorted({*table, *current}):
+                # The texts are compared, because the order of `values` matters.
+                if json.dumps(table.get(key)) != json.dumps(current.get(key)):
+                    digests[key] = store(table[key]) if key in table else None
+            changes.setdefault(name, {})[revision] = digests
     return {"changes": changes, "parts": parts} if changes else {}
 
 

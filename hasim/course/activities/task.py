@@ -78,7 +78,11 @@ class Goal:
         """List the trials that decide the goal. One without a name is named after the goal."""
         self.examine(session, lang)
         names = iter(self.trial_names)
-        return [trial._replace(name=trial.name or next(names, self.text).render(lang)) for trial in self._trials]
+        trials = []
+        for trial in self._trials:
+            name = trial.name or next(names, self.text).render(lang)
+            trials.append(trial._replace(name=name))
+        return trials
 
     def is_met(self, session: Session) -> bool:
         """Return whether a session meets the goal."""
@@ -281,7 +285,8 @@ class Task:
                 return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
             return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
         unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
-        trial: Inputs = next(filter(None, (goal.examine(session, lang).trial for goal in unmet)), ())
+        findings = (goal.examine(session, lang) for goal in unmet)
+        trial: Inputs = next((finding.trial for finding in findings if finding.trial), ())
         for mistake in self.misconceptions:
             if mistake.is_present(session, self.goals, lang):
                 return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)

@@ -214,7 +214,8 @@ def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
     """Reject the mistakes that would show a directive, and perhaps its solution, as text."""
     if not rest or token.markup not in rest[-1] or any(text.startswith(token.markup + "{") for text in rest):
         raise SourceError(line, f"this block has no closing {token.markup}")
-    if (name := token.info.strip().partition(" ")[0].strip("{}")) in DIRECTIVES and not _DIRECTIVE.match(token.info):
+    name = token.info.strip().partition(" ")[0].strip("{}")
+    if name in DIRECTIVES and not _DIRECTIVE.match(token.info):
         raise SourceError(line, f"a directive needs braces: {token.markup}{{{name}}}")
 
 
@@ -222,9 +223,10 @@ def _parse_text(lines: Sequence[str], line: int) -> Iterator[Block]:
     for number, text in enumerate(lines, line):
         if re.match(r"\s*(:::+|``)\{", text):
             raise SourceError(number, "a directive starts with three backticks")
-    if filled := [index for index, text in enumerate(lines) if text.strip()]:
-        line += filled[0]
-        yield Block(TEXT, "\n".join(lines[filled[0] : filled[-1] + 1]), line=line, body_line=line)
+    filled = [index for index, text in enumerate(lines) if text.strip()]
+    if filled:
+        first, last = filled[0], filled[-1]
+        yield Block(TEXT, "\n".join(lines[first : last + 1]), line=line + first, body_line=line + first)
 
 
 def _parse_tags(text: str, line: int) -> Tags:

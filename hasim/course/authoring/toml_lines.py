@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from difflib import SequenceMatcher
-from itertools import product, takewhile
+from itertools import product
 from typing import Any, NamedTuple
 
 from hasim.course.errors import KeyPath
@@ -111,9 +111,13 @@ def find_line_index(document: str, path: Sequence[str | int], quote: str = "", n
     """
 
     def count_shared_keys(statement: Statement) -> int:
-        # A single table can stand for an array of one.
-        pairs = zip(filter(None, path), filter(None, statement.path), strict=False)
-        return len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
+        # A single table can stand for an array of one, so the index 0 is left out.
+        count = 0
+        for wanted, actual in zip(filter(None, path), filter(None, statement.path), strict=False):
+            if wanted != actual:
+                break
+            count += 1
+        return count
 
     closest = max(split_statements(document), key=count_shared_keys, default=Statement(0, ""))
     if not count_shared_keys(closest):
@@ -153,7 +157,8 @@ def _find_item(lines: Sequence[str], path: Sequence[str | int]) -> int:
 def _parse_incomplete(text: str) -> Any:
     """Return the value of an assignment whose strings and brackets may still be open, or None."""
     for count in range(_MAX_OPEN_BRACKETS + 1):
-        for closing in product(("", '"""', "'''"), *["]}"] * count):
+        for quote, brackets in product(("", '"""', "'''"), product("]}", repeat=count)):
+            closing = quote + "".join(brackets)
             with suppress(tomllib.TOMLDecodeError):
-                return tomllib.loads(f"{text}\n{''.join(closing)}")["value"]
+                return tomllib.loads(f"{text}\n{closing}")["value"]
     return None

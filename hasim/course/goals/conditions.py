@@ -269,10 +269,12 @@ class ConditionChecker:
         trial = simulate(start, *parse_solution(inputs, start.nodes), settle=settle)
         finding = ConditionChecker(trial, self._lang).evaluate(condition)
         applied = tuple(step.input.to_json() for step in trial.history)
-        self.trials.append(FaultTrial("", (*applied, *finding.trial), finding.met))
-        if finding.text and not (finding.trial or finding.is_from_copy):
+        all_inputs = (*applied, *finding.trial)
+        self.trials.append(FaultTrial("", all_inputs, finding.met))
+        mentions_copy = finding.trial or finding.is_from_copy
+        if finding.text and not mentions_copy:
             finding = self._report(finding.met, "trial", finding=finding.text)
-        yield finding._replace(trial=(*applied, *finding.trial), is_from_copy=True)
+        yield finding._replace(trial=all_inputs, is_from_copy=True)
 
     # Resources
 
@@ -536,8 +538,10 @@ class ConditionChecker:
     ) -> Iterator[Finding]:
         """Check the quorum and the votes that Corosync reports on nodes."""
         for node in self._list_nodes(on):
-            stack = self._session.world.stacks.get(node) if self._session.world.machines[node].on else None
-            if stack is None or (state := stack.corosync) is None:
+            world = self._session.world
+            stack = world.stacks.get(node) if world.machines[node].on else None
+            state = None if stack is None else stack.corosync
+            if state is None:
                 yield self._report(False, "inactive", name="corosync", node=node)
                 continue
             actual = {"Expected votes": state.expected, "Total votes": state.total}

@@ -228,13 +228,13 @@ def _leaves_process(session: Session, node: str) -> bool:
 
 def has_fencing_delay(session: Session, delay: str) -> bool:
     """Return whether there are fence devices and each waits for exactly this time before it fences a node."""
-    delays = {
-        limit + parse_duration(device.parameters.get("delay"))
-        for device in read_devices(get_cib(session), int(session.world.now))
-        for node in session.nodes
-        if node in (device.hosts or device.aliases or session.nodes)
-        for limit in device.get_delay_range(node)
-    }
+    delays = set()
+    for device in read_devices(get_cib(session), int(session.world.now)):
+        targets = device.hosts or device.aliases or session.nodes
+        for node in session.nodes:
+            if node in targets:
+                agent_delay = parse_duration(device.parameters.get("delay"))
+                delays |= {limit + agent_delay for limit in device.get_delay_range(node)}
     return delays == {parse_duration(delay)}
 
 

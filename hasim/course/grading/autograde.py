@@ -243,7 +243,8 @@ def _identify_attempt(grade: SessionGrade, text: str) -> SessionGrade:
     header, last_input = _parse_object(lines[0]), _parse_object(lines[-1])
     if "exercise" not in header:
         parse_session_file(text)  # Report a damaged file as such.
-    version = header.get(VERSION_KEY) or str(last_input.get(CHECKSUM_KEY, "")).rpartition(" ")[0]
+    checksum_version, _, _ = str(last_input.get(CHECKSUM_KEY, "")).rpartition(" ")
+    version = header.get(VERSION_KEY) or checksum_version
     return replace(
         grade,
         exercise=shorten(str(header.get("exercise", ""))),

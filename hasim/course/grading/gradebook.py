@@ -124,15 +124,20 @@ def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en")
     paired = [(before, after) for before, after in scores if before is not None and after is not None]
     if not paired:
         return ""
-    before, after = (round(100 * sum(column) / len(paired)) for column in zip(*paired, strict=True))
+    before_scores, after_scores = zip(*paired, strict=True)
+    before = round(100 * sum(before_scores) / len(paired))
+    after = round(100 * sum(after_scores) / len(paired))
     return translate("quiz.summary", lang, before=before, after=after, count=len(paired))
 
 
 def _score_test(learner: LearnerGrades, phase: str) -> float | None:
     """Return the fraction of correct answers in a test phase, or None if it is incomplete."""
     names = [item.name for item in build_test(phase)]
-    correct = [grade.done for name in names if (grade := select_grade(learner, name)) is not None]
-    return sum(correct) / len(names) if len(correct) == len(names) else None
+    grades = list_counted_grades(learner, names)
+    if len(grades) < len(names):
+        return None
+    correct = [grade for grade in grades.values() if grade.done]
+    return len(correct) / len(names)
 
 
 def list_counted_grades(learner: LearnerGrades, tasks: Iterable[str]) -> dict[str, SessionGrade]:

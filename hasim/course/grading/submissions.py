@@ -178,13 +178,13 @@ def _expand_pattern(pattern: str) -> list[Path]:
 
 def _split_common_parts(paths: Sequence[Path]) -> tuple[Path, Path]:
     """Return the common path prefix and suffix around the learner names."""
-    parts = [path.parts for path in paths]
-    shortest = min(map(len, parts))
     if len(paths) == 1:
         return paths[0].parent.parent, Path(paths[0].name)
-    prefix = _find_common_prefix(parts, shortest - 1)
-    suffix = _find_common_prefix([path_parts[::-1] for path_parts in parts], shortest - len(prefix) - 1)
-    return Path(*prefix), Path(*suffix[::-1])
+    parts = [path.parts for path in paths]
+    max_length = min(map(len, parts)) - 1  # At least one part remains for the name.
+    prefix = _find_common_prefix(parts, max_length)
+    reversed_suffix = _find_common_prefix([path_parts[::-1] for path_parts in parts], max_length - len(prefix))
+    return Path(*prefix), Path(*reversed(reversed_suffix))
 
 
 def _find_common_prefix(rows: Sequence[tuple[str, ...]], max_length: int) -> tuple[str, ...]:

@@ -69,9 +69,11 @@ class Comparison:
         expected = self.solved.qualities[aspect]
         if not expected or self._is_left_to_goals(aspect):
             return False
-        earlier = {each.qualities[aspect] for each in (self.start, self.healthy) if each and aspect in each.qualities}
-        if earlier:
-            return earlier == {expected}
+        surveys = [self.start, self.healthy] if self.healthy else [self.start]
+        earlier_values = {survey.qualities[aspect] for survey in surveys if aspect in survey.qualities}
+        if earlier_values:  # What the task or the solution changes is left to the goals.
+            return earlier_values == {expected}
+        # The solution has added the quality.
         if self.original:
             return aspect.kind in _LASTING_KINDS and aspect in self.original.attempt.qualities
         if not self.is_step:
@@ -101,6 +103,7 @@ class Comparison:
 
     @cached_property
     def _replaces_order(self) -> bool:
+        """Whether the solution removes an ordering that the cluster had."""
         lost = (self.healthy or self.start).qualities.items() - self.solved.qualities.items()
         return any(aspect.kind == "order" and value for aspect, value in lost)
 

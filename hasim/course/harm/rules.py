@@ -320,6 +320,8 @@ def _has_own_files(world: World, solved: World) -> bool:
 def _resets_others(world: World, node: str) -> bool:
     """Return whether a request to fence a node also powers off or reboots another one."""
     others = [name for name in read_statuses(world) if name != node]
-    request = ({"at": name, "run": f"stonith_admin --reboot {node}"} for name in others[:1])
-    after = apply_inputs(world, tuple(request)).machines
+    if not others:
+        return False
+    request = {"at": others[0], "run": f"stonith_admin --reboot {node}"}
+    after = apply_inputs(world, (request,)).machines
     return any(not after[name].on or after[name].booted > world.machines[name].booted for name in others)

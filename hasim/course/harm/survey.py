@@ -334,13 +334,19 @@ class Survey:
     @cached_property
     def _companions(self) -> dict[str, set[str]]:
         """For each primitive, those that groups and mandatory colocations keep on its node, including itself."""
-        sets = {name: {name} for name in self._leaves}
-        colocations = self._cluster.colocations if self._cluster else []
-        joined = [[*item.dependent.leaves(), *item.primary.leaves()] for item in colocations if item.score >= INFINITY]
-        for leaves in joined + [list(group.leaves()) for group in self._groups if group.colocated]:
-            merged = {name for leaf in leaves for name in sets.get(leaf.configured_id, ())}
-            sets |= dict.fromkeys(merged, merged)
-        return sets
+        companions = {name: {name} for name in self._leaves}
+        if self._cluster is None:
+            return companions
+        joined = []  # Each item lists primitives that must share a node.
+        for colocation in self._cluster.colocations:
+            if colocation.score >= INFINITY:
+                joined.append([*colocation.dependent.leaves(), *colocation.primary.leaves()])
+        joined += [list(group.leaves()) for group in self._groups if group.colocated]
+        for leaves in joined:
+            merged = {name for leaf in leaves for name in companions.get(leaf.configured_id, ())}
+            for name in merged:
+                companions[name] = merged
+        return companions
 
     def _find_companions(self, resource: Resource) -> set[str]:
         """Return the companions of all primitives of a resource."""

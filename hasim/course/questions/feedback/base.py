@@ -111,10 +111,14 @@ class Explainer:
 
     def _is_informed(self, search: BlockerSearch, node: str = "") -> bool:
         """Return whether the scheduler knows of every instance that actually runs, on `node` or on any node."""
-        known = {(leaf.configured_id, host.name) for leaf in search.cluster.leaves() for host in leaf.active_on}
-        actual = {(name, host) for name, hosts in self.after.running().items() for host in hosts if node in ("", host)}
-        names = {leaf.configured_id for leaf in search.cluster.leaves() if not leaf.is_fence_device}
-        return all(name not in names for name, _ in actual - known)
+        leaves = list(search.cluster.leaves())
+        known = {(leaf.configured_id, host.name) for leaf in leaves for host in leaf.active_on}
+        services = {leaf.configured_id for leaf in leaves if not leaf.is_fence_device}
+        for name, hosts in self.after.running().items():
+            for host in hosts:
+                if name in services and node in ("", host) and (name, host) not in known:
+                    return False
+        return True
 
     def _is_current(self, cause: Cause) -> bool:
         return is_current(cause, self.world)
@@ -133,6 +137,7 @@ class Explainer:
         return next((leaf for leaf in leaves if leaf.assigned and leaf.assigned.name == node), leaves[0])
 
     def _describe_absence(self, node: str) -> str:
+        """Say that a machine is off or does not run Pacemaker, or return "" if it takes part in the cluster."""
         machine, stack = self.world.machines[node], self.world.stacks[node]
         if not machine.on:
             return self._say("powered_off" if machine.power == "off" else "booting", node=node)

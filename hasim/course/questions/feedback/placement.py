@@ -30,10 +30,14 @@ class PlacementExplainer(Explainer):
     def _describe_ban(self, search: BlockerSearch, name: str, key: str = "banned", skip: tuple[str, ...] = ()) -> str:
         """Describe the most direct cause that rules out the node `name`, except those with a prefix in `skip`."""
         node = search.cluster.node(name)
-        causes = search.reset().find_blockers_on_node(self._find_leaf(search), node) if node else ()
-        bans = [each for each in causes if name in (each.nodes or [name])]
-        bans = [each for each in bans if not each.key.startswith(("colocation", *skip))]
-        if key == "banned":
+        if not node:
+            return ""
+        bans = []
+        for cause in search.reset().find_blockers_on_node(self._find_leaf(search), node):
+            applies_here = not cause.nodes or name in cause.nodes
+            if applies_here and not cause.key.startswith(("colocation", *skip)):
+                bans.append(cause)
+        if key == "banned":  # A statement about the present must agree with the actual state.
             bans = list(filter(self._is_current, bans)) if self._is_informed(search, name) else []
         bans.sort(key=lambda cause: (cause.depth, len(cause.links)))
         return self._say(key, node=name, causes=self._join(bans[:1])) if bans else ""
