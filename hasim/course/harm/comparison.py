@@ -52,8 +52,12 @@ class Comparison:
     @property
     def sound(self) -> list[Survey]:
         """The clusters that are known to be in order."""
-        surveys = [self.solved, self.healthy] if self.healthy else [self.solved]
-        return surveys + self.original.sound if self.original else surveys
+        surveys = [self.solved]
+        if self.healthy:
+            surveys.append(self.healthy)
+        if self.original:
+            surveys += self.original.sound
+        return surveys
 
     @property
     def injects_fault(self) -> bool:
@@ -65,9 +69,11 @@ class Comparison:
         expected = self.solved.qualities[aspect]
         if not expected or self._is_left_to_goals(aspect):
             return False
-        earlier = {each.qualities[aspect] for each in (self.start, self.healthy) if each and aspect in each.qualities}
-        if earlier:
-            return earlier == {expected}
+        surveys = [self.start, self.healthy] if self.healthy else [self.start]
+        earlier_values = {survey.qualities[aspect] for survey in surveys if aspect in survey.qualities}
+        if earlier_values:  # What the task or the solution changes is left to the goals.
+            return earlier_values == {expected}
+        # The solution has added the quality.
         if self.original:
             return aspect.kind in _LASTING_KINDS and aspect in self.original.attempt.qualities
         if not self.is_step:
@@ -97,6 +103,7 @@ class Comparison:
 
     @cached_property
     def _replaces_order(self) -> bool:
+        """Whether the solution removes an ordering that the cluster had."""
         lost = (self.healthy or self.start).qualities.items() - self.solved.qualities.items()
         return any(aspect.kind == "order" and value for aspect, value in lost)
 
