@@ -432,7 +432,8 @@ def _list_combinations(session: ReplayT, settings: Mapping[str, Any], lang: str)
     choices = []
     for name, value in settings.items():
         is_list = isinstance(value, Iterable) and not isinstance(value, str | bytes)
-        choices.append([SettingChange(name, each) for each in (value if is_list else [value])])
+        values = value if is_list else [value]
+        choices.append([SettingChange(name, each) for each in values])
         if not choices[-1]:
             raise SessionError(translate("study.no_values", lang, name=name))
     distinct = dict.fromkeys(tuple(AlternativeBuilder(session, changes).changes) for changes in product(*choices))

@@ -196,8 +196,10 @@ def _find_interrupted_nodes(
 def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
     """Find addresses that become separated from the promoted instance because their colocation has no role."""
     cib = get_current_cib(start)
+    if cib is None:
+        return
     promotable = {service.name for service in services if service.promoted}
-    for colocation, address, clone in _iter_roleless_colocations(cib, promotable) if cib is not None else ():
+    for colocation, address, clone in _iter_roleless_colocations(cib, promotable):
         role = "Master" if start.dialect.has_master_role_names else "Promoted"
         name = f"{colocation.get('rsc')}-with-promoted"
         command = quote_command(

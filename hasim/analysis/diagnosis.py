@@ -185,8 +185,10 @@ def diagnose_inactive(world: World, names: Sequence[str], lang: str, *, find_rem
         return Diagnosis(_explain_unnoticed(explanation, world, lang))
     if cause := _explain_missing_constraint(explanation, world, lang):
         return Diagnosis(cause)  # A cleanup would help only until the next start.
+    if not find_remedy:
+        return Diagnosis(explanation.cause)
     wanted = {names[0], *(service.name for service in find_services(world))}
-    for description, lines in _iter_remedies(explanation, lang) if find_remedy else ():
+    for description, lines in _iter_remedies(explanation, lang):
         repaired = run_commands(world, lines)
         services = find_services(repaired) if repaired is not None else ()
         if wanted <= {name for service in services for name in (service.name, *(part.id for part in service.parts))}:
@@ -343,10 +345,9 @@ class TraceDiagnoser:
             key = "check.prevent.quorum-device.sbd" if has_watchdog else "check.prevent.quorum-device"
             seconds = QDEVICE_WATCHDOG_SECONDS
             yield translate(key, self._lang, watchdog=seconds, timeout=2 * seconds), add_quorum_device
-        for description, lines in (
-            _iter_remedies(self._explanation, self._lang) if self._explanation is not None else ()
-        ):
-            yield description, partial(run_commands, lines=lines)
+        if self._explanation is not None:
+            for description, lines in _iter_remedies(self._explanation, self._lang):
+                yield description, partial(run_commands, lines=lines)
 
 
 def _explain_missing_constraint(explanation: Explanation, world: World, lang: str) -> str:

@@ -283,28 +283,44 @@ class _TrialRun:
             raise TrialError("no-effect", step, node=event.node)
         cause = before.world, result
         reset = list(_iter_reset_nodes(before.world, result.world))
+        self._check_exclusive(step, cause, services)
+        if event.kind in ("power-off", "unplug"):
+            if others := [name for name in reset if name != event.node]:
+                raise TrialError("wrong-node", step, node=event.node, other=others[0])
+            if _is_unclean(result.world, event.node):
+                raise _build_fencing_error(step, event.node)
+        if result.outages:
+            outage = result.outages[0]
+            if outage.verdict is not ServiceVerdict.FLAPPING:
+                self._check_client(step, cause)
+            key = self._classify_outage(outage.verdict, event)
+            raise TrialError(key, step, cause, resource=outage.service, victim=event.other)
+        if self._trial.fencing and event.kind == "unplug" and event.node not in reset:
+            raise _build_fencing_error(step, event.node)
+        self._locate(step)
+        return step
+
+    def _check_exclusive(
+        self, step: TrialStep, cause: tuple[World, InjectionResult], services: Sequence[Service]
+    ) -> None:
+        """Report a service that ran twice during the cluster's reaction, or that still does."""
+        _, result = cause
         for outcome in result.outages:
             if outcome.verdict is ServiceVerdict.MULTIPLE_ACTIVE:
                 raise TrialError("twice", step, cause, resource=outcome.service)
         states = ServiceMonitor(self._exclusive).assess(result.world.machines, result.world.network)
         if twice := [service.name for service, state in zip(services, states, strict=True) if state.twice]:
             raise TrialError("twice", step, resource=twice[0])
-        if event.kind in ("power-off", "unplug") and (others := [name for name in reset if name != event.node]):
-            raise TrialError("wrong-node", step, node=event.node, other=others[0])
-        if event.kind in ("power-off", "unplug") and _is_unclean(result.world, event.node):
-            raise _build_fencing_error(step, event.node)
-        for outcome in result.outages:
-            if outcome.verdict is not ServiceVerdict.FLAPPING:
-                self._check_client(step, cause)
-            key = "restless" if outcome.verdict is ServiceVerdict.FLAPPING else "down"
-            key = "not-restarted" if key == "down" and event.kind == "fails" and event.times == 1 else key
-            if key == "down" and any(status.failcounts for status in read_statuses(self._start.world).values()):
-                key = "down-after-failure"  # The cause may be fixed already, but its record still blocks the node.
-            raise TrialError(key, step, cause, resource=outcome.service, victim=event.other)
-        if self._trial.fencing and event.kind == "unplug" and event.node not in reset:
-            raise _build_fencing_error(step, event.node)
-        self._locate(step)
-        return step
+
+    def _classify_outage(self, verdict: ServiceVerdict, event: Disturbance) -> str:
+        """Return the key of the `TrialError` for a service that did not survive an event."""
+        if verdict is ServiceVerdict.FLAPPING:
+            return "restless"
+        if event.kind == "fails" and event.times == 1:
+            return "not-restarted"
+        if any(status.failcounts for status in read_statuses(self._start.world).values()):
+            return "down-after-failure"  # The cause may be fixed already, but its record still blocks the node.
+        return "down"
 
     def _check_client(self, step: TrialStep, cause: tuple[World, InjectionResult]) -> None:
         """Report a service that runs but does not answer the client, which needs other advice than a stopped one."""

@@ -321,7 +321,8 @@ def _find_last_pending_monitor(world: World, since: int) -> int:
     pending = {
         monitor.event
         for stack in world.stacks.values()
-        for monitor in (stack.executor.recurring.values() if stack.executor is not None else ())
+        if stack.executor is not None
+        for monitor in stack.executor.recurring.values()
         if monitor.last_run_at < since and monitor.request.agent_class != "stonith"
     }
     return max((timer.time for timer in world.agenda if timer.number in pending), default=0)

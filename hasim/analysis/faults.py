@@ -29,8 +29,10 @@ _SITE_ATTRIBUTE: Final = re.compile(
 
 def find_sites(cib: Cib | None, machines: Collection[str]) -> Mapping[str, tuple[str, ...]]:
     """Group nodes by a location attribute such as ``site=tokyo``. Omit sites that have one node or every node."""
+    if cib is None:
+        return {}
     members: dict[str, list[str]] = defaultdict(list)
-    for node in cib.nodes.all("node") if cib is not None else ():
+    for node in cib.nodes.all("node"):
         pairs = (pair for block in node.all("instance_attributes") for pair in block.all("nvpair"))
         for pair in pairs:
             if _SITE_ATTRIBUTE.search(pair.get("name") or "") and node.get("uname") in machines:

@@ -26,6 +26,7 @@ from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
+from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.course.lessons.registry import PRACTICE_EXAM
 from hasim.host_files import read_text, write_text
 from hasim.i18n import translate
@@ -67,12 +68,46 @@ def run(args: Namespace) -> ExitStatus:
     """Write the gradebook, the class report, and the feedback. If the gradebook cannot be written, print it instead."""
     options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds, args.exercises)
     own = list_own_exercises(args.exercises)
+    report_path = args.report or _derive_path(args.output, ".html")
+    feedback_folder = args.feedback or _derive_path(args.output, "-feedback")
+    submissions = _collect_submissions(args, feedback_folder)
+    sources = _list_sources(args, submissions)
+    _check_outputs(args.output, report_path, sources)
+    exam_tasks = list_exam_tasks(args.exam, own)
+    with show_progress("Grading") as progress:
+        learners = grade_class(submissions, options, exam_tasks, progress)
+    report = ClassReport(learners, options, exam_tasks)
+    status = _report_problems(args, learners)
+    if summary := summarize_learning_gain(learners, args.lang):
+        print(summary, file=sys.stderr)
+    if not _write_gradebook(format_gradebook(learners, report.max_points, args.lang), args.output, sources):
+        return ExitStatus.CANNOT_WRITE
+    if report_path:
+        with report_write_errors(report_path):
+            write_text(report_path, report.to_html(), sources=sources)
+        print(translate("class_report.written", args.lang, path=report_path), file=sys.stderr)
+    elif sys.stderr.isatty():
+        print(translate("class_report.offer", args.lang), file=sys.stderr)
+    if feedback_folder:
+        with show_progress("Writing feedback") as progress:
+            translated = translate_grades(submissions, learners, options, exam_tasks, progress)
+        _write_feedback(translated, report.max_points, feedback_folder, sources)
+        print(translate("feedback_page.written", args.lang, path=feedback_folder), file=sys.stderr)
+    return status
+
+
+def _derive_path(output: str | None, ending: str) -> str:
+    """Return the gradebook's path with `ending` in place of ``.csv``, or "" if it is not a CSV file."""
+    stem, suffix = os.path.splitext(output or "")
+    return stem + ending if suffix.lower() == ".csv" else ""
+
+
+def _collect_submissions(args: Namespace, feedback_folder: str) -> list[LearnerSubmission]:
+    """Find the submissions and match them to the roster, if there is one."""
     try:
         roster = parse_roster(read_text(args.roster)) if args.roster else []
     except ValueError as error:
         raise CommandError(f"{args.roster}: {error}", ExitStatus.INVALID_DATA) from error
-    stem, suffix = os.path.splitext(args.output or "")
-    feedback_folder = args.feedback or (f"{stem}-feedback" if suffix.lower() == ".csv" else "")
     submissions = [
         submission
         for submission in find_submissions(args.paths, args.lang, exclude=args.exercises)
@@ -81,19 +116,30 @@ def run(args: Namespace) -> ExitStatus:
     if not submissions:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
-    if roster:
-        submissions = apply_roster(submissions, roster)
+    return apply_roster(submissions, roster) if roster else submissions
+
+
+def _list_sources(args: Namespace, submissions: list[LearnerSubmission]) -> list[str]:
+    """Return the paths of the input files, which no output may overwrite."""
     sources = list({str(path) for submission in submissions for path in submission.files})
-    sources += filter(None, (args.exercises, args.exercises and str(find_compiled_file(args.exercises)), args.roster))
-    report_path = args.report or (f"{stem}.html" if suffix.lower() == ".csv" else "")
-    if args.output and report_path and os.path.realpath(args.output) == os.path.realpath(report_path):
+    if args.exercises:
+        sources += [args.exercises, str(find_compiled_file(args.exercises))]
+    if args.roster:
+        sources.append(args.roster)
+    return sources
+
+
+def _check_outputs(output: str | None, report_path: str, sources: list[str]) -> None:
+    """Reject unusable output paths before the grading starts."""
+    if output and report_path and os.path.realpath(output) == os.path.realpath(report_path):
         raise CommandError("--report and --output must be different files", ExitStatus.USAGE)
-    for path in filter(None, (args.output, report_path)):
-        check_output(path, sources)
-    exam_tasks = list_exam_tasks(args.exam, own)
-    with show_progress("Grading") as progress:
-        learners = grade_class(submissions, options, exam_tasks, progress)
-    report = ClassReport(learners, options, exam_tasks)
+    for path in (output, report_path):
+        if path:
+            check_output(path, sources)
+
+
+def _report_problems(args: Namespace, learners: list[LearnerGrades]) -> ExitStatus:
+    """Print the errors in the exercises and the gradebook's warnings, and return the resulting exit status."""
     errors = {
         grade.remark for learner in learners for grade in learner.grades if grade.status is GradeStatus.EXERCISE_ERROR
     }
@@ -102,25 +148,9 @@ def run(args: Namespace) -> ExitStatus:
     warnings = list_warnings(learners, args.lang)
     for message in warnings:
         print_error(message)
-    status = ExitStatus.INVALID_DATA if errors else ExitStatus.INCONCLUSIVE if warnings else ExitStatus.OK
-    if summary := summarize_learning_gain(learners, args.lang):
-        print(summary, file=sys.stderr)
-    if not _write_gradebook(format_gradebook(learners, report.max_points, args.lang), args.output, sources):
-        return ExitStatus.CANNOT_WRITE
-    if report_path:
-        with report_write_errors(report_path):
-            write_text(report_path, report.to_html(), sources=sources)
-    if report_path or sys.stderr.isatty():
-        print(
-            translate(f"class_report.{'written' if report_path else 'offer'}", args.lang, path=report_path),
-            file=sys.stderr,
-        )
-    if feedback_folder:
-        with show_progress("Writing feedback") as progress:
-            translated = translate_grades(submissions, learners, options, exam_tasks, progress)
-        _write_feedback(translated, report.max_points, feedback_folder, sources)
-        print(translate("feedback_page.written", args.lang, path=feedback_folder), file=sys.stderr)
-    return status
+    if errors:
+        return ExitStatus.INVALID_DATA
+    return ExitStatus.INCONCLUSIVE if warnings else ExitStatus.OK
 
 
 def _write_feedback(

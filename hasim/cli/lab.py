@@ -79,20 +79,36 @@ def run(args: Namespace) -> ExitStatus:
     report = notebooks.copy_lessons(folder)
     notebook = Path(lang if args.tools == CRM else f"{lang}-{args.tools}") / f"{lesson}.ipynb"
     if report.failed:
-        name = notebook if notebook in report.failed else next(iter(report.failed))
-        message = translate("launch.cannot_copy", lang, file=folder / name, reason=report.failed[name].strerror)
-        if not os.path.exists(folder / notebook):
-            raise CommandError(message, ExitStatus.CANNOT_WRITE)
-        print_error(message)  # The learner can still open and download their work.
+        _report_copy_failure(report, folder, notebook, lang)
     if source := args.cib or args.configure:
-        try:
-            notebook = create_import_notebook(folder, Path(source), lang)
-        except OSError as error:
-            reason = error.strerror or str(error)
-            message = translate("launch.no_file", lang, file=source, reason=reason)
-            raise CommandError(message, ExitStatus.NO_INPUT) from error
-        except ConfigImportError as error:
-            raise CommandError(f"{source}: {error.describe(lang)}", ExitStatus.INVALID_DATA) from error
+        notebook = _import_configuration(folder, source, lang)
+    _print_copy_report(report, folder, lang)
+    open_lab(folder, notebook, lang, verbose=args.verbose)
+    return ExitStatus.OK
+
+
+def _report_copy_failure(report: notebooks.LessonCopyReport, folder: Path, notebook: Path, lang: str) -> None:
+    """Say which file could not be copied. Raise CommandError if the notebook to open does not exist."""
+    name = notebook if notebook in report.failed else next(iter(report.failed))
+    message = translate("launch.cannot_copy", lang, file=folder / name, reason=report.failed[name].strerror)
+    if not os.path.exists(folder / notebook):
+        raise CommandError(message, ExitStatus.CANNOT_WRITE)
+    print_error(message)  # The learner can still open and download their work.
+
+
+def _import_configuration(folder: Path, source: str, lang: str) -> Path:
+    """Return a notebook that imports the user's configuration. Raise CommandError if that cannot be read."""
+    try:
+        return create_import_notebook(folder, Path(source), lang)
+    except OSError as error:
+        reason = error.strerror or str(error)
+        message = translate("launch.no_file", lang, file=source, reason=reason)
+        raise CommandError(message, ExitStatus.NO_INPUT) from error
+    except ConfigImportError as error:
+        raise CommandError(f"{source}: {error.describe(lang)}", ExitStatus.INVALID_DATA) from error
+
+
+def _print_copy_report(report: notebooks.LessonCopyReport, folder: Path, lang: str) -> None:
     print(translate("launch.copied" if report.is_new else "launch.existing", lang, folder=folder))
     if report.refreshed:
         print(translate("launch.refreshed", lang, count=len(report.refreshed)))
@@ -100,8 +116,6 @@ def run(args: Namespace) -> ExitStatus:
         print(translate("launch.damaged", lang, file=name, backup=backup))
     if report.outdated:
         print(translate("launch.outdated", lang, files=", ".join(map(str, report.outdated))))
-    open_lab(folder, notebook, lang, verbose=args.verbose)
-    return ExitStatus.OK
 
 
 def resolve_lesson(query: str, lang: str) -> str:

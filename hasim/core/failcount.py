@@ -136,8 +136,12 @@ def _has_blocking_failure(resource: Primitive, node: Node, entry: HistoryEntry |
 
 def _list_history(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
     state = next((element for element in resource.cluster.node_states if element.get("uname") == node.name), None)
-    lrm_resources = state.find("lrm", "lrm_resources") if state is not None else None
-    for history in lrm_resources.all("lrm_resource") if lrm_resources is not None else ():
+    if state is None:
+        return []
+    lrm_resources = state.find("lrm", "lrm_resources")
+    if lrm_resources is None:
+        return []
+    for history in lrm_resources.all("lrm_resource"):
         if history.id == name:
             return [HistoryEntry.from_element(element) for element in history.all("lrm_rsc_op")]
     return []

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import replace
 from datetime import UTC, tzinfo
 
@@ -80,6 +80,12 @@ class CibExplainer:
         yield from (note.describe(lang) for note in note_operations(decision, dict.fromkeys(cluster.leaves()), causes))
         if not cluster.quorate and not any(cause.key in categories.LACKS_QUORUM for cause in causes):
             yield translate("explanation.no-quorum", lang, policy=cluster.options.no_quorum_policy)
-        errors = (error for error in find_config_errors(decision) if error.symptom or error.correction)
         told = {statement for item in explanations for statement in item.headline}
-        yield from (error.describe(lang) for error in errors if error.is_certain and error.to_statement() not in told)
+        yield from self._iter_mistakes(told)
+
+    def _iter_mistakes(self, told: Container[object]) -> Iterator[str]:
+        """Yield the certain configuration mistakes that have a symptom or a correction and are not yet `told`."""
+        for error in find_config_errors(self._decision):
+            is_relevant = error.symptom or error.correction
+            if is_relevant and error.is_certain and error.to_statement() not in told:
+                yield error.describe(self._lang)

@@ -316,39 +316,23 @@ def parse_config(
     notes: list[ImportNote] = []
     settings = StackSettings()
     conf = None if corosync_conf is None else _decode_conf(corosync_conf)
-    listed = list_named_nodes(conf or "")
-    shown = list_status_nodes(detected.status)
+    conf_nodes = list_named_nodes(conf or "")
+    status_nodes = list_status_nodes(detected.status)
+    guessed: tuple[str, ...] = ()
     if detected.format is ConfigFormat.CRM:
         cib, guessed = crmsh.parse_statements(detected.text)
         if detected.dropped:
             notes.append(_note_skipped_lines("skipped", "line", detected.dropped))
     elif detected.format is ConfigFormat.SCRIPT:
-        names = nodes or shown or (listed if pcs_commands.find_nodes(detected.text) == crmsh.DEFAULT_NODES else ())
-        (cib, failed), guessed = pcs_commands.run_script(detected.text, names, settings), ()
-        if failed:
-            notes.append(_note_skipped_lines("failed", "command", failed))
-        if skipped := pcs_commands.find_skipped_lines(detected.text):
-            notes.append(_note_skipped_lines("skipped", "line", skipped))
+        cib = _read_script(detected.text, nodes or status_nodes, conf_nodes, settings, notes)
     elif detected.format is ConfigFormat.PCS:
-        cib, unparsed = pcs_config.parse_pcs_config(detected.text, settings)
-        notes.append(ImportNote("pcs-config" if cib.crm_config.children else "partial", "pcs config"))
-        if unparsed:
-            notes.append(_note_skipped_lines("skipped", "line", unparsed))
-        cib, guessed = crmsh.add_guessed_nodes(cib)
+        cib, guessed = crmsh.add_guessed_nodes(_read_pcs_config(detected.text, settings, notes))
     else:
-        cib, is_fragment = cib_xml.parse_cib(detected.text)
-        if is_fragment:
-            notes.append(ImportNote("partial", cib.root.tag))
-        cib, from_status = cib_xml.add_status_nodes(cib)
-        if from_status:
-            notes.append(ImportNote("nodes.status", "node", from_status))
-        guessed = () if from_status or cib.nodes.all("node") else crmsh.find_mentioned_nodes(cib) or crmsh.DEFAULT_NODES
-        cib = cib_xml.upgrade_failcounts(crmsh.add_nodes(cib, guessed))
-    nodes = nodes or (shown if guessed else ())
-    if not nodes and (guessed == crmsh.DEFAULT_NODES or set(list_members(cib) or ()) <= set(listed)):
-        nodes = listed
-    if nodes:
-        cib = _complete_nodes(cib.with_section(cib.nodes.with_children(())) if guessed else cib, nodes)
+        cib, guessed = _read_xml(detected.text, notes)
+    if known := nodes or _choose_nodes(cib, guessed, status_nodes, conf_nodes):
+        if guessed:
+            cib = cib.with_section(cib.nodes.with_children(()))
+        cib = _complete_nodes(cib, known)
     elif guessed:
         notes.append(ImportNote("nodes.guessed", "node", guessed))
     if detected.format is ConfigFormat.CRM:
@@ -358,10 +342,63 @@ def parse_config(
     if _lacks_fencing_settings(cib, detected):
         cib = cib.with_section(put_property(cib.crm_config, "stonith-enabled", "false"))
         notes.append(ImportNote("fencing.omitted", "crm_config"))
-    bare = detected.format not in (ConfigFormat.SCRIPT, ConfigFormat.PCS)  # a script may contain passwords of users
-    bare = bare and detected.text.strip() == decode_text(data).strip() and _COMMENT_START.search(detected.text) is None
-    config = _validate_config(detected.format, cib, notes, bare)
+    config = _validate_config(detected.format, cib, notes, _is_bare(detected, data))
     return _add_stack_options(config, settings, conf, _read_stored_options(detected.text))
+
+
+def _read_script(
+    text: str, nodes: tuple[str, ...], conf_nodes: tuple[str, ...], settings: StackSettings, notes: list[ImportNote]
+) -> Cib:
+    """Run pcs commands on `nodes` or, if neither they nor the script name any, on those of corosync.conf."""
+    if not nodes and pcs_commands.find_nodes(text) == crmsh.DEFAULT_NODES:
+        nodes = conf_nodes
+    cib, failed = pcs_commands.run_script(text, nodes, settings)
+    if failed:
+        notes.append(_note_skipped_lines("failed", "command", failed))
+    if skipped := pcs_commands.find_skipped_lines(text):
+        notes.append(_note_skipped_lines("skipped", "line", skipped))
+    return cib
+
+
+def _read_pcs_config(text: str, settings: StackSettings, notes: list[ImportNote]) -> Cib:
+    """Parse the output of ``pcs config``, and add to `notes` what was not understood."""
+    cib, unparsed = pcs_config.parse_pcs_config(text, settings)
+    notes.append(ImportNote("pcs-config" if cib.crm_config.children else "partial", "pcs config"))
+    if unparsed:
+        notes.append(_note_skipped_lines("skipped", "line", unparsed))
+    return cib
+
+
+def _read_xml(text: str, notes: list[ImportNote]) -> tuple[Cib, tuple[str, ...]]:
+    """Return the CIB and the names of any guessed nodes, and add to `notes` what the XML lacked."""
+    cib, is_fragment = cib_xml.parse_cib(text)
+    if is_fragment:
+        notes.append(ImportNote("partial", cib.root.tag))
+    cib, from_status = cib_xml.add_status_nodes(cib)
+    guessed: tuple[str, ...] = ()
+    if from_status:
+        notes.append(ImportNote("nodes.status", "node", from_status))
+    elif not cib.nodes.all("node"):
+        guessed = crmsh.find_mentioned_nodes(cib) or crmsh.DEFAULT_NODES
+    return cib_xml.upgrade_failcounts(crmsh.add_nodes(cib, guessed)), guessed
+
+
+def _choose_nodes(
+    cib: Cib, guessed: tuple[str, ...], status_nodes: tuple[str, ...], conf_nodes: tuple[str, ...]
+) -> tuple[str, ...]:
+    """Return the nodes of the status output or of corosync.conf if they improve on the CIB's, or else none."""
+    if guessed and status_nodes:
+        return status_nodes
+    if guessed == crmsh.DEFAULT_NODES or set(list_members(cib) or ()) <= set(conf_nodes):
+        return conf_nodes
+    return ()
+
+
+def _is_bare(detected: DetectedConfig, data: str | bytes) -> bool:
+    """Return whether the data is known to hold only the configuration, without comments or surrounding text."""
+    if detected.format in (ConfigFormat.SCRIPT, ConfigFormat.PCS):  # A script may contain passwords of users.
+        return False
+    return detected.text.strip() == decode_text(data).strip() and _COMMENT_START.search(detected.text) is None
 
 
 def _lacks_fencing_settings(cib: Cib, detected: DetectedConfig) -> bool:

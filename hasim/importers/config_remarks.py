@@ -52,22 +52,31 @@ def list_remarks(cib: Cib, lang: str) -> list[str]:
     decision = schedule(cib, read_timestamp(cib))
     cluster = decision.cluster
     leaves = (leaf for leaf in cluster.leaves() if not leaf.removed)
-    members = [node for node in cluster.nodes if not node.is_remote]
-    offline = [node.name for node in members if not node.online or node.pending or node.unclean]
-    devices = {item.id for item in list_primitives(cib)} | {"watchdog"}
-    levels = (item.get("devices") or "" for item in cib.configuration.walk() if item.tag == "fencing-level")
     groups = {
-        "offline": offline if len(offline) < len(members) else [],
-        "unknown-device": [name for text in levels for name in re.findall(r"[^,\s]+", text) if name not in devices],
+        "offline": _list_offline_members(cluster),
+        "unknown-device": _list_unknown_devices(cib),
         "disabled": [leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED],
     }
     remarks = list(_describe_unsafe_settings(cluster, lang))
     remarks += [error.describe(lang) for error in find_config_errors(decision) if not error.is_certain][:MAX_NAMES]
-    return remarks + [
-        translate(f"check.assumption.{key}", lang, names=abbreviate_names(names, lang))
-        for key, names in groups.items()
-        if names
-    ]
+    for key, names in groups.items():
+        if names:
+            remarks.append(translate(f"check.assumption.{key}", lang, names=abbreviate_names(names, lang)))
+    return remarks
+
+
+def _list_offline_members(cluster: WorkingSet) -> list[str]:
+    """Return the members that are not fully online, unless that is true of all of them."""
+    members = [node for node in cluster.nodes if not node.is_remote]
+    offline = [node.name for node in members if not node.online or node.pending or node.unclean]
+    return offline if len(offline) < len(members) else []
+
+
+def _list_unknown_devices(cib: Cib) -> list[str]:
+    """Return the devices that the fencing levels name but that are not configured."""
+    devices = {item.id for item in list_primitives(cib)} | {"watchdog"}
+    levels = (item.get("devices") or "" for item in cib.configuration.walk() if item.tag == "fencing-level")
+    return [name for text in levels for name in re.findall(r"[^,\s]+", text) if name not in devices]
 
 
 def _describe_unsafe_settings(cluster: WorkingSet, lang: str) -> Iterator[str]:

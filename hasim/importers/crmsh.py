@@ -84,19 +84,24 @@ def find_mentioned_nodes(cib: Cib) -> tuple[str, ...]:
     """Return the nodes named by constraints and fence devices, in document order."""
     names: list[str] = []
     for element in cib.configuration.walk():
-        if element.tag == "rsc_location" and element.get("node"):
-            names.append(element.get("node") or "")
-        elif element.tag == "expression" and element.get("attribute") == "#uname":
-            names.append(element.get("value") or "")
-        elif element.tag == "nvpair" and element.get("name") == "pcmk_host_list":
-            names += re.split(r"[\s,;]+", (element.get("value") or "").strip())
-        elif element.tag == "nvpair" and element.get("name") == "pcmk_host_map":
-            names += parse_host_map(element.get("value") or "")
-        elif element.get("class") == "stonith" and not (element.get("type") or "").startswith("fence_"):
-            names += (
-                name for text in list_parameter_values(element, *HOST_PARAMETERS) for name in parse_hostlist(text)
-            )
+        names += _list_named_hosts(element)
     return tuple(dict.fromkeys(name for name in names if name))
+
+
+def _list_named_hosts(element: Element) -> list[str]:
+    """Return the hosts that one element of a constraint or fence device names. Some names may be empty."""
+    if element.tag == "rsc_location" and (node := element.get("node")):
+        return [node]
+    value = element.get("value") or ""
+    if element.tag == "expression" and element.get("attribute") == "#uname":
+        return [value]
+    if element.tag == "nvpair" and element.get("name") == "pcmk_host_list":
+        return re.split(r"[\s,;]+", value.strip())
+    if element.tag == "nvpair" and element.get("name") == "pcmk_host_map":
+        return list(parse_host_map(value))
+    if element.get("class") == "stonith" and not (element.get("type") or "").startswith("fence_"):
+        return [name for text in list_parameter_values(element, *HOST_PARAMETERS) for name in parse_hostlist(text)]
+    return []
 
 
 PROMPT: Final = re.compile(

@@ -282,7 +282,8 @@ class ForecastComparison:
 
     def _explain_change(self, key: _Key, before: _Snapshot, after: _Snapshot) -> _Cause:
         """Explain why two consecutive scheduler inputs lead to different forecasts for `key`."""
-        if before is self._inputs[0] and self._resumed and is_shutting_down(before.cluster):
+        is_resuming = before is self._inputs[0] and self._resumed
+        if is_resuming and is_shutting_down(before.cluster):
             return DifferenceReason.SHUTDOWN_CANCELED, ()
         records = self._records[before.position : after.position]
         joined = tuple(sorted({record.node for record in records if isinstance(record, JoinRecord)}))
@@ -295,18 +296,34 @@ class ForecastComparison:
         if before.cluster.quorate != after.cluster.quorate:
             return DifferenceReason.QUORUM, ()
         expected = before.forecast.get(key)
-        if changes := list(_iter_attribute_changes(before.cluster, after.cluster)):
-            status = after.cib.status
-            for node_id, name, value in changes:
-                status = put_attribute(status, node_id, name, value)
-            if _Snapshot(after.cib.with_section(status), after.now, 0).forecast.get(key) != after.forecast.get(key):
-                return DifferenceReason.ATTRIBUTES, tuple(sorted({name for _, name, _ in changes}))
+        if attributes := self._find_deciding_attributes(key, before, after):
+            return DifferenceReason.ATTRIBUTES, attributes
         if _Snapshot(after.cib, before.now, 0).forecast.get(key) == expected:
             return DifferenceReason.TIME, ()
-        if before is self._inputs[0] and self._resumed:
-            return DifferenceReason.MISSING_AGENT if self._agentless else DifferenceReason.UNEXPLAINED, self._agentless
+        if is_resuming:
+            reason = DifferenceReason.MISSING_AGENT if self._agentless else DifferenceReason.UNEXPLAINED
+            return reason, self._agentless
+        return self._explain_remote_join(joined, after)
+
+    def _find_deciding_attributes(self, key: _Key, before: _Snapshot, after: _Snapshot) -> tuple[str, ...]:
+        """Return the names of the changed node attributes if undoing the changes alters the forecast for `key`."""
+        changes = list(_iter_attribute_changes(before.cluster, after.cluster))
+        if not changes:
+            return ()
+        status = after.cib.status
+        for node_id, name, value in changes:
+            status = put_attribute(status, node_id, name, value)
+        undone = _Snapshot(after.cib.with_section(status), after.now, 0)
+        if undone.forecast.get(key) == after.forecast.get(key):
+            return ()
+        return tuple(sorted({name for _, name, _ in changes}))
+
+    def _explain_remote_join(self, joined: tuple[str, ...], after: _Snapshot) -> _Cause:
+        """Name the remote nodes among those that `joined` or, if there are none, the new scheduler run itself."""
         remote = tuple(node.name for node in after.cluster.nodes if node.is_remote and node.name in joined)
-        return self._explain_join(remote, after) if remote else (DifferenceReason.RESCHEDULED, ())
+        if remote:
+            return self._explain_join(remote, after)
+        return DifferenceReason.RESCHEDULED, ()
 
     def _explain_join(self, nodes: tuple[str, ...], after: _Snapshot) -> _Cause:
         fenced = {record.target for record in self._records[: after.position] if isinstance(record, FenceSuccessRecord)}

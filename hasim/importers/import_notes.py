@@ -146,8 +146,12 @@ def iter_static_notes(cib: Cib) -> Iterator[ImportNote]:
 
 def _iter_port_conflicts(cib: Cib) -> Iterator[str]:
     """Yield the bundles that run on a remote node and share its address and Pacemaker Remote port."""
-    status = unpack_recorded_status(cib, read_timestamp(cib)) if cib.resources.all("bundle") else None
-    for leaf in status.leaves() if status is not None else ():
+    if not cib.resources.all("bundle"):
+        return
+    status = unpack_recorded_status(cib, read_timestamp(cib))
+    if status is None:
+        return
+    for leaf in status.leaves():
         if not is_addressed_by_host(leaf) or leaf.launcher is None:
             continue
         for host in leaf.launcher.active_on:

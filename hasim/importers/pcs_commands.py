@@ -129,20 +129,34 @@ def find_nodes(text: str) -> tuple[str, ...]:
     for name, value in _VARIABLE.findall(text):
         text = re.sub(rf"\$(?:{name}\b|{{{name}}})", value.strip("\"'").replace("\\", r"\\"), text)
     remote = set(_REMOTE.findall(text))
+    members = _find_listed_members(text, remote)
+    if not members:
+        members = [name for name in dict.fromkeys(_iter_mentioned_nodes(text)) if name not in remote]
+    return tuple(members[:MAX_NODES]) or DEFAULT_NODES
+
+
+def _find_listed_members(text: str, remote: set[str]) -> list[str]:
+    """Return the members according to the first pattern of `_MEMBERS` that finds any, without the `remote` nodes."""
     for pattern in _MEMBERS:
         lists = (_OPTION.sub("", _MEMBERS_END.split(listed)[0]) for listed in pattern.findall(text))
         names = dict.fromkeys(word.partition(",")[0] for words in lists for word in words.split())
         members = [name for name in names if is_host_name(name) and name not in remote]
         if members:
-            return tuple(members)[:MAX_NODES]
-    names = {}
-    for words in (match[1] for mention in _NODE_MENTIONS for match in mention.finditer(text)):
-        for word in re.split(r"[\s,;]+", re.split(r"\s-|\s\w+ (?=\w+=)", words)[0]):
-            name = re.split("[=:]", word)[0]
-            is_option = "=" in word and not word[-1:].isdecimal() and "INF" not in word
-            if is_host_name(name) and not name.isdecimal() and not is_option:
-                names.setdefault(name)
-    return tuple(name for name in names if name not in remote)[:MAX_NODES] or DEFAULT_NODES
+            return members
+    return []
+
+
+def _iter_mentioned_nodes(text: str) -> Iterator[str]:
+    """Yield the host names in the arguments that `_NODE_MENTIONS` matches, including repetitions."""
+    for mention in _NODE_MENTIONS:
+        for match in mention.finditer(text):
+            arguments = re.split(r"\s-|\s\w+ (?=\w+=)", match[1])[0]
+            for word in re.split(r"[\s,;]+", arguments):
+                name = re.split("[=:]", word)[0]
+                has_score = word[-1:].isdecimal() or "INF" in word
+                is_option = "=" in word and not has_score
+                if is_host_name(name) and not name.isdecimal() and not is_option:
+                    yield name
 
 
 def find_skipped_lines(script: str) -> tuple[str, ...]:

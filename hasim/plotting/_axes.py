@@ -224,7 +224,9 @@ def wrap_text(text: str, width: float, size: float, *, bold: bool = False) -> li
     """Break text into lines of `width` points, at spaces or between Japanese characters."""
     lines = [""]
     for word in re.findall(r"[（「]?(?:[!-~]+|[ァ-ー]+|\S)[、。）」:]* ?", " ".join(text.split())):
-        for part in [word] if measure_text(word, size, bold=bold) <= width else word:
+        fits_on_a_line = measure_text(word, size, bold=bold) <= width
+        parts = [word] if fits_on_a_line else list(word)
+        for part in parts:
             if lines[-1] and measure_text(lines[-1] + part.rstrip(), size, bold=bold) > width:
                 lines.append("")
             lines[-1] += part

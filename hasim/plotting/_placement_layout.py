@@ -97,8 +97,10 @@ def list_instances(graph: PlacementGraph, resource: str) -> list[tuple[str, str]
 
 def _select_nodes(graphs: Sequence[PlacementGraph], names: list[str], capacity: int) -> list[str]:
     """Return the nodes that fit, in order. Those that are not online or that run a single instance are preferred."""
+    if len(names) <= capacity:
+        return list(names)
     unusual, hosts = set(), set()
-    for graph in graphs if len(names) > capacity else ():
+    for graph in graphs:
         unusual |= {name for name in list_nodes(graph) if graph.nodes[name]["state"] != "online"}
         single = (name for name in list_resources(graph) if not graph.nodes[name]["cloned"])
         hosts |= {node for name in single for node, _ in list_instances(graph, name)}
@@ -269,8 +271,10 @@ class GraphLayout:
 
     def list_phrases(self, source: str, edge: Mapping[str, Any], *, to_node: bool) -> list[Phrase]:
         """Return what an edge says about a node or about another resource, apart from simply running."""
+        if not self.legend:
+            return []
         phrases = []
-        for kind in edge["kinds"] if self.legend else ():
+        for kind in edge["kinds"]:
             if kind in ("running", "reported") or (kind in RESOURCE_KINDS) == to_node:
                 continue
             if kind == "pending":

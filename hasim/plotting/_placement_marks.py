@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby, pairwise, product
 from math import copysign
+from typing import NamedTuple
 
 import networkx as nx
 
@@ -49,6 +50,22 @@ from hasim.plotting._placement_layout import (
 from hasim.plotting._sugiyama import Point
 from hasim.views.cluster import ABSENT_STATES
 from hasim.views.placement import RESOURCE_KINDS
+
+
+class _NodeLine(NamedTuple):
+    """A line of text under a node."""
+
+    text: str
+    color: str
+    gid: str
+
+
+class _FooterNote(NamedTuple):
+    """A note in the footer. Its `forms` are ordered from long to short."""
+
+    forms: list[str]
+    color: str
+    gid: str
 
 
 class Drawing:
@@ -202,7 +219,9 @@ class Drawing:
         share = 0.5 if edge.has_arrow else 0.4
         if width > share * dx and height > share * dy:
             return False
-        for fraction in (0.5, 0.4, 0.6, 0.3, 0.7) if dx or edge.bend else (0.45,):
+        is_vertical = not dx and not edge.bend
+        fractions = (0.45,) if is_vertical else (0.5, 0.4, 0.6, 0.3, 0.7)
+        for fraction in fractions:
             x, y, _, _ = rect = Rect(*edge.locate(fraction), width, height)
             margin = Rect(x, y, width + 0.3, height + 0.3)
             if not edge.has_arrow and any(map(rect.overlaps, layout.columns)):
@@ -237,30 +256,46 @@ class Drawing:
             return
         top = rect.y + rect.height / 2 + 0.1
         capacity = int((layout.floors[node] - top) / NOTE_HEIGHT + 0.01)
-        lines = [(line, color, f"note:{node}") for text, color in states for line in wrap_text(text, STATE_WIDTH)]
-        if len(lines) > capacity and states:
-            text = translate("list.separator", layout.lang).join(text for text, _ in states)
-            lines = [(text, *lines[0][1:])]
+        lines = self._wrap_states(node, states, capacity)
         # No label on an edge may take the room that the notes might need.
         height = min(capacity, sum(count for _, count in layout.measure_notes(self._graph, node))) * NOTE_HEIGHT
         self._taken.append(reserved := Rect(rect.x, top + height / 2, 2 * NOTE_WIDTH - rect.width, height))
         above: list[str] = []
         for phrase, names in notes.items():
-            edge = edges[names[0], node]
-            # A label must match the line on which it lies, so it needs an edge that says nothing else.
-            kinds = set(self._graph.edges[names[0], node]["kinds"]) - {"running"}
-            if len(names) == len(kinds) == 1 and phrase.color == edge.color and self._label_edge(edge, [phrase.text]):
+            if len(names) == 1 and self._label_own_edge(edges[names[0], node], names[0], node, phrase):
                 continue
             subjects = [""] if names == above else layout.list_subjects(names)
             forms = (layout.wrap_note(subject, phrase.text) for subject in subjects)
             if form := next((form for form in forms if len(lines) + len(form) <= capacity), None):
-                lines, above = [*lines, *((line, phrase.color, "label") for line in form)], names
+                lines += [_NodeLine(line, phrase.color, "label") for line in form]
+                above = names
             else:
                 self._remarks[phrase] += [(name, layout.node_names[node]) for name in names]
         self._taken.remove(reserved)
+        self._add_node_lines(rect, top, lines[:capacity])
+
+    def _wrap_states(self, node: str, states: Sequence[tuple[str, str]], capacity: int) -> list[_NodeLine]:
+        """Return the lines for the (text, color) states of a node, joined into one if they exceed `capacity`."""
+        gid = f"note:{node}"
+        lines = [_NodeLine(line, color, gid) for text, color in states for line in wrap_text(text, STATE_WIDTH)]
+        if states and len(lines) > capacity:
+            joined = translate("list.separator", self._layout.lang).join(text for text, _ in states)
+            return [lines[0]._replace(text=joined)]
+        return lines
+
+    def _label_own_edge(self, edge: Edge, resource: str, node: str, phrase: Phrase) -> bool:
+        """Try to put a phrase on the edge from a resource to a node, and return whether that worked."""
+        # A label must match the line on which it lies, so it needs an edge that says nothing else.
+        kinds = set(self._graph.edges[resource, node]["kinds"]) - {"running"}
+        return len(kinds) == 1 and phrase.color == edge.color and self._label_edge(edge, [phrase.text])
+
+    def _add_node_lines(self, rect: Rect, top: float, lines: Sequence[_NodeLine]) -> None:
+        """Write lines from `top` downward, aligned with the outer side of a node's box."""
+        layout = self._layout
         side = copysign(0.5, rect.x - layout.center)
-        for row, (text, color, gid) in enumerate(lines[:capacity]):
-            y, align = top + (row + 0.5) * NOTE_HEIGHT, "left" if side < 0 else "right"
+        align = "left" if side < 0 else "right"
+        for row, (text, color, gid) in enumerate(lines):
+            y = top + (row + 0.5) * NOTE_HEIGHT
             label = Label(rect.x + side * rect.width, y, text, color, align, gid=gid)
             if self._is_crossed(label.rect):
                 self.marks.append(Box(label.rect, layout.background + "bb"))
@@ -268,33 +303,56 @@ class Drawing:
 
     def _add_footer(self, *, has_key: bool) -> None:
         """Write what was left out and the notes that have no other place, from the last line up into free space."""
-        layout, muted = self._layout, self._palette.muted
-        omitted = [translate(f"placement.more_{key}", layout.lang, count=n) for key, n in layout.omitted.items() if n]
-        entries = [([translate("list.separator", layout.lang).join(omitted)], muted, "omitted")] if omitted else []
-        for phrase, pairs in sorted(self._remarks.items()):
-            subjects = layout.list_subjects(list(dict.fromkeys(name for name, _ in pairs)))
-            if pairs[0][1]:  # The short forms leave it to the edges to show which nodes are meant.
-                arrows = (f"{layout.names[name]} → {target}" for name, target in pairs)
-                is_arrow = list(STYLES)[phrase.rank] in RESOURCE_KINDS
-                subjects = [translate("list.separator", layout.lang).join(arrows), *(() if is_arrow else subjects)]
-            entries.append(([f"{subject}: {phrase.text}" for subject in subjects], phrase.color, "label"))
-        if has_key and not entries:
-            entries.append(([f"— {translate('placement.edge.running', layout.lang)}"], self._palette.ok, "key"))
-        letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
-        if letters and layout.badge_width and layout.legend and all(gid == "key" for *_, gid in entries):
-            key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
-            entries = [([key], muted, "key")]
+        layout = self._layout
+        notes = self._list_footer_notes(has_key=has_key)
         x, y = layout.left, layout.height - FOOTER_HEIGHT / 2
-        for index, (forms, color, gid) in enumerate(entries):
-            room = layout.right - x - (2.2 if index + 1 < len(entries) else 0)
+        for index, (forms, color, gid) in enumerate(notes):
+            room = layout.right - x
+            if index + 1 < len(notes):
+                room -= 2.2  # Leave room to count the notes that do not fit.
             labels = [Label(x, y, form, color, "left", gid=gid) for form in forms]
+            longest = labels[0]
             label = next((label for label in labels if label.rect.width <= room + 0.2), None)
-            above = labels[0]._replace(x=layout.left, y=y - LINE_HEIGHT - 0.1)
-            if label is not labels[0] and self._is_free(above.rect) and not self._is_crossed(above.rect):
+            above = longest._replace(x=layout.left, y=y - LINE_HEIGHT - 0.1)
+            if label is not longest and self._is_free(above.rect) and not self._is_crossed(above.rect):
                 self._add(above)
-            elif label or gid == "omitted":  # A shortened note could lose a word such as "not".
-                self._add(label := label or labels[0]._replace(text=shorten_text(forms[-1], room, SMALL_FONT_SCALE)))
-                x += label.rect.width + 0.5
-            else:
-                self._add(Label(x, y, f"(+{len(entries) - index})", muted, "left", gid="omitted"))
+                continue
+            if label is None and gid == "omitted":  # Any other note could lose a word such as "not".
+                label = longest._replace(text=shorten_text(forms[-1], room, SMALL_FONT_SCALE))
+            if label is None:
+                self._add(Label(x, y, f"(+{len(notes) - index})", self._palette.muted, "left", gid="omitted"))
                 break
+            self._add(label)
+            x += label.rect.width + 0.5
+
+    def _list_footer_notes(self, *, has_key: bool) -> list[_FooterNote]:
+        """Return the counts of what was left out and the remarks or, if there are neither, a key."""
+        layout, muted = self._layout, self._palette.muted
+        notes = []
+        omitted = [translate(f"placement.more_{key}", layout.lang, count=n) for key, n in layout.omitted.items() if n]
+        if omitted:
+            notes.append(_FooterNote([translate("list.separator", layout.lang).join(omitted)], muted, "omitted"))
+        notes += [self._format_remark(phrase, pairs) for phrase, pairs in sorted(self._remarks.items())]
+        if notes:
+            return notes
+        letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
+        if letters and layout.badge_width and layout.legend:
+            key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
+            return [_FooterNote([key], muted, "key")]
+        if has_key:
+            return [_FooterNote([f"— {translate('placement.edge.running', layout.lang)}"], self._palette.ok, "key")]
+        return []
+
+    def _format_remark(self, phrase: Phrase, pairs: Sequence[tuple[str, str]]) -> _FooterNote:
+        """Return the note that says `phrase` about pairs of a resource and its target, which may be ""."""
+        layout = self._layout
+        subjects = layout.list_subjects(list(dict.fromkeys(name for name, _ in pairs)))
+        _, first_target = pairs[0]
+        if first_target:
+            separator = translate("list.separator", layout.lang)
+            arrows = separator.join(f"{layout.names[name]} → {target}" for name, target in pairs)
+            if list(STYLES)[phrase.rank] in RESOURCE_KINDS:
+                subjects = [arrows]
+            else:  # The short forms leave it to the edges to show which nodes are meant.
+                subjects = [arrows, *subjects]
+        return _FooterNote([f"{subject}: {phrase.text}" for subject in subjects], phrase.color, "label")

@@ -99,12 +99,17 @@ def _insert_dummies(source: _Vertex, target: _Vertex) -> list[_Vertex]:
     return chain
 
 
+def _order_for_sweep(groups: list[list[_Vertex]], sweep: int) -> list[list[_Vertex]]:
+    """Return the groups in the direction of a sweep: forward if it is even, and backward if it is odd."""
+    return groups[::-1] if sweep % 2 else groups
+
+
 def _reduce_crossings(layers: list[list[_Vertex]]) -> list[list[_Vertex]]:
     for layer in layers:
         _number_vertices(layer)
     candidates = [(_count_crossings(layers), [list(layer) for layer in layers])]
     for sweep in range(SWEEPS):
-        for layer in reversed(layers) if sweep % 2 else layers:
+        for layer in _order_for_sweep(layers, sweep):
             layer.sort(key=lambda vertex: (vertex.lane, vertex.compute_barycenter(sweep)))
             _number_vertices(layer)
         candidates.append((_count_crossings(layers), [list(layer) for layer in layers]))
@@ -130,7 +135,7 @@ def _assign_coordinates(layers: list[list[_Vertex]], gap: float) -> dict[int, Po
     for group in groups:
         _pack(group, [fmean(lanes[group[0].lane])] * len(group), gap, lanes[group[0].lane])
     for sweep in range(SWEEPS):
-        for group in reversed(groups) if sweep % 2 else groups:
+        for group in _order_for_sweep(groups, sweep):
             _pack(group, [vertex.compute_barycenter(sweep) for vertex in group], gap, lanes[group[0].lane])
     return lanes
 

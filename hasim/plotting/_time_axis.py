@@ -89,6 +89,14 @@ class _ActionLabel(NamedTuple):
     is_skipped: bool
 
 
+class _ActionLine(NamedTuple):
+    """The part of an action's label in one row. Its `forms` are ordered from long to short."""
+
+    row: int
+    forms: Sequence[str]
+    color: str | None
+
+
 def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
     check_name("language", lang or "en", LANGUAGES, "en")  # Fail before a figure is created.
@@ -377,43 +385,65 @@ class TimeChart:
         On a compressed axis, the rows have the verb, the targets and the clock. On a linear axis, each label takes the
         first row that has room.
         """
-        (top, bottom), limits = heights, [self.width] * rows
+        top, bottom = heights
         visible = [action for action in actions if scale.start <= action.time <= scale.times[-1]]
         ys = [bottom + 0.3 + (row + 0.5) * LINE_HEIGHT for row in range(rows)]
         if self.is_crowded(scale):
             self._summarize_actions(scene, scale, visible, bottom, ys)
             return
         ends = {round(scale.locate(action.time), 2): bottom + 0.3 for action in visible}
-        labels = self._merge_actions(visible if visible or scale.is_linear else actions[-1:], changes, scale)
-        for label in reversed(labels):
-            x, is_last = scale.locate(label.time), label is labels[-1]
-            verb = shorten_text(label.verb if visible else f"… {label.verb}", self.width - 1, SMALL_FONT_SCALE)
-            left = min(x + PADDING_EM, self.width - measure_label(verb) - 0.01 if is_last else inf)
-            if self.labels_every_action and not is_last:
-                verb = truncate_text(verb, limits[0] - left, SMALL_FONT_SCALE)
-            row = next((row for row, limit in enumerate(limits) if left + measure_label(verb) <= limit), None)
-            if row is None:
-                continue
-            room = limits[row] - left
-            if scale.is_linear or rows == 1:
-                lines = {row: [*(f"{verb} {text}" for text in label.targets), verb]}
-            else:
-                lines = dict(enumerate(([verb], list(label.targets), [self._format_clock(label.time)])[:rows]))
-            for row, texts in lines.items():
-                if text := next((text for text in texts if measure_label(text) <= room), ""):
-                    color = self.palette.error if label.is_skipped else None
-                    color = self.palette.muted if row == 2 and not scale.is_linear else color
-                    scene.add(
-                        Label(left, ys[row], text, color, "left", gid="last-action" if is_last else "action-label")
-                    )
-            if visible and left > x:
-                ends[round(x, 2)] = ys[row] + 0.4
-            limits[: row + 1] = [min(x, left) - 0.25] * (row + 1)
+        if visible:
+            ends |= self._add_action_labels(scene, scale, self._merge_actions(visible, changes, scale), ys)
+        elif not scale.is_linear:  # Name the last action, although it lies outside the axis.
+            labels = self._merge_actions(actions[-1:], changes, scale)
+            self._add_action_labels(scene, scale, [label._replace(verb=f"… {label.verb}") for label in labels], ys)
         skipped = {round(scale.locate(action.time), 2) for action in visible if action.is_skipped}
         scene.marks += [
             Rule((x, top), (x, end), self.palette.border, is_dashed=x in skipped, zorder=1.8, gid="action")
             for x, end in ends.items()
         ]
+
+    def _add_action_labels(
+        self, scene: Scene, scale: TimeScale, labels: Sequence[_ActionLabel], ys: Sequence[float]
+    ) -> dict[float, float]:
+        """Add the labels that fit in the rows at `ys`. Return the x and lower end of each line that leads to one."""
+        ends = {}
+        limits = [self.width] * len(ys)  # The labels are placed from right to left. Each row is free up to its limit.
+        for label in reversed(labels):
+            x, is_last = scale.locate(label.time), label is labels[-1]
+            verb = shorten_text(label.verb, self.width - 1, SMALL_FONT_SCALE)
+            left = x + PADDING_EM
+            if is_last:
+                left = min(left, self.width - measure_label(verb) - 0.01)
+            elif self.labels_every_action:
+                verb = truncate_text(verb, limits[0] - left, SMALL_FONT_SCALE)
+            free_row = next((row for row, limit in enumerate(limits) if left + measure_label(verb) <= limit), None)
+            if free_row is None:
+                continue
+            room = limits[free_row] - left
+            lines = self._list_action_lines(scale, label._replace(verb=verb), free_row, len(ys))
+            gid = "last-action" if is_last else "action-label"
+            for line in lines:
+                if text := next((form for form in line.forms if measure_label(form) <= room), ""):
+                    scene.add(Label(left, ys[line.row], text, line.color, "left", gid=gid))
+            last_row = lines[-1].row
+            if left > x:
+                ends[round(x, 2)] = ys[last_row] + 0.4
+            limits[: last_row + 1] = [min(x, left) - 0.25] * (last_row + 1)
+        return ends
+
+    def _list_action_lines(self, scale: TimeScale, label: _ActionLabel, free_row: int, rows: int) -> list[_ActionLine]:
+        """Return one line in `free_row` or, on a compressed axis, a line for each of the first three rows."""
+        color = self.palette.error if label.is_skipped else None
+        if scale.is_linear or rows == 1:
+            forms = [f"{label.verb} {text}" for text in label.targets]
+            return [_ActionLine(free_row, [*forms, label.verb], color)]
+        lines = [
+            _ActionLine(0, [label.verb], color),
+            _ActionLine(1, label.targets, color),
+            _ActionLine(2, [self._format_clock(label.time)], self.palette.muted),
+        ]
+        return lines[:rows]
 
     def _summarize_actions(
         self, scene: Scene, scale: TimeScale, actions: Sequence[Action], top: float, rows: Sequence[float]

@@ -84,11 +84,12 @@ def compress_time(
         if sum(widths) > width * (_MAX_SQUEEZE if index == starts[0] else 1):
             break
         first = index
-    for index in range(len(times) - 1, -1, -1) if first == len(times) else ():
-        widths = _allocate(times[index:], spans, actions, end)
-        if sum(widths) > width and first < len(times):
-            break
-        first = index
+    if first == len(times):  # No action fits, so show as many of the last changes as do, and at least one.
+        for index in reversed(range(len(times))):
+            widths = _allocate(times[index:], spans, actions, end)
+            if sum(widths) > width and first < len(times):
+                break
+            first = index
     if outage is not None:
         cause = next((index for index in starts if index < bisect_right(times, outage[0])), first)
         last_period = max(bisect_left(times, outage[1]) - 1, 0)

@@ -173,6 +173,19 @@ def _interrupt_thresholds(marks: Sequence[Mark]) -> Iterator[Mark]:
             left = x + width / 2
 
 
+def _list_outage_spans(charts: Sequence[_AlignedChart], common: list[float], times: Sequence[float]) -> list[Span]:
+    """Return spans on the shared axis that give each recovery a width in proportion to its duration."""
+    longest = max((late - early for chart in charts for early, late in chart.list_recoveries()), default=0)
+    em_per_second = min(_MAX_OUTAGE_EM, 0.45 * charts[0].width / len(common)) / max(longest, 10)
+    spans = []
+    for chart in charts:
+        for recovery in chart.list_recoveries():
+            first, last = (chart.convert_time(time, common) for time in recovery)
+            parts = pairwise(time for time in times if first <= time <= last)
+            spans += [Span(early, late, (late - early) * em_per_second) for early, late in parts]
+    return spans
+
+
 def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
     """Return the scale of each chart, on which corresponding anchors have the same position."""
     periods = [[late - early for early, late in pairwise([*chart.anchors, chart.timeline.end])] for chart in charts]
@@ -180,14 +193,7 @@ def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
     common = [round(time + index * MILLISECOND, 3) for index, time in enumerate(common)]  # Keep them distinct.
     end, width = end + len(common) * MILLISECOND, charts[0].width
     times = sorted({chart.convert_time(time, common) for chart in charts for time in chart.times})
-    longest = max((late - early for chart in charts for early, late in chart.list_recoveries()), default=0)
-    outage_em_per_second = min(_MAX_OUTAGE_EM, 0.45 * width / len(common)) / max(longest, 10)
-    outages = []
-    for chart in charts:
-        for recovery in chart.list_recoveries():
-            first, last = (chart.convert_time(time, common) for time in recovery)
-            parts = pairwise(time for time in times if first <= time <= last)
-            outages += [Span(early, late, (late - early) * outage_em_per_second) for early, late in parts]
+    outages = _list_outage_spans(charts, common, times)
     for is_crowded in (False, True):
         spans = list(outages)
         for chart in charts:

@@ -375,31 +375,46 @@ class LaneChart(TimeChart):
 
     def list_key(self, scale: TimeScale, series: ResourceSeries, failed: Sequence[str]) -> list[KeyEntry]:
         """Return the notes, and an entry for each color that may appear without a label."""
-        entries, lang, may_lack_room = [], self.lang, scale.is_linear or scale.is_squeezed
+        entries, lang = [], self.lang
         nodes = [node for node in series.nodes if node.name in self.nodes]
         if hidden := len(series.nodes) - len(nodes):
             entries.append(KeyEntry(translate("placement.more_nodes", lang, count=hidden), gid="omitted"))
-        if series.resource and self.legend:
-            roles = {role for node in nodes for _, role in node.role.changes}
-            roles -= {node.role.current for node in nodes} if self.is_roomy and not may_lack_room else set()
-            entries += [KeyEntry(self._label_role(key), fill) for key, fill in self.role_fills.items() if key in roles]
-            entries += self._list_count_key(series.threshold.current)
-        if may_lack_room and self.legend:
-            periods = (period for node in nodes for period in node.state.list_periods())
-            states = {state for start, end, state in periods if start <= scale.times[-1] and end >= scale.start}
-            entries += [
-                KeyEntry(self._label_state(key), fill) for key, fill in self.state_fills.items() if key in states
-            ]
-        if self.legend and any(action.is_skipped for action in series.actions):
-            entries.append(KeyEntry(f"{SKIPPED_SIGN} {translate('plot.skipped', lang)}", gid="skipped"))
-        if scale.is_linear and self.legend:
-            entries += self.format_downtime(scale, series.client)
+        if self.legend:
+            entries += self._list_legend(scale, series, nodes)
         if not scale.is_linear and len(scale.times) > 2:
             entries.append(KeyEntry(translate("plot.not_to_scale", lang)))
         if others := [name for name in failed if name != series.resource]:
             text = translate("plot.other_failures", lang, names=abbreviate_list(others, 2, lang))
             entries.append(KeyEntry(text, color=self.palette.error, gid=f"select:{others[0]}"))
         return entries
+
+    def _list_legend(self, scale: TimeScale, series: ResourceSeries, nodes: Sequence[NodeSeries]) -> list[KeyEntry]:
+        """Return the entries of the key that ``legend=False`` leaves out."""
+        entries = []
+        may_lack_room = scale.is_linear or scale.is_squeezed
+        if series.resource:
+            entries += self._list_role_key(nodes, omit_current=self.is_roomy and not may_lack_room)
+            entries += self._list_count_key(series.threshold.current)
+        if may_lack_room:
+            entries += self._list_state_key(scale, nodes)
+        if any(action.is_skipped for action in series.actions):
+            entries.append(KeyEntry(f"{SKIPPED_SIGN} {translate('plot.skipped', self.lang)}", gid="skipped"))
+        if scale.is_linear:
+            entries += self.format_downtime(scale, series.client)
+        return entries
+
+    def _list_role_key(self, nodes: Sequence[NodeSeries], *, omit_current: bool) -> list[KeyEntry]:
+        """Return an entry for each role that the resource has had on the nodes."""
+        roles = {role for node in nodes for _, role in node.role.changes}
+        if omit_current:
+            roles -= {node.role.current for node in nodes}
+        return [KeyEntry(self._label_role(key), fill) for key, fill in self.role_fills.items() if key in roles]
+
+    def _list_state_key(self, scale: TimeScale, nodes: Sequence[NodeSeries]) -> list[KeyEntry]:
+        """Return an entry for each node state that occurs in the visible period."""
+        periods = (period for node in nodes for period in node.state.list_periods())
+        states = {state for start, end, state in periods if start <= scale.times[-1] and end >= scale.start}
+        return [KeyEntry(self._label_state(key), fill) for key, fill in self.state_fills.items() if key in states]
 
     def _list_count_key(self, threshold: int) -> list[KeyEntry]:
         if not self.has_counts:
@@ -457,12 +472,13 @@ class LaneChart(TimeChart):
             is_reached, left, right = count >= (threshold or INFINITY), scale.locate(start), scale.locate(end)
             rect, texts = Rect((left + right) / 2, lane.label_y, right - left, 1), self._label_count(count, threshold)
             color = error if is_reached else None
-            for first, last, limit in thresholds.list_periods() if count else ():
-                fill, times = self.count_fills[count >= (limit or INFINITY)], (max(start, first), min(end, last))
-                if times[0] < times[1]:
-                    self.add_bar(
-                        scene, scale, times, (lane.locate(count), lane.floor), fill, f"failcount:{node.name}", 1.6
-                    )
+            if count:
+                heights = lane.locate(count), lane.floor
+                for first, last, limit in thresholds.list_periods():
+                    fill = self.count_fills[count >= (limit or INFINITY)]
+                    since, until = max(start, first), min(end, last)
+                    if since < until:
+                        self.add_bar(scene, scale, (since, until), heights, fill, f"failcount:{node.name}", 1.6)
             if end == inf:
                 self.label_bar(scene, rect, texts, color, "right", bold=bool(count), gid=f"current-count:{node.name}")
             elif count:

@@ -34,12 +34,14 @@ from hasim.plotting._time_axis import (
     set_time_axis,
     shorten_node_names,
 )
+from hasim.plotting._time_scale import TimeScale
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_history
 from hasim.views.timeline_series import PlacementSegment, StepSeries, build_client_series, build_placement_series
 
 _MIN_ROW_EM, _MAX_NAME_EM, _MIN_PRESENT_EM = 1.3, 9, 6
+_MAX_KEY_NODES: Final = 6
 _ROW_FILL: Final = 0.86
 """The height of a bar, as a fraction of its row."""
 
@@ -82,56 +84,75 @@ class _HistoryChart(TimeChart):
 
     def list_marks(self, rows: list[_Row], *, legend: bool) -> list[Mark]:
         """Return the marks."""
-        names = self.node_names
         scene, scale = Scene(self.width, self.height), self.get_linear_scale()
         client, colors = build_client_series(self.timeline), get_series_colors(self.ax)
-        fills = {node: blend(self.ax, colors[index % len(colors)], 0.3) for index, node in enumerate(names)}
-        is_small = self.height < 9 + _MIN_ROW_EM * min(len(rows), 3)
-        has_strip, label_rows = (
-            self.height > 5 + _MIN_ROW_EM * min(len(rows), 3) and any(status for _, status in client.status.changes),
-            2 - is_small,
-        )
-        used = {node for row in rows for _, segment in row.series.changes for node in segment.promoted or segment.nodes}
-        entries = [KeyEntry(names[node], fill) for node, fill in fills.items() if node in used and len(used) <= 6]
-        key = self.wrap_key([*entries, *self.format_downtime(scale, client)] if legend and not is_small else [])
+        fills = {node: blend(self.ax, colors[index % len(colors)], 0.3) for index, node in enumerate(self.node_names)}
+        min_rows_height = _MIN_ROW_EM * min(len(rows), 3)
+        is_small = self.height < 9 + min_rows_height
+        has_strip = self.height > 5 + min_rows_height and any(status for _, status in client.status.changes)
+        entries = []
+        if legend and not is_small:
+            entries = [*self._list_node_key(rows, fills), *self.format_downtime(scale, client)]
+        key = self.wrap_key(entries)
         self.add_key(scene, key, 0)
         top = first = len(key) * LINE_HEIGHT + 0.1
         if has_strip:
+            label_rows = 1 if is_small else 2
             self.add_client(scene, scale, client, top, label_rows, is_named=False)
             first = top + label_rows * LINE_HEIGHT
             top = first + STRIP_HEIGHT_EM + 0.3
-        action_rows = min(
-            len(self.timeline.actions), 1 if is_small or self.is_crowded(scale) else 2 + (self.height > 14)
-        )
+        if is_small or self.is_crowded(scale):
+            max_action_rows = 1
+        else:
+            max_action_rows = 3 if self.height > 14 else 2
+        action_rows = min(len(self.timeline.actions), max_action_rows)
         bottom = self.height - action_rows * LINE_HEIGHT - 0.4
-        shown = _select_rows(rows, self.timeline, max(2, int((bottom - top) / _MIN_ROW_EM)))
-        hidden = len(rows) - sum(len(row.names) for row in shown)
-        pitch = (bottom - top) / (len(shown) + bool(hidden))
-        labels = shorten_names((row.names[0] for row in shown), _MAX_NAME_EM, SMALL_FONT_SCALE)
-        for index, row in enumerate(shown):
-            heights = top + index * pitch, top + (index + _ROW_FILL) * pitch
-            text = labels[row.names[0]] + (f" +{len(row.names) - 1}" if row.names[1:] else "")
-            scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, text, align="right", gid="name"))
-            for start, end, segment in row.series.list_periods():
-                fill, color = self._choose_colors(row.names[0], segment, fills)
-                gid = f"placement:{row.names[0]}" if segment.nodes else "stopped"
-                rect = self.add_bar(
-                    scene,
-                    scale,
-                    (start, end),
-                    heights,
-                    fill,
-                    gid,
-                    2 + (fill == self.palette.error) / 10 if segment.nodes else 1,
-                )
-                gid = f"current:{row.names[0]}" if end == inf else "label"
-                self.label_bar(scene, rect, _list_labels(segment, names, self.lang), color, gid=gid)
-        if hidden:
-            note = shorten_text(translate("plot.history.hidden", self.lang, count=hidden), self.width, SMALL_FONT_SCALE)
-            scene.add(Label(0, bottom - pitch / 2, note, self.palette.muted, "left"))
+        self._add_rows(scene, scale, rows, fills, top, bottom)
         self.add_present(scene, scale, (first, bottom))
         self.add_actions(scene, scale, self.timeline.actions, (), (first, bottom), action_rows)
         return scene.marks
+
+    def _list_node_key(self, rows: list[_Row], fills: dict[str, str]) -> list[KeyEntry]:
+        """Return an entry for each node whose color appears in the rows, or none if there are too many."""
+        used = {node for row in rows for _, segment in row.series.changes for node in segment.promoted or segment.nodes}
+        if len(used) > _MAX_KEY_NODES:
+            return []
+        return [KeyEntry(self.node_names[node], fill) for node, fill in fills.items() if node in used]
+
+    def _add_rows(
+        self, scene: Scene, scale: TimeScale, rows: list[_Row], fills: dict[str, str], top: float, bottom: float
+    ) -> None:
+        """Add the rows that fit between `top` and `bottom`, and a note that counts the others."""
+        shown = _select_rows(rows, self.timeline, max(2, int((bottom - top) / _MIN_ROW_EM)))
+        hidden = len(rows) - sum(len(row.names) for row in shown)
+        line_count = len(shown) + 1 if hidden else len(shown)
+        pitch = (bottom - top) / line_count
+        labels = shorten_names((row.names[0] for row in shown), _MAX_NAME_EM, SMALL_FONT_SCALE)
+        for index, row in enumerate(shown):
+            heights = top + index * pitch, top + (index + _ROW_FILL) * pitch
+            name, *others = row.names
+            text = f"{labels[name]} +{len(others)}" if others else labels[name]
+            scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, text, align="right", gid="name"))
+            self._add_periods(scene, scale, row, fills, heights)
+        if hidden:
+            note = shorten_text(translate("plot.history.hidden", self.lang, count=hidden), self.width, SMALL_FONT_SCALE)
+            scene.add(Label(0, bottom - pitch / 2, note, self.palette.muted, "left"))
+
+    def _add_periods(
+        self, scene: Scene, scale: TimeScale, row: _Row, fills: dict[str, str], heights: tuple[float, float]
+    ) -> None:
+        """Add a labeled bar for each period of a row."""
+        name = row.names[0]
+        for start, end, segment in row.series.list_periods():
+            fill, color = self._choose_colors(name, segment, fills)
+            if segment.nodes:
+                bar_gid = f"placement:{name}"
+                zorder = 2.1 if fill == self.palette.error else 2.0
+            else:
+                bar_gid, zorder = "stopped", 1
+            rect = self.add_bar(scene, scale, (start, end), heights, fill, bar_gid, zorder)
+            label_gid = f"current:{name}" if end == inf else "label"
+            self.label_bar(scene, rect, _list_labels(segment, self.node_names, self.lang), color, gid=label_gid)
 
     def _choose_colors(self, name: str, segment: PlacementSegment, fills: dict[str, str]) -> tuple[str, str | None]:
         """Return the colors of a bar and of its label."""

@@ -27,29 +27,49 @@ NO_EFFECT: Final = "-"
 def format_fault_matrix(rows: Sequence[FailoverRow], services: Sequence[str], lang: str, *, verbose: bool) -> list[str]:
     """Format the table. Unless `verbose` is true, show only the worst faults and services, and count the rest."""
     if verbose:
-        groups, lines = group_rows(rows), []
-        for start in range(0, len(services), MAX_COLUMNS):
-            columns = services[start : start + MAX_COLUMNS]
-            # A harmless fault is listed once, in the first table.
-            shown = [item for item in groups if _affects(item, columns) or (item.rows[0].is_harmless and not start)]
-            lines += [*_format_groups(shown, columns, lang, abbreviate=False), ""]
-        return [*lines, *wrap_text(describe_harmless(rows, lang))]
+        lines = _format_full_tables(rows, services, lang)
+    else:
+        lines = _format_short_table(rows, services, lang)
+    return [*lines, *wrap_text(describe_harmless(rows, lang))]
+
+
+def _format_full_tables(rows: Sequence[FailoverRow], services: Sequence[str], lang: str) -> list[str]:
+    """Format every fault, in as many tables as the services need."""
+    groups = group_rows(rows)
+    lines = []
+    for start in range(0, len(services), MAX_COLUMNS):
+        columns = services[start : start + MAX_COLUMNS]
+        # A harmless fault is listed once, in the first table.
+        shown = [item for item in groups if _affects(item, columns) or (item.rows[0].is_harmless and start == 0)]
+        lines += [*_format_groups(shown, columns, lang, abbreviate=False), ""]
+    return lines
+
+
+def _format_short_table(rows: Sequence[FailoverRow], services: Sequence[str], lang: str) -> list[str]:
+    """Format the worst faults and services, and count the rest."""
     groups = group_rows(row for row in rows if not row.is_harmless)
     affected = [name for name in services if any(_affects(group, [name]) for group in groups)]
     worst = sorted(affected, key=lambda name: _measure_harm(groups, [name]), reverse=True)[:MAX_COLUMNS]
     columns = [name for name in affected if name in worst]
+    kept, lines = _fit_worst_groups(groups, columns, lang)
+    if omitted_faults := sum(len(group.rows) for group in groups if group not in kept):
+        lines += wrap_text(translate("check.table.more", lang, count=omitted_faults))
+    if omitted_services := len(affected) - len(columns):
+        lines += wrap_text(translate("check.table.services", lang, count=omitted_services))
+    return lines
+
+
+def _fit_worst_groups(
+    groups: Sequence[FailoverRowGroup], columns: Sequence[str], lang: str
+) -> tuple[list[FailoverRowGroup], list[str]]:
+    """Return the most harmful groups that fit in the short table, and the lines of that table."""
     visible = [group for group in groups if _affects(group, columns)]
     kept = sorted(visible, key=lambda group: _measure_harm([group], columns), reverse=True)[:MAX_ROWS]
     while True:
         lines = _format_groups([group for group in visible if group in kept], columns, lang, abbreviate=True)
         if len(lines) <= MAX_LINES or len(kept) == 1:
-            break
+            return kept, lines
         kept.pop()
-    if omitted := sum(len(group.rows) for group in groups if group not in kept):
-        lines += wrap_text(translate("check.table.more", lang, count=omitted))
-    if omitted := len(affected) - len(columns):
-        lines += wrap_text(translate("check.table.services", lang, count=omitted))
-    return [*lines, *wrap_text(describe_harmless(rows, lang))]
 
 
 def _affects(group: FailoverRowGroup, services: Sequence[str]) -> bool:

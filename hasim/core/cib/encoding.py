@@ -58,7 +58,8 @@ def decode_bytes(data: bytes, *, cut: bool = False) -> str:
     ('予備のノード', '<cib/>')
     """
     signed = next((encoding for signature, encoding in _UNICODE_SIGNATURES if signature.match(data)), None)
-    for encoding in [signed] if signed else [*_find_declared_encoding(data), "utf-8"]:
+    candidates = [signed] if signed else [*_find_declared_encoding(data), "utf-8"]
+    for encoding in candidates:
         if (text := _try_decode(data, encoding, cut)) is not None:
             return text.removeprefix("\ufeff")
     if not signed and (text := _try_decode(data, "cp932", cut)) is not None and _is_japanese(text, data):

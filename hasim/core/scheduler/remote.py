@@ -44,7 +44,8 @@ def _list_connections(resources: Element) -> tuple[tuple[Element, bool], ...]:
         if is_connection(element):
             connections.append((element, False))
             continue
-        for primitive in [element] if element.tag == "primitive" else element.all("primitive"):
+        primitives = [element] if element.tag == "primitive" else element.all("primitive")
+        for primitive in primitives:
             connection = _build_implied_connection(primitive)
             if connection is not None:
                 connections.append((connection, True))

@@ -76,7 +76,9 @@ def clear_failures(cib: Cib, resources: Collection[str], nodes: Collection[str])
     """Delete the fail counts and the failed operations of primitives on some nodes."""
     operations = {f"{name}_last_failure_0" for name in resources}
     for state in cib.status.children:
-        for element in state.walk() if state.get("uname") in nodes else ():
+        if state.get("uname") not in nodes:
+            continue
+        for element in state.walk():
             attribute = parse_name(element.get("name") or "")
             if (attribute and attribute.resource in resources) or element.id in operations:
                 cib = cib.edit(element, None)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+import stat
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
@@ -106,31 +107,56 @@ class HostChanges:
                 writer.omit("file", path)
             return []
         if new is None:
-            return [f"rm -f {quoted}"] if old and old.kind is not FileType.DIRECTORY else []
+            is_removed_file = old is not None and old.kind is not FileType.DIRECTORY
+            return [f"rm -f {quoted}"] if is_removed_file else []
         if new.kind is FileType.LINK:
             return [f"ln -sfn {writer.quote(new.target)} {quoted}"]
-        commands = [f"mkdir -p {quoted}"] if new.kind is FileType.DIRECTORY and old is None else []
-        before, text = str(old.content) if old else None, str(new.content)
-        if new.kind is FileType.FILE and text != before:
-            # The simulated configuration files are abridged, so they must not replace the real ones.
-            is_own = before is None or path.startswith(machine.os.apache.document_root + "/")
-            if not is_own and not text.startswith(before or ""):
-                writer.omit("edit", path)
+        return self._format_update(machine, path, old, new, is_personal)
+
+    def _format_update(
+        self, machine: Machine, path: str, old: FileEntry | None, new: FileEntry, is_personal: bool
+    ) -> Commands:
+        """Return the commands that create or change a file or directory, including its mode and owner."""
+        writer, quoted = self._writer, self._writer.quote(path)
+        commands = []
+        if new.kind is FileType.DIRECTORY and old is None:
+            commands.append(f"mkdir -p {quoted}")
+        old_text = str(old.content) if old else None
+        if new.kind is FileType.FILE and str(new.content) != old_text:
+            command = self._format_content(machine, path, old_text, new, is_personal)
+            if command is None:
                 return []
-            text = text if is_own else text.removeprefix(before or "")
-            if path == "/etc/hosts" and not (text := _drop_known_lines(text, before or "")):
-                return []
-            if find_secrets(text) or posixpath.splitext(path)[1] in (".key", ".pem") or not new.mode & 0o044:
-                writer.omit("secret", path)
-                return []
-            text = replace_word(text, machine.name, refer_to("THIS_NODE")) if is_personal else text
-            commands.append(writer.format_write(path, text, append=not is_own))
+            commands.append(command)
         default = old or FileEntry(mode=0o755 if new.kind is FileType.DIRECTORY else 0o644)
         if new.mode != default.mode:
             commands.append(f"chmod {new.mode:o} {quoted}")
         if (new.owner, new.group) != (default.owner, default.group):
             commands.append(f"chown {writer.quote(f'{new.owner}:{new.group}')} {quoted}")
         return commands
+
+    def _format_content(
+        self, machine: Machine, path: str, old_text: str | None, new: FileEntry, is_personal: bool
+    ) -> str | None:
+        """Return the command that writes or appends to a file, or None if the script leaves the file alone."""
+        text, known = str(new.content), old_text or ""
+        # The simulated configuration files are abridged, so they must not replace the real ones.
+        is_own = old_text is None or path.startswith(machine.os.apache.document_root + "/")
+        if not is_own:
+            if not text.startswith(known):
+                self._writer.omit("edit", path)
+                return None
+            text = text.removeprefix(known)
+        if path == "/etc/hosts":
+            text = _drop_known_lines(text, known)
+            if not text:
+                return None
+        is_private = not new.mode & (stat.S_IRGRP | stat.S_IROTH)
+        if find_secrets(text) or posixpath.splitext(path)[1] in (".key", ".pem") or is_private:
+            self._writer.omit("secret", path)
+            return None
+        if is_personal:
+            text = replace_word(text, machine.name, refer_to("THIS_NODE"))
+        return self._writer.format_write(path, text, append=not is_own)
 
     def format_units(self) -> Commands:
         """Return the commands that enable and disable units. Enabling the cluster's own is left to the caller."""

@@ -116,7 +116,8 @@ def demo_notes(name: str | None = None, *, lang: str | None = None) -> HTML:
     True
     """
     lang = lang or language()
-    lessons = {each: _find_lesson(each, lang) for each in ([name] if name else list_demos())}
+    names = [name] if name else list_demos()
+    lessons = {each: _find_lesson(each, lang) for each in names}
     return HTML(_render_notes(lessons, lang))  # type: ignore[no-untyped-call]
 
 

@@ -142,29 +142,41 @@ class LessonFollower:
         """Select the cluster of the cell that is about to run and, unless it was edited, return to its checkpoint."""
         cell_id = get_cell_id()
         index = self._find_cell(cell_id, source)
-        is_unedited = index is not None and self._cells[index].source.strip() == source.strip()
-        self._running_index, self.entry = index if is_unedited else None, None
-        if index is not None:
-            if is_unedited:
-                self.leave_steps(len(self._cells) if self._cells[index].header else index)  # It replaces the Board.
-            self.last_index = index
-            if self.lesson.folder is None:  # Never run code from a file that came with a notebook.
-                self.define_names(index)
-            self._select_cluster(index)
-            if is_unedited and not self.is_project and self._cells[index].uses_lesson_cluster:
-                self.entry = entry = self._decide_entry(index)
-                # The page opens a card when it comes into view, which must not take a cluster from the learner.
-                if isinstance(entry, Reset) and entry.is_in_use and is_unrequested():
-                    return
-                self._enter(index, entry)
-                self.entry = None if isinstance(entry, Reset) else entry
-                self._is_applying = self._cells[index].kind not in CARD_KINDS and not isinstance(entry, Credit)
-            session = kernel.CURRENT.session
-            if is_unedited and index and session and self.find_step_start(session, index) is None:
-                self._mark_step(index, session, None)
-        elif self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
-            DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
+        self._running_index, self.entry = None, None
+        if index is None:
+            if self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
+                DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
+        elif self._cells[index].source.strip() != source.strip():
+            self._move_to_cell(index)
+        else:
+            self._running_index = index
+            self.leave_steps(len(self._cells) if self._cells[index].header else index)  # It replaces the Board.
+            self._move_to_cell(index)
+            if not self._prepare_cluster(index):
+                return
         self.schedule_checkpoints()
+
+    def _move_to_cell(self, index: int) -> None:
+        """Make a cell the lesson's current one, with its names and its cluster."""
+        self.last_index = index
+        if self.lesson.folder is None:  # Never run code from a file that came with a notebook.
+            self.define_names(index)
+        self._select_cluster(index)
+
+    def _prepare_cluster(self, index: int) -> bool:
+        """Bring the cluster to the start of an unedited cell. Return False if it must be left to the learner."""
+        if not self.is_project and self._cells[index].uses_lesson_cluster:
+            self.entry = entry = self._decide_entry(index)
+            # The page opens a card when it comes into view, which must not take a cluster from the learner.
+            if isinstance(entry, Reset) and entry.is_in_use and is_unrequested():
+                return False
+            self._enter(index, entry)
+            self.entry = None if isinstance(entry, Reset) else entry
+            self._is_applying = self._cells[index].kind not in CARD_KINDS and not isinstance(entry, Credit)
+        session = kernel.CURRENT.session
+        if index and session and self.find_step_start(session, index) is None:
+            self._mark_step(index, session, None)
+        return True
 
     def leave_cell(self) -> None:
         """Note what the cell has done, and continue the step that it has paused, if possible."""

@@ -155,6 +155,12 @@ def _describe_failure(attempts: list[Step], lang: str) -> str:
     return ""
 
 
+def _mark_goals(result: ExerciseResult, *, has_failed: bool) -> list[tuple[str, bool | None]]:
+    """Return each goal with its mark in the checklist. A goal that is merely not reached yet is neutral (None)."""
+    unmet_mark = False if has_failed else None
+    return [(goal, is_met or unmet_mark) for goal, is_met in result.goals]
+
+
 class StepPanel:
     """The card of a step. It watches the cluster until the step is done or the lesson moves on."""
 
@@ -371,11 +377,9 @@ class StepPanel:
         return sum(old is new for old, new in zip(self._start.history, self._controller.session.history, strict=False))
 
     def _check(self) -> None:
+        """Grade the learner's attempt, and update the card."""
         session, lang, since = self._controller.session, self._controller.lang, self._count_earlier_inputs()
-        if self._result is not None and not self._step.evaluate_since(self._result, since).done:
-            self._result = None
-        checkpoint = self._checkpoint.world if self._checkpoint else None
-        result = self._step.evaluate_since(self._result or session, since, checkpoint)
+        result = self._evaluate(since)
         if self.status == "done" and not result.done:  # Work on a warning does not take the pass away.
             return
         attempts = list_attempts(session.history[since:])
@@ -385,42 +389,64 @@ class StepPanel:
         if self._has_undone_setup(since):
             self._feedback, self._verdict = "", render_note(translate("step.undone", lang))
         elif result.done:
-            self.status, self._verdict = "done", render_verdict(translate("step.done", lang), True)
-            if self._was_shown:
-                self._verdict = render_note(translate("step.shown", lang))
-            elif self._is_watching:  # Otherwise, it is being skipped.
-                self._progress.mark_done()
-            self._accept(self._result or session)
-            self._mark(session, None)
-            self._warnings = result.warnings
-            if result.warnings:  # Keep watching, so that a warning disappears with its cause.
-                record_warning(session, self._step, since, len((self._result or session).history))
-            else:
-                self._lesson.leave_steps(self._index)
-        elif session.nodes != self._start.nodes or any(step.input.is_instant for step in session.history[since:]):
+            self._complete(result, since)
+        elif self._has_adopted_cluster(since):
             self._feedback, self._verdict = "", render_note(translate("step.adopted", lang))
         elif attempts and (is_answer(attempts[-1]) or not self._has_only_inspected(attempts[-1], since)):
-            observations = list_observations(self._step, hide_history(session, since), result, lang)
-            # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
-            observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
-            has_failed = bool(attempts[-1].result.exit) and _is_meant_to_change(attempts[-1])
-            text = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
-            text = _describe_failure(attempts, lang) or text
-            if self._last_trial and self._last_trial[0] is attempts[-1]:
-                if blocker := self._last_trial[1]:
-                    text, has_failed = translate("step.stuck", lang, change=truncate(blocker, MAX_BLOCKER_LENGTH)), True
-            elif not self._lesson.is_project:
-                with suppress(RuntimeError):  # There is no event loop.
-                    loop = asyncio.get_running_loop()
-                    self._timer = loop.call_later(TRIAL_DELAY_SECONDS, self._run_trial, attempts[-1])
-            # A goal that is merely not reached yet is neutral.
-            goals = [(goal, is_met or (False if has_failed else None)) for goal, is_met in result.goals]
-            self._feedback, self._verdict = render_checklist(goals, observations, lang), render_note(text)
+            self._review_attempt(result, attempts, since)
         else:
-            goals = [(text, is_met or None) for text, is_met in result.goals]
-            self._feedback = render_checklist(goals, (), lang)
+            self._feedback = render_checklist(_mark_goals(result, has_failed=False), (), lang)
             self._verdict = render_note(_describe_failure(attempts, lang))
         self._render()
+
+    def _evaluate(self, since: int) -> ExerciseResult:
+        """Evaluate the goals in the state that met them before the step opened, or else in the current one."""
+        if self._result is not None and not self._step.evaluate_since(self._result, since).done:
+            self._result = None
+        checkpoint = self._checkpoint.world if self._checkpoint else None
+        return self._step.evaluate_since(self._result or self._controller.session, since, checkpoint)
+
+    def _complete(self, result: ExerciseResult, since: int) -> None:
+        """Mark the step as done, and report that to the lesson."""
+        session, lang = self._controller.session, self._controller.lang
+        self.status = "done"
+        if self._was_shown:
+            self._verdict = render_note(translate("step.shown", lang))
+        else:
+            self._verdict = render_verdict(translate("step.done", lang), True)
+            if self._is_watching:  # Otherwise, it is being skipped.
+                self._progress.mark_done()
+        self._accept(self._result or session)
+        self._mark(session, None)
+        self._warnings = result.warnings
+        if result.warnings:  # Keep watching, so that a warning disappears with its cause.
+            record_warning(session, self._step, since, len((self._result or session).history))
+        else:
+            self._lesson.leave_steps(self._index)
+
+    def _review_attempt(self, result: ExerciseResult, attempts: list[Step], since: int) -> None:
+        """Set the feedback and the verdict for an attempt that has not met all goals."""
+        session, lang, last = self._controller.session, self._controller.lang, attempts[-1]
+        observations = list_observations(self._step, hide_history(session, since), result, lang)
+        # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
+        observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
+        tried_attempt, blocker = self._last_trial or (None, "")
+        if tried_attempt is last and blocker:
+            has_failed = True
+            verdict = translate("step.stuck", lang, change=truncate(blocker, MAX_BLOCKER_LENGTH))
+        else:
+            has_failed = bool(last.result.exit) and _is_meant_to_change(last)
+            progress = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
+            verdict = _describe_failure(attempts, lang) or progress
+        if tried_attempt is not last and not self._lesson.is_project:
+            self._schedule_trial(last)
+        self._feedback = render_checklist(_mark_goals(result, has_failed=has_failed), observations, lang)
+        self._verdict = render_note(verdict)
+
+    def _has_adopted_cluster(self, since: int) -> bool:
+        """Return whether the learner has continued with other settings than the step assumes."""
+        session = self._controller.session
+        return session.nodes != self._start.nodes or any(step.input.is_instant for step in session.history[since:])
 
     def _has_undone_setup(self, since: int) -> bool:
         """Return whether a change that led to the step has been undone and not repeated."""
@@ -438,6 +464,11 @@ class StepPanel:
         if self._step.checks_commands or since < len(self._start.history) or _is_meant_to_change(last):
             return False
         return not _has_changed_since(self._controller.session, self._start)
+
+    def _schedule_trial(self, attempt: Step) -> None:
+        with suppress(RuntimeError):  # There is no event loop.
+            loop = asyncio.get_running_loop()
+            self._timer = loop.call_later(TRIAL_DELAY_SECONDS, self._run_trial, attempt)
 
     def _cancel_trial(self) -> None:
         if self._timer is not None:

@@ -245,8 +245,10 @@ class BoardController(ObservableBoardState):
     def _describe_fault(self, fault: FaultAction) -> str:
         if fault.kind in ("power-on", "power-off"):
             return create_power_action(fault.where["node"], fault.kind == "power-on", self.lang).note
-        values = (value for key, value in fault.where.items() if key != "link")
-        names = [name for value in values for name in (value if isinstance(value, list) else [value])]
+        names = []
+        for key, value in fault.where.items():
+            if key != "link":
+                names += value if isinstance(value, list) else [value]
         if fault.where.get("link"):
             names.append(translate("panel.faults.link", self.lang))
         verb = translate(f"panel.faults.{fault.kind}", self.lang)

@@ -147,9 +147,8 @@ def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
 
 def _render_remedy(remedy: Remedy, lang: str, tools: str) -> str:
     """Render a remedy with its description, commands, and side effects."""
-    typed = "".join(
-        f'<div style="{LINE}">{escape(line)}</div>' for line in (remedy.pcs if tools == PCS else remedy.commands)
-    )
+    lines = remedy.pcs if tools == PCS else remedy.commands
+    typed = "".join(f'<div style="{LINE}">{escape(line)}</div>' for line in lines)
     effects = format_list([each.describe(lang) for each in remedy.effects], lang)
     besides = (
         f'<div style="{ORIGIN}">{escape(translate("remedy.side_effects", lang, effects=effects))}</div>'

@@ -6,6 +6,8 @@ import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from itertools import count, pairwise
+from math import inf
+from typing import NamedTuple
 
 import traitlets
 
@@ -47,6 +49,14 @@ class ShownAnimation:
     name: str
     before: World
     animation: ClusterAnimation
+
+
+class _SeekTarget(NamedTuple):
+    """A group of steps, given by the index of its first. Only its events up to the time `cutoff` have passed."""
+
+    start: int
+    is_match: bool
+    cutoff: float = inf
 
 
 class ClusterAnimator:
@@ -203,39 +213,47 @@ class ClusterAnimator:
         """Send the events of the step at `time`, or of the next step in the direction `offset`, without undoing any."""
         if self._widget is None or not (shown := self._widget.view_data) or self._shown_world is not session.world:
             return
-        history, starts = session.history, [self._start]
+        history = session.history
         worlds = (session.initial_world, *(step.world for step in history))
-        while starts[0]:
-            starts.insert(0, find_last_group(history[: starts[0]]))
-        ends = dict(pairwise(starts))
-        if time is None:
-            preferred = [start for start in starts[::offset] if (start - self._seek_start) * offset > 0]
-        else:
-            preferred = [start for start in reversed(starts) if worlds[start].time <= time]
-        # Without a match, the search ends at the result or at the first event of the session.
-        for attempt, start in enumerate([*preferred, *([self._start] if offset > 0 else starts)]):
-            frames, is_match = self._frames, attempt < len(preferred)
+        starts = _list_group_starts(history, self._start)
+        ends = dict(pairwise(starts))  # Only the groups before the current animation have an end.
+        for target in self._list_seek_targets(starts, worlds, time, offset):
+            start, is_match, cutoff = target
+            frames = self._frames
             if start in ends:
-                first = start + history[start].input.is_pause
-                if is_match and time is not None and worlds[first].time > time:
+                first = _skip_pause(history, start)
+                if worlds[first].time > cutoff:
                     continue
                 earlier = build_animation(worlds[first], history[first : ends[start]], self.lang)
                 frames = (*earlier.frames, replace(frames[-1], events=()))
-            times = [event.time for frame in frames for event in frame.events]
-            passed = sum(time is None or not is_match or each <= time for each in times)
+            passed = _count_events_until(frames, cutoff)
             if passed:
                 break
-        self._seek_start, end = start, ends.get(start, len(history))
-        end += end < len(history) and history[end].input.is_pause
+        self._seek_start = start
+        later_time = worlds[_skip_pause(history, ends[start])].time if start in ends else None
         self._widget.view_data = {
             **shown,
             "frames": self._serialize(frames),
             "revision": self.revision,
             "position": passed - 1 if is_match and offset <= 0 else 0,
             "has_earlier": start > 0 and (is_match or offset > 0),
-            "later_time": worlds[end].time if start in ends else None,
+            "later_time": later_time,
             "skip_animation": True,
         }
+
+    def _list_seek_targets(
+        self, starts: Sequence[int], worlds: Sequence[World], time: float | None, offset: int
+    ) -> list[_SeekTarget]:
+        """Return the groups of steps that `seek` tries, in order, until one of them has events."""
+        if time is None:
+            matches = [start for start in starts[::offset] if (start - self._seek_start) * offset > 0]
+            targets = [_SeekTarget(start, is_match=True) for start in matches]
+        else:
+            matches = [start for start in reversed(starts) if worlds[start].time <= time]
+            targets = [_SeekTarget(start, is_match=True, cutoff=time) for start in matches]
+        # Without a match, the search ends at the result or at the first event of the session.
+        fallbacks = [self._start] if offset > 0 else starts
+        return targets + [_SeekTarget(start, is_match=False) for start in fallbacks]
 
     def _serialize(self, frames: Sequence[AnimationFrame]) -> list[FrameData]:
         """Serialize frames for the diagram, and make them the moments of the plots."""
@@ -358,6 +376,25 @@ class ClusterAnimator:
 def _list_moments(frames: Sequence[AnimationFrame]) -> list[Moment]:
     events = (Moment(event.time, event.view or frame.view) for frame in frames for event in frame.events)
     return [*(Moment(frame.view.time, frame.view) for frame in frames), *events]
+
+
+def _list_group_starts(history: Sequence[Step], last_start: int) -> list[int]:
+    """Return the index of the first step of each group, from 0 up to and including `last_start`."""
+    starts = [last_start]
+    while starts[0] > 0:
+        starts.insert(0, find_last_group(history[: starts[0]]))
+    return starts
+
+
+def _skip_pause(history: Sequence[Step], index: int) -> int:
+    """Return `index`, or the next index if the step there is a pause."""
+    if index < len(history) and history[index].input.is_pause:
+        return index + 1
+    return index
+
+
+def _count_events_until(frames: Sequence[AnimationFrame], time: float) -> int:
+    return sum(1 for frame in frames for event in frame.events if event.time <= time)
 
 
 def _count_events(steps: tuple[Step, ...]) -> int:

@@ -31,7 +31,8 @@ def find_pairs(
     holder: Element, set_tag: str, name: str = "", *, set_id: str = "", pair_id: str = "", deep: bool = False
 ) -> list[NvpairMatch]:
     """Find the pairs in sets tagged `set_tag`, optionally by name or id. If `deep` is true, search recursively."""
-    sets = [nvset for nvset in (holder.walk() if deep else holder.children) if nvset.tag == set_tag]
+    elements = holder.walk() if deep else holder.children
+    sets = [nvset for nvset in elements if nvset.tag == set_tag]
     return [
         NvpairMatch(nvset, pair)
         for nvset in sets

@@ -92,7 +92,9 @@ def has_removed_options(configuration: Element) -> bool:
 def _check_removed_options(element: Element) -> Iterator[str]:
     """Check the names of the cluster properties or meta-attributes that an element holds."""
     removed = _REMOVED_OPTIONS.get(element.tag, ())
-    for block in element.all("cluster_property_set", "meta_attributes") if removed else ():
+    if not removed:
+        return
+    for block in element.all("cluster_property_set", "meta_attributes"):
         if any(pair.get("name") in removed for pair in block.all("nvpair")):
             yield _line(block, f"Element {element.tag} has extra content: {block.tag}")
 

@@ -29,9 +29,7 @@ def finalize_state(state: HistoryState) -> None:
     if failed:
         _apply_on_fail(state, response)
     if resource.failed and resource.is_remote_connection:
-        remote = cluster.node(resource.id)
-        if remote is not None and remote.unclean:
-            remote.remote_state_unknown = False  # Fence the node even if the connection can be reestablished.
+        _confirm_remote_fencing(state)
     if active:
         add_running(resource, node)
         if failed:
@@ -46,6 +44,13 @@ def finalize_state(state: HistoryState) -> None:
     if resource.partial_source is node and resource.partial_target is not None:
         if resource.active_on and resource.role is Role.STOPPED:
             resource.role = Role.STARTED
+
+
+def _confirm_remote_fencing(state: HistoryState) -> None:
+    """Have the unclean node of a failed connection fenced, even if the connection can be reestablished."""
+    remote = state.cluster.node(state.resource.id)
+    if remote is not None and remote.unclean:
+        remote.remote_state_unknown = False
 
 
 def _fence_offline_node(state: HistoryState) -> None:

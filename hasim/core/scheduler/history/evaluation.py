@@ -227,9 +227,8 @@ def _remap_by_exit_status(state: HistoryState, result: RecordedResult, expired: 
             if not expired or state.cluster.policy.expired_stops_block:
                 _block_if_unrecoverable(state, result.operation)
             result.status = ExecutionStatus.HARD
-        case _:
-            if result.status == ExecutionStatus.DONE:
-                result.status = ExecutionStatus.ERROR
+        case _ if result.status == ExecutionStatus.DONE:
+            result.status = ExecutionStatus.ERROR
 
 
 def _block_if_unrecoverable(state: HistoryState, operation: HistoryEntry) -> None:

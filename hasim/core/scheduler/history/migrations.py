@@ -99,8 +99,12 @@ def _get_source_and_target(operation: HistoryEntry) -> tuple[str, str]:
 def _list_operations(cluster: WorkingSet, resource: Primitive, node: str) -> list[HistoryEntry]:
     """Return all recorded operations of `resource` on a node, even if the node's history has not been read yet."""
     for state in cluster.node_states:
-        lists = state.find("lrm", "lrm_resources") if state.get("uname") == node else None
-        for history in lists.all("lrm_resource") if lists is not None else ():
+        if state.get("uname") != node:
+            continue
+        lists = state.find("lrm", "lrm_resources")
+        if lists is None:
+            continue
+        for history in lists.all("lrm_resource"):
             if history.id == resource.id:
                 return [HistoryEntry.from_element(entry) for entry in history.all("lrm_rsc_op")]
     return []

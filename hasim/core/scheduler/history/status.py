@@ -124,9 +124,12 @@ def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state
     if node.is_remote:
         read_remote_state(cluster, node, state)
     lists = state.find("lrm", "lrm_resources")
-    for element in lists.all("lrm_resource") if lists is not None else ():
+    if lists is None:
+        return
+    histories = lists.all("lrm_resource")
+    for element in histories:
         _read_history(cluster, builder, node, element)
-    for element in lists.all("lrm_resource") if lists is not None else ():
+    for element in histories:
         _find_launcher(cluster, element)
 
 

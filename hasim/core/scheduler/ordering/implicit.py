@@ -168,9 +168,10 @@ def _order_clone(plan: ActionPlan, clone: Clone) -> None:
         plan.order_tasks(child, "start", clone, "running", FIRST_IMPLIES_THEN_GRAPHED)
         plan.order_tasks(clone, "stop", child, "stop", THEN_IMPLIES_FIRST_GRAPHED)
         plan.order_tasks(child, "stop", clone, "stopped", FIRST_IMPLIES_THEN_GRAPHED)
-        for later in clone.children[index + 1 :] if clone.ordered else ():
-            plan.order_tasks(child, "start", later, "start", ORDERED)
-            plan.order_tasks(later, "stop", child, "stop", ORDERED)
+        if clone.ordered:
+            for later in clone.children[index + 1 :]:
+                plan.order_tasks(child, "start", later, "start", ORDERED)
+                plan.order_tasks(later, "stop", child, "stop", ORDERED)
     if clone.promotable:
         _order_promotions(plan, clone)
 

@@ -171,40 +171,52 @@ def apply(
 
 
 def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags: int, wanted: int, step: int) -> int:
-    before = (first.flags, then.flags)
-    if step == ASYMMETRIC:
-        _apply_asymmetric(first, then)
-    elif step == THEN_IMPLIES_FIRST:
-        if not before[1] & OPTIONAL:
-            _require_first(first, then, flags, wanted, before[0])
-    elif step == PROMOTED_THEN_IMPLIES_FIRST:
-        _require_first_if_promoted(first, then, wanted)
-    elif wanted & OPTIONAL and step == UNMIGRATABLE_THEN_BLOCKS:
-        if then.flags & (MIGRATABLE | RUNNABLE) != MIGRATABLE | RUNNABLE:
-            clear(first, RUNNABLE, then)
-        if not then.flags & OPTIONAL:
-            clear(first, OPTIONAL, then)
-    elif wanted & OPTIONAL and step == FIRST_ELSE_THEN:
-        if not first.flags & RUNNABLE:
-            clear(then, MIGRATABLE, first)
-            then.flags &= ~PSEUDO
-    elif wanted & RUNNABLE and step == UNRUNNABLE_FIRST_BLOCKS:
-        if then.flags & RUNNABLE and not flags & RUNNABLE:
+    first_before, then_before = first.flags, then.flags
+    # The rules of an ordinary ordering come first and are written inline, for speed.
+    if step == UNRUNNABLE_FIRST_BLOCKS:
+        if wanted & RUNNABLE and then.flags & RUNNABLE and not flags & RUNNABLE:
             clear(then, RUNNABLE, first)
             clear(then, MIGRATABLE, first)
-    elif wanted & OPTIONAL and step == FIRST_IMPLIES_THEN:
-        if then.flags & OPTIONAL and not flags & OPTIONAL and not first.flags & MIGRATABLE:
+    elif step == FIRST_IMPLIES_THEN:
+        if wanted & OPTIONAL and then.flags & OPTIONAL and not flags & OPTIONAL and not first.flags & MIGRATABLE:
             clear(then, OPTIONAL, first)
+    elif step == THEN_IMPLIES_FIRST:
+        _require_first(first, then, flags, wanted)
     elif step == INTERMEDIATE_STOP:
         _apply_restart(first, then, wanted)
+    elif step == ASYMMETRIC:
+        _apply_asymmetric(first, then)
+    elif step == PROMOTED_THEN_IMPLIES_FIRST:
+        _require_first_if_promoted(first, then, wanted)
+    elif step == UNMIGRATABLE_THEN_BLOCKS:
+        _block_first_if_unmigratable(first, then, wanted)
+    elif step == FIRST_ELSE_THEN:
+        _fall_back_to_then(first, then, wanted)
     changed = 0
-    if then.flags != before[1]:
+    if then.flags != then_before:
         changed |= THEN
         if then.resource is not None and then.resource.parent is not None:
             updater.update(then)
-    if first.flags != before[0]:
+    if first.flags != first_before:
         changed |= FIRST
     return changed
+
+
+def _block_first_if_unmigratable(first: Action, then: Action, wanted: int) -> None:
+    """Make `first` unrunnable unless `then` is both migratable and runnable, and required if `then` is."""
+    if not wanted & OPTIONAL:
+        return
+    if not then.flags & MIGRATABLE or not then.flags & RUNNABLE:
+        clear(first, RUNNABLE, then)
+    if not then.flags & OPTIONAL:
+        clear(first, OPTIONAL, then)
+
+
+def _fall_back_to_then(first: Action, then: Action, wanted: int) -> None:
+    """If `first` is unrunnable, turn `then` into a real action that is not part of a migration."""
+    if wanted & OPTIONAL and not first.flags & RUNNABLE:
+        clear(then, MIGRATABLE, first)
+        then.flags &= ~PSEUDO
 
 
 def _apply_asymmetric(first: Action, then: Action) -> None:
@@ -226,8 +238,10 @@ def _apply_asymmetric(first: Action, then: Action) -> None:
     clear(then, RUNNABLE, first)
 
 
-def _require_first(first: Action, then: Action, flags: int, wanted: int, before: int) -> None:
-    if wanted & OPTIONAL and not flags & OPTIONAL and before & OPTIONAL:
+def _require_first(first: Action, then: Action, flags: int, wanted: int) -> None:
+    if then.flags & OPTIONAL:
+        return
+    if wanted & OPTIONAL and not flags & OPTIONAL and first.flags & OPTIONAL:
         clear(first, OPTIONAL, then)
     if flags & MIGRATABLE and not then.flags & MIGRATABLE:
         clear(first, MIGRATABLE, then)
@@ -275,7 +289,9 @@ def _apply_group(
 ) -> int:
     changed = _apply_primitive(updater, first, then, flags, wanted, step)
     resource = then.resource
-    for member in resource.children if resource is not None else ():
+    if resource is None:
+        return changed
+    for member in resource.children:
         action = updater.plan.find_newest(member, then.task, node)
         if action is not None:
             changed |= apply(updater, first, action, node, flags, wanted, step, member)

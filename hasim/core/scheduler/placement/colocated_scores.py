@@ -95,7 +95,8 @@ def _merge_scores(
         _add_matching(result, source, colocation, factor, options)
     if result.has_usable_node():
         further = options if options.active else replace(options, active=True)
-        for related in list_this_with(source) if options.follow_primaries else list_with_this(source):
+        colocations = list_this_with(source) if options.follow_primaries else list_with_this(source)
+        for related in colocations:
             other = related.primary if options.follow_primaries else related.dependent
             if options.follow_primaries or has_influence(related):
                 onward = factor * related.score / INFINITY

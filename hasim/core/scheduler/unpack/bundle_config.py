@@ -104,11 +104,8 @@ def read_bundle(element: Element) -> BundleConfig | None:
     if network is not None:
         _read_network(config, network)
     storage = element.first("storage")
-    for mapping in storage.all("storage-mapping") if storage is not None else ():
-        root = mapping.get("source-dir-root")
-        source, target = root or mapping.get("source-dir"), mapping.get("target-dir")
-        if source and target:
-            config.mounts.append(_Mount(source, target, mapping.get("options") or "", root is not None))
+    if storage is not None:
+        _read_storage(config, storage)
     if config.primitive is None:
         return config
     if not config.first_address:
@@ -129,6 +126,14 @@ def _read_number(element: Element, default: int, *names: str) -> int:
         if text is not None:
             return max(parse_integer(text) or 0, 0)
     return default
+
+
+def _read_storage(config: BundleConfig, storage: Element) -> None:
+    for mapping in storage.all("storage-mapping"):
+        root = mapping.get("source-dir-root")
+        source, target = root or mapping.get("source-dir"), mapping.get("target-dir")
+        if source and target:
+            config.mounts.append(_Mount(source, target, mapping.get("options") or "", root is not None))
 
 
 def _read_network(config: BundleConfig, network: Element) -> None:

@@ -103,6 +103,8 @@ def _unpack_tags(cluster: WorkingSet) -> None:
 
 def _unpack_tickets(cluster: WorkingSet) -> None:
     section = cluster.cib.status.first("tickets")
-    for state in section.all("ticket_state") if section is not None else ():
+    if section is None:
+        return
+    for state in section.all("ticket_state"):
         granted, standby = is_true(state.get("granted")), is_true(state.get("standby"))
         cluster.tickets[state.id] = Ticket(state.id, granted, standby, dict(state.attributes))

@@ -185,7 +185,9 @@ class ResourceBuilder:
         resolve = self.cluster.rules.references.resolve
         for block in primitive.element.all("operations"):
             target = resolve(block)
-            for operation in target.all("op") if target is not None else ():
+            if target is None:
+                continue
+            for operation in target.all("op"):
                 resolved = resolve(operation)
                 if resolved is not None:
                     key = (resolved.get("name") or "", parse_duration(resolved.get("interval")))

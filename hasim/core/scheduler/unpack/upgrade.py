@@ -37,10 +37,13 @@ def upgrade_location(element: Element) -> Iterator[Element]:
     if lifetime is not None:
         element = element.with_children(child for child in element.children if child is not lifetime)
     rules = element.all("rule")
-    for rule in rules if len(rules) > 1 else [None]:
-        single = element
-        if rule is not None:
-            single = element.with_children(child for child in element.children if child.tag != "rule" or child is rule)
+    constraints = [element]
+    if len(rules) > 1:
+        constraints = [
+            element.with_children(child for child in element.children if child.tag != "rule" or child is rule)
+            for rule in rules
+        ]
+    for single in constraints:
         yield single if lifetime is None else _apply_lifetime(single, lifetime)
 
 
