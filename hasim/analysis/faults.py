@@ -11,6 +11,7 @@ from typing import Any, Final
 
 from hasim.core.cib import INFINITY, Cib
 from hasim.core.cib.value_parsing import is_true
+from hasim.core.moves import is_clearable
 from hasim.i18n import format_list, translate
 from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.simulator.linux.machine import PowerState
@@ -29,8 +30,10 @@ _SITE_ATTRIBUTE: Final = re.compile(
 
 def find_sites(cib: Cib | None, machines: Collection[str]) -> Mapping[str, tuple[str, ...]]:
     """Group nodes by a location attribute such as ``site=tokyo``. Omit sites that have one node or every node."""
+    if cib is None:
+        return {}
     members: dict[str, list[str]] = defaultdict(list)
-    for node in cib.nodes.all("node") if cib is not None else ():
+    for node in cib.nodes.all("node"):
         pairs = (pair for block in node.all("instance_attributes") for pair in block.all("nvpair"))
         for pair in pairs:
             if _SITE_ATTRIBUTE.search(pair.get("name") or "") and node.get("uname") in machines:
@@ -293,7 +296,7 @@ def iter_admin_actions(world: World, services: Collection[str]) -> Iterator[Dist
     for name, state in status.nodes.items():
         if name in world.nodes and state in ("online", "standby"):
             yield Disturbance("online" if state == "standby" else "standby", name)
-    moved = {constraint.get("rsc") for constraint in cib.constraints.children if constraint.id.startswith("cli-")}
+    moved = {constraint.get("rsc") for constraint in cib.constraints.children if is_clearable(constraint)}
     for service in services:
         yield Disturbance("clear" if service in moved else "move", other=service)
     for resource in status.failcounts:
