@@ -52,8 +52,10 @@ def resolve_tz_variable(value: str) -> str:
     ['Asia/Tokyo', 'JST-9', 'JST-9', 'UTC']
     """
     name = value.removeprefix(":")
-    match = _POSIX_ZONE.match(name)
-    for candidate in (name, match[0], match["standard"]) if match else (name,):
+    candidates = [name]
+    if match := _POSIX_ZONE.match(name):
+        candidates += [match[0], match["standard"]]
+    for candidate in candidates:
         with suppress(ValueError):
             get_timezone(candidate)
             return candidate

@@ -143,7 +143,8 @@ class LiveCluster(FencerClient):
         """Delete the matching fail count and last-failure attributes. None matches everything."""
         self._require_attrd()
         task = f"{operation}_{interval_ms or 0}" if operation else ""
-        for host in [node] if node else attributes.list_attrd_nodes(self.sim, self.node):
+        hosts = [node] if node else attributes.list_attrd_nodes(self.sim, self.node)
+        for host in hosts:
             clear_fail_counts(self.sim, self.node, host, resource, task)
 
     def _require_controller(self) -> None:

@@ -82,8 +82,10 @@ class NodeCompletionSource:
         machine = self.world.machines[self.node]
         folder, _, name = word.rpartition("/")
         place = normalize_path(folder or ("/" if word.startswith("/") else "."), machine.shell.cwd)
+        if not machine.files.is_dir(place):
+            return
         shown = f"{folder}/" if "/" in word else ""
-        for entry in machine.files.listdir(place) if machine.files.is_dir(place) else []:
+        for entry in machine.files.listdir(place):
             if entry.startswith(name) and (not entry.startswith(".") or name.startswith(".")):
                 slash = "/" if machine.files.is_dir(f"{place.rstrip('/')}/{entry}") else ""
                 yield f"{shown}{entry}{slash}"
@@ -242,8 +244,9 @@ def _complete_tool(known: ToolSpec, words: list[str], word: str, source: NodeCom
     elif word.startswith("--") and "=" in word:
         spelling, _, begun = word.partition("=")
         given = next((option for option in known.options if spelling[2:] in option.spellings), None)
-        for text, kind in _iter_option_values(given, begun, source) if given is not None else ():
-            yield Completion(f"{spelling}={text}", kind)
+        if given is not None:
+            for text, kind in _iter_option_values(given, begun, source):
+                yield Completion(f"{spelling}={text}", kind)
     elif word.startswith("-"):
         yield from _complete_options(known)
     else:

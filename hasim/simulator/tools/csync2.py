@@ -73,23 +73,33 @@ def _run(context: NodeContext, options: ParsedOptions, config: str) -> int:
     log = context.err if "v" in options else lambda _: None
     log("".join(f"Marking file as dirty: {path}\n" for path in dirty))
     failed: list[str] = []
-    for peer in peers if dirty else ():
-        log(f"Connecting to host {peer.partition('@')[0]} (SSL) ...\n")
-        target = _find_peer(context, peer.rpartition("@")[2])
-        if not target:
-            context.err(f"ERROR: Connection to remote host `{peer}' failed.\n")
-            failed += dirty
-            continue
-        for path in dirty:
-            log(f"Updating {path} on {peer} ...\n")
-            if records.get(path) != _FORCED and _has_conflict(context.tree, context.sim.machines[target].files, path):
-                context.err(f"While syncing file {path}:\nERROR from peer {peer}: File is also marked dirty here!\n")
-                failed.append(path)
-            elif "d" not in options:
-                copy_files(context.sim, context.node, target, [path])
+    if dirty:
+        for peer in peers:
+            failed += _push_files(context, options, peer, dirty, records)
     _update_records(context.disk, {path: _FORCED if records.get(path) == _FORCED else _DIRTY for path in failed})
     (context.err if failed else log)(f"Finished with {len(failed)} errors.\n")
     return 1 if failed else 0
+
+
+def _push_files(
+    context: NodeContext, options: ParsedOptions, peer: str, paths: list[str], records: dict[str, str]
+) -> list[str]:
+    """Copy files to a peer, and return the paths that failed."""
+    log = context.err if "v" in options else lambda _: None
+    log(f"Connecting to host {peer.partition('@')[0]} (SSL) ...\n")
+    target = _find_peer(context, peer.rpartition("@")[2])
+    if not target:
+        context.err(f"ERROR: Connection to remote host `{peer}' failed.\n")
+        return paths
+    failed = []
+    for path in paths:
+        log(f"Updating {path} on {peer} ...\n")
+        if records.get(path) != _FORCED and _has_conflict(context.tree, context.sim.machines[target].files, path):
+            context.err(f"While syncing file {path}:\nERROR from peer {peer}: File is also marked dirty here!\n")
+            failed.append(path)
+        elif "d" not in options:
+            copy_files(context.sim, context.node, target, [path])
+    return failed
 
 
 def copy_files(sim: Simulation, source: str, target: str, patterns: Iterable[str]) -> None:

@@ -252,8 +252,10 @@ def _on_firewalld_change(sim: MutableWorld, event: ScheduledEvent[UnitChanged]) 
 
 def read_ufw_rules(files: FileSystem) -> list[FilterRule]:
     """Return the rules that were added with ufw, in order."""
+    if not files.is_file(UFW_RULES):
+        return []
     rules = []
-    for line in files.read(UFW_RULES).splitlines() if files.is_file(UFW_RULES) else ():
+    for line in files.read(UFW_RULES).splitlines():
         try:
             rules.append(parse_rule(line.split()[2:]))
         except (ValueError, Unsupported):

@@ -29,7 +29,9 @@ def reject_other_interface(machine: Machine, text: str) -> None:
 
     Lesson servers have no OS profile and are exempt, because an unknown interface is a user error there.
     """
-    for name in _DEVICE.findall(text) if machine.os.is_stock else ():
+    if not machine.os.is_stock:
+        return
+    for name in _DEVICE.findall(text):
         if machine.find_interface(name) is None:
             only, second = format_interface_arguments(machine, name)
             raise Unsupported(

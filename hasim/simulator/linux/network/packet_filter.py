@@ -101,6 +101,17 @@ def _has_address(network: str, address: str) -> bool:
         return False
 
 
+def _split_long_options(words: Sequence[str]) -> list[str]:
+    """Return the words with each ``--option=value`` split into the option and its value."""
+    parts = []
+    for word in words:
+        if word.startswith("--"):
+            parts += word.split("=", 1)
+        else:
+            parts.append(word)
+    return parts
+
+
 def parse_rule(words: Sequence[str]) -> FilterRule:
     """Parse the options of an iptables rule.
 
@@ -112,7 +123,7 @@ def parse_rule(words: Sequence[str]) -> FilterRule:
         If the rule has a match or a target that is not simulated.
     """
     fields: dict[str, Any] = {}
-    rest = [part for word in words for part in (word.split("=", 1) if word.startswith("--") else (word,))]
+    rest = _split_long_options(words)
     while rest:
         option = rest.pop(0)
         if option not in _FIELDS:

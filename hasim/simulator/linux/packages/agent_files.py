@@ -55,10 +55,14 @@ def read_agent_script(files: FileSystem, provider: str, type_: str) -> str:
 
 def list_agent_scripts(files: FileSystem) -> list[str]:
     """Return the full names of the executable agents that a user has written or changed."""
+    if not files.is_dir(AGENT_DIRECTORY):
+        return []
     names = []
-    for provider in files.listdir(AGENT_DIRECTORY) if files.is_dir(AGENT_DIRECTORY) else ():
+    for provider in files.listdir(AGENT_DIRECTORY):
         directory = f"{AGENT_DIRECTORY}/{provider}"
-        for type_ in files.listdir(directory) if files.is_dir(directory) else ():
+        if not files.is_dir(directory):
+            continue
+        for type_ in files.listdir(directory):
             is_script = not type_.startswith(".") and read_agent_script(files, provider, type_)
             if is_script and files.get_entry(f"{directory}/{type_}").mode & 0o111:
                 names.append(f"ocf:{provider}:{type_}")

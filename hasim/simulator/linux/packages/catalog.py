@@ -146,7 +146,8 @@ def _build_cluster_package(dialect: Dialect, os: OsProfile, name: str, **fields:
     programs, files = package.programs, package.files
     if name == "pacemaker":
         directory = os.get_daemon_directory(dialect)
-        daemons = (f"{directory}/{daemon}" for daemon in (_LEGACY_DAEMONS if is_legacy else _DAEMONS))
+        daemon_names = _LEGACY_DAEMONS if is_legacy else _DAEMONS
+        daemons = (f"{directory}/{daemon}" for daemon in daemon_names)
         programs = (*programs, *daemons, *_list_agent_paths("pacemaker"))
     elif name == "pacemaker-remote":
         programs = (f"/usr/sbin/{values['remote_daemon']}", *programs, *_list_agent_paths("pacemaker"))

@@ -81,6 +81,8 @@ def _iter_metapackages(os: OsProfile) -> Iterator[Package]:
 
 def _list_release_packages(os: OsProfile) -> Iterable[Package]:
     """Return the packages of third-party repositories whose files tutorials edit."""
+    if os.family != "rhel":
+        return []
     return [
         Package(
             f"{name}-release",
@@ -90,7 +92,7 @@ def _list_release_packages(os: OsProfile) -> Iterable[Package]:
             summary=f"Repository configuration for {name}",
             files={f"{REPOS}/{name}.repo": config_files.render_repository(name)},
         )
-        for name in (("epel", "elrepo") if os.family == "rhel" else ())
+        for name in ("epel", "elrepo")
     ]
 
 

@@ -119,8 +119,10 @@ class YumRepository:
 
 def list_repositories(files: FileSystem) -> list[YumRepository]:
     """Read the machine's repositories; raise ValueError with yum's message for an invalid file."""
+    if not files.is_dir(REPOS):
+        return []
     repositories: list[YumRepository] = []
-    for name in files.listdir(REPOS) if files.is_dir(REPOS) else []:
+    for name in files.listdir(REPOS):
         if name.endswith(".repo"):
             repositories += _sections(name, files.read(f"{REPOS}/{name}"))
     return repositories

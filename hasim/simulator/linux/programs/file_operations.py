@@ -369,10 +369,12 @@ def chmod(context: MachineContext, arguments: list[str]) -> int:
         tree = context.tree
         tree.get_entry(path)
         real = tree.resolve(path)
-        for item in tree.list_tree(real) if parsed.has("R", "recursive") else [real]:
-            tree = tree.put(
-                item, replace(tree.entries[item], mode=_apply_mode(operands[0], tree.entries[item])), follow=False
-            )
+        targets = [real]
+        if parsed.has("R", "recursive"):
+            targets = tree.list_tree(real)
+        for target in targets:
+            old = tree.entries[target]
+            tree = tree.put(target, replace(old, mode=_apply_mode(operands[0], old)), follow=False)
         return tree
 
     return _apply_to_paths(context, operands[1:], "chmod: cannot access {}", change)
@@ -406,9 +408,12 @@ def _change_owners(context: MachineContext, program: str, parsed: ParsedOptions,
         tree = context.tree
         tree.get_entry(path)
         real = tree.resolve(path)
-        for descendant in tree.list_tree(real) if parsed.has("R", "recursive") else [real]:
-            old = tree.entries[descendant]
-            tree = tree.put(descendant, replace(old, owner=owner or old.owner, group=group or old.group), follow=False)
+        targets = [real]
+        if parsed.has("R", "recursive"):
+            targets = tree.list_tree(real)
+        for target in targets:
+            old = tree.entries[target]
+            tree = tree.put(target, replace(old, owner=owner or old.owner, group=group or old.group), follow=False)
         return tree
 
     return _apply_to_paths(context, parsed.operands[1:], f"{program}: cannot access {{}}", change)

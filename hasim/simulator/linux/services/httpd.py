@@ -144,7 +144,9 @@ def find_listeners(machine: Machine, address: str, port: int, *, strict: bool = 
     """Return the processes listening on an address and port. If `strict` is False, "" matches any address."""
     listeners = []
     for process in machine.processes.by_pid.values():
-        for bound_address, bound_port in process.data["server"].listen if "server" in process.data else ():
+        if "server" not in process.data:
+            continue
+        for bound_address, bound_port in process.data["server"].listen:
             if bound_port == port and (bound_address in ("", address) or (not strict and not address)):
                 listeners.append(process)
                 break

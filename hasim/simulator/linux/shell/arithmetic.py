@@ -255,8 +255,10 @@ class _Evaluator:
             base, digits = 16, token[2:]
         else:
             base, digits = (8, token[1:] or "0") if token[0] == "0" else (10, token)
+        if base <= 36:  # Only larger bases need uppercase letters as digits of their own.
+            digits = digits.lower()
         result = 0
-        for digit in digits.lower() if base <= 36 else digits:
+        for digit in digits:
             worth = _DIGITS.find(digit)
             if worth < 0 or worth >= base:
                 raise self._build_error("value too great for base", 1, ended=True)

@@ -163,6 +163,7 @@ def _choices(inner: str) -> list[str] | None:
     if letters:
         first, last = ord(letters[1]), ord(letters[2])
         step = abs(int((letters[3] or "1")[:20])) or 1
-        return [chr(n) for n in (range(first, last + 1, step) if first <= last else range(first, last - 1, -step))]
+        codes = range(first, last + 1, step) if first <= last else range(first, last - 1, -step)
+        return [chr(code) for code in codes]
     parts = _alternatives(inner)
     return parts if len(parts) > 1 else None

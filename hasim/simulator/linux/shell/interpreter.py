@@ -469,8 +469,12 @@ class ShellInterpreter:
         """Return the path of a program, searching PATH if needed, or "". If not `executable`, any file matches."""
         if not name:
             return ""
-        folders = self.state.variables.get("PATH", "").split(":")
-        for place in [name] if "/" in name else [f"{folder or '.'}/{name}" for folder in folders]:
+        if "/" in name:
+            places = [name]
+        else:
+            folders = self.state.variables.get("PATH", "").split(":")
+            places = [f"{folder or '.'}/{name}" for folder in folders]
+        for place in places:
             path = normalize_path(place, self.state.cwd)
             entry = self.host.tree.find(path)
             if entry is not None and entry.kind is not FileType.DIRECTORY and (entry.mode & 0o111 or not executable):

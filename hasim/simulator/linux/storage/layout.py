@@ -126,14 +126,17 @@ def write_table(sim: MutableWorld, node: str, disk: str, table: PartitionTable) 
     dropped = [path for path, part in old.items() if (part.number, part.start) not in starts]
     storage = storage.without_volumes(*(storage.get_key(node, path) for path in dropped))
     sim.storage = replace(storage, tables={**storage.tables, storage.get_key(node, disk): table})
-    for name in sim.machines if storage.is_shared(disk) else [node]:
+    attached_nodes = list(sim.machines) if storage.is_shared(disk) else [node]
+    for name in attached_nodes:
         _update_devices(sim, name, disk, old)
 
 
 def _update_devices(sim: MutableWorld, node: str, disk: str, old: Iterable[str]) -> None:
     machine, new = sim.machines[node], sim.storage.list_partitions(node, disk)
     for path in old:
-        for name in () if path in new else (*_list_aliases(path), path):
+        if path in new:
+            continue
+        for name in (*_list_aliases(path), path):
             machine = machine.without_file(name)
     for path in new:
         machine = with_device(machine, path)
@@ -205,6 +208,8 @@ def make_local(sim: MutableWorld, node: str, disk: str, *, copy_table: bool = Tr
     )
     for name in sim.machines:
         _update_devices(sim, name, disk, old)
-        for key in sorted(moved) if name != owner else ():
+        if name == owner:
+            continue
+        for key in sorted(moved):
             for volume in storage.groups[key].volumes:
                 remove_device(sim, name, key, volume)

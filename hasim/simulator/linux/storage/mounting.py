@@ -91,9 +91,11 @@ def mount_nfs(sim: MutableWorld, node: str, entry: mount_table.MountEntry) -> No
 def find_tagged_device(sim: MutableWorld, node: str, source: str) -> str:
     """Return the device that ``UUID=...``, ``LABEL=...``, ``-U ...`` or ``-L ...`` names, or "" if there is none."""
     match = re.fullmatch(r'(?:(UUID|LABEL)=|-([UL]) *)"?([^"]+)"?', source)
+    if match is None:
+        return ""
     machine = sim.machines[node]
-    for path in machine.files.list_tree("/dev") if match else ():
-        if match and mount_table.is_block_device(machine, path) and resolve_device(machine, path) == path:
+    for path in machine.files.list_tree("/dev"):
+        if mount_table.is_block_device(machine, path) and resolve_device(machine, path) == path:
             volume = read_volume(sim, node, path)
             if match[3] == (volume.uuid if (match[1] or match[2]).startswith("U") else volume.label):
                 return path

@@ -182,7 +182,9 @@ def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[
         if _is_filesystem(candidate)
     }
     for name, text in paths.items():
-        for path in text.split() if name in PATH_PARAMETERS and type_ != "Filesystem" else ():
+        if name not in PATH_PARAMETERS or type_ == "Filesystem":
+            continue
+        for path in text.split():
             own = path.rstrip("/")
             around = [
                 mount

@@ -44,7 +44,9 @@ def start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     except (ConfError, StartupError) as error:
         messages = [f"[MAIN  ] {message}" for message in list_exit_messages(error)]
         is_unread = str(error).startswith(("parser error", "Can't read file"))  # Logging has not been set up yet.
-        for message in [str(error)] if is_unread else messages:
+        if is_unread:
+            messages = [str(error)]
+        for message in messages:
             syslog(sim, node, "corosync", message, pid)
         finish(sim, node, pid, get_exit_status(error))
         return

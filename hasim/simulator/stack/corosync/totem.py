@@ -321,7 +321,9 @@ def set_expected_votes(sim: Simulation, members: Sequence[str], votes: int) -> N
 def cancel_wait_for_all(sim: Simulation, node: str) -> None:
     """Make the members of a node's partition stop waiting for all nodes, and publish the resulting quorum state."""
     own = sim.stacks[node].corosync
-    for name in own.members if own is not None else ():
+    if own is None:
+        return
+    for name in own.members:
         if (corosync := sim.stacks[name].corosync) is not None:
             _publish_quorum(sim, name, replace(corosync, waiting=False))
 

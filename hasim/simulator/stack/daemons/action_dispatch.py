@@ -201,7 +201,9 @@ def clear_fail_counts(
     one operation.
     """
     daemon = sim.stacks[node].attributes
-    for name in list(daemon.attributes) if daemon else []:
+    if daemon is None:
+        return
+    for name in list(daemon.attributes):
         failure = parse_name(name)
         if failure and resource in (None, failure.resource):
             if operation in ("", f"{failure.operation}_{failure.interval}"):

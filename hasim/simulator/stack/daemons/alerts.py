@@ -60,7 +60,9 @@ def read_alerts(sim: Simulation, node: str) -> Iterator[Alert]:
     """Yield the enabled alerts in a node's CIB, once for each recipient."""
     cib = sim.stacks[node].cib
     section = cib.configuration.first("alerts") if cib is not None else None
-    for alert in section.all("alert") if section is not None else ():
+    if section is None:
+        return
+    for alert in section.all("alert"):
         meta, own = _read_nvpairs(alert, "meta_attributes"), _read_nvpairs(alert, "instance_attributes")
         kinds, names = _read_selection(alert)
         recipients: list[Element | None] = [*alert.all("recipient")]
@@ -188,11 +190,13 @@ def _alert_fencing(sim: Simulation, event: ScheduledEvent[events.FencingEnded]) 
     """Send alerts about a fencing result, on every node that receives it."""
     done: FenceOperation = event.data.operation
     corosync = sim.stacks[event.node].corosync
+    if corosync is None:
+        return
     outcome = "OK" if done.phase is FencePhase.DONE else done.reason
     by = f"{done.delegate or '<no-one>'} for {done.client}@{done.origin}"
     text = f"Operation {done.action} of {done.target} by {by}: {outcome} (ref={done.id})"
     values = {"node": done.target, "task": done.action, "desc": text, "rc": 0 if done.phase is FencePhase.DONE else 1}
-    for name in corosync.members if corosync else ():
+    for name in corosync.members:
         if sim.stacks[name].controller is not None:
             send(sim, name, "fencing", values)
 

@@ -242,7 +242,9 @@ def sum_fail_counts(cib: Cib, host: str, resource: str) -> int:
 def write_all(sim: Simulation, node: str) -> None:
     """Write all attributes that the daemon holds, for example after the CIB was replaced or on a refresh."""
     daemon = sim.stacks[node].attributes
-    for name in list(daemon.attributes) if daemon else []:
+    if daemon is None:
+        return
+    for name in list(daemon.attributes):
         write(sim, node, name)
 
 
@@ -300,9 +302,15 @@ def on_start(sim: Simulation, event: ScheduledEvent[events.AttrdStarted]) -> Non
 def _clear(sim: Simulation, node: str) -> None:
     """Rewrite all of a node's attributes in the CIB, which removes any that no daemon holds."""
     cib = sim.stacks[node].cib
-    for state in cib.status.all("node_state") if cib is not None else ():
-        pairs = state.find("transient_attributes", "instance_attributes") if state.get("uname") == node else None
-        for pair in pairs.children if pairs is not None else ():
+    if cib is None:
+        return
+    for state in cib.status.all("node_state"):
+        if state.get("uname") != node:
+            continue
+        pairs = state.find("transient_attributes", "instance_attributes")
+        if pairs is None:
+            continue
+        for pair in pairs.children:
             write(sim, node, pair.get("name") or "")
 
 

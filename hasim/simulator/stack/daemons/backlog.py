@@ -41,12 +41,16 @@ def requires(
         Returns the nodes whose daemons an event needs. By default that is the event's own node.
     """
 
+    def must_wait(sim: Simulation, event: ScheduledEvent[Any]) -> bool:
+        if nodes is None:
+            return is_frozen(sim, event.node, *roles)
+        return any(is_frozen(sim, node, *roles) for node in nodes(sim, event))
+
     def decorate(handler: Handler[Data]) -> Handler[Data]:
         @wraps(handler)
         def handle(sim: Simulation, event: ScheduledEvent[Data]) -> None:
-            if any(stack.frozen for stack in sim.stacks.values()) and any(
-                is_frozen(sim, node, *roles) for node in (nodes(sim, event) if nodes else (event.node,))
-            ):
+            is_anything_frozen = any(stack.frozen for stack in sim.stacks.values())
+            if is_anything_frozen and must_wait(sim, event):
                 defer(sim, handle, event)
             else:
                 handler(sim, event)

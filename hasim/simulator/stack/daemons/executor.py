@@ -142,9 +142,10 @@ def cancel_all_recurring(sim: Simulation, event: ScheduledEvent[events.Controlle
     daemons/execd/execd_commands.c).
     """
     executor = get_executor(sim, event.node)
-    for resource in (
-        dict.fromkeys(monitor.request.resource for monitor in executor.recurring.values()) if executor else ()
-    ):
+    if executor is None:
+        return
+    resources = dict.fromkeys(monitor.request.resource for monitor in executor.recurring.values())
+    for resource in resources:
         cancel(sim, event.node, resource)
 
 

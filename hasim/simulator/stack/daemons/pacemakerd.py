@@ -70,8 +70,10 @@ def log(sim: Simulation, node: str, text: str, severity: str = "notice", functio
 
 def log_child(sim: Simulation, node: str, role: str, messages: Iterable[LogMessage]) -> None:
     """Write log lines of a child daemon, if it is running."""
+    if not sim.logs:
+        return
     name = daemon_name(sim.dialect, role)
-    for process in sim.machines[node].processes.find_by_name(name) if sim.logs else ():
+    for process in sim.machines[node].processes.find_by_name(name):
         for message in messages:
             log_pacemaker(sim, node, name, process.pid, *message)
 

@@ -149,7 +149,9 @@ def _format_failure(sim: Simulation, failure: FailureDiagnostic) -> LogMessage:
 def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
     """Yield the log lines about resources that have reached their migration threshold on a node."""
     for leaf in cluster.leaves():
-        for node in cluster.nodes if leaf.migration_threshold > 0 else ():
+        if leaf.migration_threshold <= 0:
+            continue
+        for node in cluster.nodes:
             count = get_fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
                 why = "due to reaching migration threshold (clean up resource to allow again)"

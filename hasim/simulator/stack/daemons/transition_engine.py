@@ -252,7 +252,9 @@ def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     """Record each node on which a resource's failures have newly reached its migration threshold."""
     bans = {}
     for leaf in cluster.leaves():
-        for node in cluster.nodes if leaf.migration_threshold > 0 else ():
+        if leaf.migration_threshold <= 0:
+            continue
+        for node in cluster.nodes:
             count = get_fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
                 bans[leaf.name, node.name] = count
@@ -418,9 +420,11 @@ def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: b
 def fail_actions_on(sim: Simulation, dc: str, node: str) -> None:
     """Fail the actions in progress on a lost node, as no result will arrive."""
     controller = sim.stacks[dc].controller
-    run = controller.run if controller else None
-    for action in run.in_flight() if run else []:
-        if node in (action.node, action.router_node) and action.operation != "stonith" and run is not None:
+    if controller is None or controller.run is None:
+        return
+    run = controller.run
+    for action in run.in_flight():
+        if node in (action.node, action.router_node) and action.operation != "stonith":
             confirm(sim, dc, run.number, action.id, failed=True)
 
 

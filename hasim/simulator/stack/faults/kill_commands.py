@@ -84,7 +84,9 @@ def can_kill(world: World, target: RunningPrimitive) -> bool:
 def measure_time_to_mid_interval(world: World, target: RunningPrimitive) -> float:
     """Return the seconds until a target is halfway between two runs of its monitor, or 0 if it has none."""
     executor = world.stacks[target.node].executor if target.node in world.stacks else None
-    for key, monitor in executor.recurring.items() if executor else ():
+    if executor is None:
+        return 0
+    for key, monitor in executor.recurring.items():
         if key.startswith(f"{target.primitive.name}_monitor_"):
             interval_ms = int(key.rpartition("_")[2])
             # The skipped runs of a dormant monitor take time, too.

@@ -55,6 +55,8 @@ def on_membership_change(sim: Simulation, event: ScheduledEvent[events.Membershi
         return
     sync_history(sim, event.node)
     fencer = sim.stacks[event.node].fencer
-    for operation in fencer.history() if fencer else []:
+    if fencer is None:
+        return
+    for operation in fencer.history():
         if not operation.ended and operation.owner in event.data.left:
             finish(sim, operation, GAVE_UP, LOST_STATUS, at=event.node)

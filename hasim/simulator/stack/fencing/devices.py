@@ -184,7 +184,9 @@ def _read_devices_cached(
     bare = key.cib.with_section(Element("status"))
     cluster = unpack_cluster(bare, now, zone=get_timezone(timezone))
     primitives = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.target_role is not Role.STOPPED]
-    for element in bare.constraints.all("rsc_location") if primitives else ():
+    if not primitives:
+        return ()
+    for element in bare.constraints.all("rsc_location"):
         unpack_location(cluster, element)
     devices = {leaf.configured_id: _build_device(leaf, cluster, stub_agents) for leaf in primitives}
     return tuple(devices[name] for name in sorted(devices))
@@ -392,8 +394,12 @@ def _matches_attribute(sim: Simulation, node: str, level: Element, target: str) 
 def _get_node_attribute(sim: Simulation, node: str, target: str, name: str) -> str | None:
     """Return the value of a node's permanent attribute."""
     cib = sim.stacks[node].cib
-    entry = next((element for element in cib.nodes.children if element.get("uname") == target), None) if cib else None
-    for group in entry.all("instance_attributes") if entry is not None else ():
+    if cib is None:
+        return None
+    entry = next((element for element in cib.nodes.children if element.get("uname") == target), None)
+    if entry is None:
+        return None
+    for group in entry.all("instance_attributes"):
         for pair in group.all("nvpair"):
             if pair.get("name") == name:
                 return pair.get("value")

@@ -171,7 +171,9 @@ def _list_delays(sim: Simulation, operation: FenceOperation) -> tuple[tuple[str,
 
 def _is_duplicate(sim: Simulation, node: str, target: str, action: str, tolerance: int) -> FenceOperation | None:
     fencer = sim.stacks[node].fencer
-    for other in fencer.history(target) if fencer else ():
+    if fencer is None:
+        return None
+    for other in fencer.history(target):
         if other.action != action:
             continue
         if not other.ended or (other.phase is FencePhase.DONE and sim.time - other.completed < tolerance):

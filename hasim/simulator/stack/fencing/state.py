@@ -113,7 +113,9 @@ def sync_history(sim: Simulation, node: str) -> None:
     merged: dict[str, FenceOperation] = {}
     for name in names:
         fencer = sim.stacks[name].fencer
-        for key, operation in fencer.operations.items() if fencer else ():
+        if fencer is None:
+            continue
+        for key, operation in fencer.operations.items():
             if key not in merged or operation.ended:
                 merged[key] = operation
     for name in names:

@@ -242,7 +242,9 @@ def on_watchdog_expired(sim: Simulation, event: ScheduledEvent[events.SbdWatchdo
 
 def _process_messages(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
     """Read the node's slot on each disk, and return whether a message stopped sbd or the machine."""
-    for path in sbd.settings.devices if sbd.armed else ():
+    if not sbd.armed:
+        return False
+    for path in sbd.settings.devices:
         disk = find_usable_disk(sim, node, sbd, path)
         slot = disk.slot(get_slot_name(node, sbd.settings)) if disk else None
         if disk is None or (slot is not None and slot.message == CLEAR):

@@ -140,10 +140,15 @@ def _find_missing_drbd_address(sim: Simulation, node: str, primitive: Element) -
     """Return a notice if the ``on`` section of a node has an address that no machine has."""
     name = read_parameters(primitive).get("drbd_resource", "")
     resource = drbd.list_resources(sim.machines[node]).get(name)
+    if resource is None or resource.section.body is None:
+        return None
     known = {address for link in sim.network.links for address in link.addresses.values()}
     known.update(address for machine in sim.machines.values() for address in machine.addresses)
-    for host in (resource.section.body or ()) if resource else ():
-        for setting in (host.body or ()) if host.words[0] == "on" and host.words[-1] in sim.nodes else ():
+    for host in resource.section.body:
+        is_node_section = host.words[0] == "on" and host.words[-1] in sim.nodes
+        if not is_node_section or host.body is None:
+            continue
+        for setting in host.body:
             address = setting.words[-1].rpartition(":")[0]
             if setting.words[0] == "address" and address not in known:
                 return AgentNotice("drbd-address", {"name": name, "address": address})

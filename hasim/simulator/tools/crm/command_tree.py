@@ -96,8 +96,11 @@ class CommandLevel:
         names = self.get_entries(old=old)
         if word in names:
             return names[word]
-        begins = re.escape(word)
-        for pattern in (begins,) if old else (begins, ".*".join(re.escape(letter) for letter in word)):
+        patterns = [re.escape(word)]
+        if not old:
+            # If the word is not a unique prefix, other letters may come between its letters.
+            patterns.append(".*".join(re.escape(letter) for letter in word))
+        for pattern in patterns:
             matches = [entry for name, entry in names.items() if re.match(pattern, name, re.I)]
             if len(matches) == 1 or (old and matches and all(entry is matches[0] for entry in matches)):
                 return matches[0]

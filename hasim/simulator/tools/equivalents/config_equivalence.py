@@ -102,7 +102,9 @@ class _ConfigNormalizer:
         for tag in SET_TAGS:
             values: dict[str, NormalForm] = {}
             for nvset in element.all(tag):
-                for pair in nvset.all("nvpair") if self._is_merged(nvset) else ():
+                if not self._is_merged(nvset):
+                    continue
+                for pair in nvset.all("nvpair"):
                     attributes = {
                         key: text for key, text in pair.attributes.items() if key != "id" or text in self.referenced
                     }

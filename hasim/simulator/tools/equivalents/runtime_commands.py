@@ -52,9 +52,11 @@ def translate_runtime_command(
     language without an equivalent has an empty list. The dialect selects the release of pcs.
     """
     form = _parse_form(line)
-    for row in _adapt_rows(dialect) if form is not None else ():
+    if form is None:
+        return {}
+    for row in _adapt_rows(dialect):
         for template in (template for variants in row for template in variants):
-            names = _match(_parse_template(template), form or ())
+            names = _match(_parse_template(template), form)
             if names is not None:
                 commands = zip(CommandLanguage, _fill_templates(row, names), strict=True)
                 return dict(commands)

@@ -250,7 +250,9 @@ def _make_update_error(error: EditError, command: str) -> Element:
 
 
 def _delete_element(cib: Cib, matches: list[XPathMatch], *, first_only: bool) -> Cib:
-    for match in matches[:1] if first_only else matches:
+    if first_only:
+        matches = matches[:1]
+    for match in matches:
         cib = cib.edit(match.element, None)
     return cib
 

@@ -20,7 +20,8 @@ def crm_error(context: ProgramContext, parsed: ParsedArgs) -> int:
     """Describe the given error numbers, or list all of them if none is given."""
     listing = "list" in parsed or not parsed.words
     table = _select_table(parsed)
-    for number in sorted(table) if listing else map(_parse_leading_int, parsed.words):
+    numbers = sorted(table) if listing else map(_parse_leading_int, parsed.words)
+    for number in numbers:
         name, text = _describe_code(number, table, parsed)
         named = {"name": name} if "name" in parsed else {}
         parsed.content.append(Element("result-code", {"code": str(number), **named, "description": text}))

@@ -60,8 +60,9 @@ def _install(context: MachineContext, parsed: ParsedOptions, names: list[str]) -
     if selection.missing:
         return context.fail("\n".join(f"E: Unable to locate package {name}" for name in selection.missing), _FAILURE)
     renewed = selection.present if "reinstall" in parsed or parsed.operands[0] == "reinstall" else ()
-    for package in () if renewed else selection.present:
-        context.out(f"{package.name} is already the newest version ({package.version}).\n")
+    if not renewed:
+        for package in selection.present:
+            context.out(f"{package.name} is already the newest version ({package.version}).\n")
     plan = manager.resolve(context.machine, offered, selection.wanted)
     context.out(_format_names("The following additional packages will be installed:", plan.needed))
     context.out(_format_names("The following NEW packages will be installed:", plan.all))
@@ -106,9 +107,9 @@ def _search(context: MachineContext, parsed: ParsedOptions, names: list[str]) ->
 
 def _list(context: MachineContext, parsed: ParsedOptions, names: list[str]) -> int:
     context.out("Listing... Done\n")
-    for package in (
-        () if "upgradable" in parsed else transaction.filter_packages(transaction.list_offered(context), names)
-    ):
+    if "upgradable" in parsed:
+        return 0
+    for package in transaction.filter_packages(transaction.list_offered(context), names):
         state = " [installed]" if transaction.is_installed(context, package) else ""
         if state or "installed" not in parsed:
             context.out(f"{package.name}/stable {package.version} {package.arch}{state}\n")
@@ -127,7 +128,9 @@ def _show(context: MachineContext, parsed: ParsedOptions, names: list[str]) -> i
 
 
 def _print_policy(context: MachineContext, parsed: ParsedOptions, names: list[str]) -> int:
-    for package in transaction.filter_packages(transaction.list_offered(context), names) if names else ():
+    if not names:
+        return 0
+    for package in transaction.filter_packages(transaction.list_offered(context), names):
         installed = context.machine.packages.get(package.name, "(none)")
         context.out(f"{package.name}:\n  Installed: {installed}\n  Candidate: {package.version}\n")
     return 0

@@ -179,9 +179,10 @@ def _run_installation(call: _YumCall, wanted: Sequence[Package], nothing: str) -
         context.err(f"           Requires: {missing.needed}\n")
         context.out(" You could try using --skip-broken to work around the problem\n")
         return 1
-    for package in () if call.is_dnf else (*plan.wanted, *plan.needed):
-        context.out(f"--> Processing Dependency: {package.name}\n" if package in plan.needed else "")
-        context.out(f"---> Package {package.name}.{package.arch} 0:{package.version} will be installed\n")
+    if not call.is_dnf:
+        for package in (*plan.wanted, *plan.needed):
+            context.out(f"--> Processing Dependency: {package.name}\n" if package in plan.needed else "")
+            context.out(f"---> Package {package.name}.{package.arch} 0:{package.version} will be installed\n")
     dependencies = "Installing dependencies:" if call.is_dnf else "Installing for dependencies:"
     extra = f" (+{len(plan.needed)} Dependent packages)" if plan.needed and not call.is_dnf else ""
     count = _count_packages(plan.all if call.is_dnf else plan.wanted)

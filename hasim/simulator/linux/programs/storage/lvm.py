@@ -453,7 +453,8 @@ def lvchange(context: MachineContext, arguments: list[str]) -> None:
         raise _make_syntax_error("lvchange")
     for operand in parsed.operands:
         group, volume = _parse_volume_name(context, operand)
-        for name in [volume] if volume else list(group.volumes):
+        names = [volume] if volume else list(group.volumes)
+        for name in names:
             _switch(context, group, name, mode)
 
 
@@ -473,7 +474,8 @@ def lvremove(context: MachineContext, arguments: list[str]) -> None:
     parsed = _parse_options("lvremove", arguments, "")
     for operand in parsed.operands:
         group, volume = _parse_volume_name(context, operand)
-        for name in [volume] if volume else list(group.volumes):
+        names = [volume] if volume else list(group.volumes)
+        for name in names:
             if is_active(context.machine, group, name) and not parsed.has("f", "force", "y", "yes"):
                 question = f"Do you really want to remove active logical volume {group.name}/{name}?"
                 if not _confirm(context, question):

@@ -323,7 +323,9 @@ def pvdisplay(context: MachineContext, arguments: list[str]) -> int:
 def pvscan(context: MachineContext, arguments: list[str]) -> int:
     """List the physical volumes. Every machine sees changes at once, so there is nothing to refresh."""
     parsed = getopt("pvscan", arguments, "", ignored="cache a= activate= v", status=3)
-    for row in () if parsed.has("cache") else _list_rows(context, "pvs", parsed):
+    if parsed.has("cache"):
+        return 0
+    for row in _list_rows(context, "pvs", parsed):
         group = f"VG {row.group.name}" if row.group else ""
         context.out(f"  PV {row.device}   {group:<18} lvm2 [{_format_mib(_pv_size(row))}]\n")
     return 0

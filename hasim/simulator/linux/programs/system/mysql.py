@@ -83,7 +83,8 @@ def run_mysql(context: MachineContext, arguments: list[str]) -> int:
     for database in filter(None, (parsed.get("D"), parsed.get("database"), *parsed.operands[:1])):
         _execute(context, connection, f"use {database}", parsed)
     script = parsed.get("e") or parsed.get("execute") or context.stdin
-    for statement in _split_statements(script) if script else _prompt_statements(context):
+    statements = _split_statements(script) if script else _prompt_statements(context)
+    for statement in statements:
         if statement.lower() in ("exit", "quit", r"\q"):
             break
         try:

@@ -259,9 +259,14 @@ def ifconfig(context: MachineContext, arguments: list[str]) -> int:
     if rest or name.startswith("-"):
         reject_other_interface(context.machine, name)
         raise Unsupported(f"ifconfig {' '.join(arguments)} (use ip)")
-    for interface in [_get_device(context, name.partition(":")[0])] if name else context.machine.interfaces:
+    interfaces = context.machine.interfaces
+    if name:
+        interfaces = (_get_device(context, name.partition(":")[0]),)
+    for interface in interfaces:
+        if not interface.up and not arguments:
+            continue
         labeled = {address.label or interface.name: address for address in reversed(interface.addresses)}
-        for label in sorted({interface.name, *labeled}) if interface.up or arguments else ():
+        for label in sorted({interface.name, *labeled}):
             context.out(f"{label}: flags=<{_flags(context, interface)[0]}>\n")
             if address := labeled.get(label):
                 mask = ip_network(f"0.0.0.0/{address.prefix}").netmask

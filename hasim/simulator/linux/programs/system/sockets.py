@@ -35,8 +35,9 @@ def _list_sockets(context: MachineContext, node: str = "") -> list[_Socket]:
     owners: dict[tuple[str, str], Process] = {}
     machine = context.sim.machines[node]
     for _, process in sorted(machine.processes.by_pid.items()):
-        for address, port in process.data["server"].listen if "server" in process.data else ():
-            owners.setdefault(("tcp", f"{address or '0.0.0.0'}:{port}"), process)
+        if "server" in process.data:
+            for address, port in process.data["server"].listen:
+                owners.setdefault(("tcp", f"{address or '0.0.0.0'}:{port}"), process)
         if process.name in postgres.PROGRAMS:
             for address in postgres.list_addresses(machine, postgres.get_data_directory(process)):
                 owners.setdefault(("tcp", f"{address}:{postgres.get_port(machine, process)}"), process)

@@ -286,8 +286,10 @@ def _enable(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
 
 def _report_init_scripts(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> None:
     """Print Debian's notice for each service that also has an init script."""
+    if context.machine.os.family != "debian":
+        return
     helper = "/lib/systemd/systemd-sysv-install"
-    for name in names if context.machine.os.family == "debian" else ():
+    for name in names:
         script = name.removesuffix(".service")
         if context.tree.is_file(f"/etc/init.d/{script}") and unitfile.read_unit(context.tree, name):
             notice = f"Synchronizing state of {name} with SysV service script with {helper}."

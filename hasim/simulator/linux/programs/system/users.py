@@ -88,7 +88,8 @@ def _read_groups(context: MachineContext) -> dict[str, list[str]]:
 def _find_free_id(context: MachineContext, *, is_system: bool) -> str:
     rows = (*read_table(context.machine, PASSWD).values(), *_read_groups(context).values())
     used = {row[2] for row in rows if len(row) > 2}
-    return next(str(n) for n in (range(999, 0, -1) if is_system else range(1000, 60000)) if str(n) not in used)
+    candidates = range(999, 0, -1) if is_system else range(1000, 60000)
+    return next(str(number) for number in candidates if str(number) not in used)
 
 
 def _get_name(program: str, parsed: ParsedOptions) -> str:
@@ -150,9 +151,12 @@ def _update_user(context: MachineContext, program: str, parsed: ParsedOptions, r
     row[2:] = [parsed.get(option, old) for option, old in zip("ugcds", row[2:], strict=False)]
     row[3] = gids.get(row[3], row[3])
     _set_entry(context, PASSWD, row[0], row)
-    for name, group in groups.items() if "G" in parsed else ():
+    if "G" not in parsed:
+        return
+    for name, group in groups.items():
         members = [member for member in group[3].split(",") if member and (member != row[0] or "a" in parsed)]
-        members += [row[0]] if {name, group[2]} & set(wanted) and row[0] not in members else []
+        if {name, group[2]} & set(wanted) and row[0] not in members:
+            members.append(row[0])
         _set_entry(context, GROUP, name, [*group[:3], ",".join(members)])
 
 

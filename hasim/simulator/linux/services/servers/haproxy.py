@@ -54,7 +54,9 @@ class HaproxySection:
     def iter_sockets(self) -> Iterator[Endpoint]:
         """Yield the TCP sockets of a frontend. Raises ServerError."""
         for words in self.find_all("bind"):
-            for address in words[0].split(",") if words and not words[0].startswith(("/", "unix@")) else ():
+            if not words or words[0].startswith(("/", "unix@")):
+                continue
+            for address in words[0].split(","):
                 if (socket := parse_endpoint(address)) is None:
                     raise ServerError(f"[ALERT] : {self.kind} '{self.name}': 'bind' : missing port number: '{address}'")
                 yield socket

@@ -66,8 +66,10 @@ def _iter_options(
     if len(opened) >= MAX_CONFIG_FILES:
         return
     opened.append(path)
+    if not files.is_file(path) or depth > MAX_INCLUDE_DEPTH:
+        return
     group = ""
-    for line in files.read(path).splitlines() if files.is_file(path) and depth <= MAX_INCLUDE_DEPTH else ():
+    for line in files.read(path).splitlines():
         text = line.partition("#")[0].strip()
         if text.startswith("!include"):
             pattern = text.split()[-1].rstrip("/") + ("/*.cnf" if text.startswith("!includedir") else "")

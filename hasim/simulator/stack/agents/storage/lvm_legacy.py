@@ -71,9 +71,10 @@ class Lvm(ResourceAgent):
             if problem := check_volume_list(call.machine, group, tag):
                 return ActionResult(ERROR, problem, CHECK_MS)
             call.sim.storage = call.sim.storage.with_group(replace(group, tags=frozenset({tag})))
-        for volume in () if group.lock_type else group.volumes:
-            if tag or lvm.is_listed(call.machine, "volume_list", group, volume):
-                lvm.activate(call.sim, call.node, group, volume)
+        if not group.lock_type:
+            for volume in group.volumes:
+                if tag or lvm.is_listed(call.machine, "volume_list", group, volume):
+                    lvm.activate(call.sim, call.node, group, volume)
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(ERROR, f"LVM: {group.name} did not activate correctly", START_MS)
         return ActionResult(OK, after=START_MS)
@@ -112,9 +113,10 @@ class Clvm(ResourceAgent):
             return ActionResult(ERROR, after=START_MS)
         if not self.is_running(call.machine, call.parameters):
             spawn(call.sim, call.node, CLVMD, f"/usr/sbin/{CLVMD}")
-        for group in self._list_groups(call) if is_true(call.parameters.get("activate_vgs", "true")) else ():
-            for volume in group.volumes:
-                lvm.activate(call.sim, call.node, group, volume)
+        if is_true(call.parameters.get("activate_vgs", "true")):
+            for group in self._list_groups(call):
+                for volume in group.volumes:
+                    lvm.activate(call.sim, call.node, group, volume)
         return ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:

@@ -105,8 +105,11 @@ def init_cluster(shell: CrmShell, arguments: list[str]) -> bool:
     others = _validate_options(dialog, stage)
     if not stage and "yes" not in options and not dialog.is_interactive:
         shell.context.report_notice("default-answers")
-    for name in [stage] if stage else _STAGES:
-        _STAGES[name](dialog)
+    if stage:
+        _STAGES[stage](dialog)
+    else:
+        for run_stage in _STAGES.values():
+            run_stage(dialog)
     dialog.finish()
     for host in others:
         interfaces = [word for name in dialog.get_list("interface") for word in ("-i", name)]

@@ -159,6 +159,7 @@ def adjust_timeouts(dialog: Dialog, hosts: list[Host]) -> None:
     dialog.raise_stonith_timeout(max(fencing * 12 // 10, _STONITH_TIMEOUT_SECONDS) + detection)
     delay = max(detection + fencing, (settings.delay or 0) // 1000)
     update_sysconfig(hosts, SBD_DELAY_START=str(delay))
-    for host in hosts if delay >= _UNIT_TIMEOUT_SECONDS else ():
-        host.write(f"{UNIT_OVERRIDES}/sbd_delay_start.conf", f"[Service]\nTimeoutSec={delay * 12 // 10}\n")
-        host.check("systemctl", "daemon-reload")
+    if delay >= _UNIT_TIMEOUT_SECONDS:
+        for host in hosts:
+            host.write(f"{UNIT_OVERRIDES}/sbd_delay_start.conf", f"[Service]\nTimeoutSec={delay * 12 // 10}\n")
+            host.check("systemctl", "daemon-reload")

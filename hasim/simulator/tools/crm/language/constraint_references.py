@@ -60,15 +60,16 @@ def rename_reference(constraint: Element, old: str, new: str) -> Element:
 def _map_set_members(constraint: Element, change: Callable[[Element], list[Element]]) -> Element:
     children: list[Element] = []
     for child in constraint.children:
-        if child.tag == "resource_set":
-            child = child.with_children(
-                [
-                    new
-                    for reference in child.children
-                    for new in (change(reference) if reference.tag == "resource_ref" else [reference])
-                ]
-            )
-        children.append(child)
+        if child.tag != "resource_set":
+            children.append(child)
+            continue
+        members: list[Element] = []
+        for member in child.children:
+            if member.tag == "resource_ref":
+                members += change(member)
+            else:
+                members.append(member)
+        children.append(child.with_children(members))
     return constraint.with_children(children)
 
 

@@ -88,7 +88,9 @@ class _IdAssigner:
         return element.with_children([self.apply(child, reference, prefix) for child in element.children])
 
     def find(self, element: Element, old: Element | None) -> Element | None:
-        for child in old.children if old is not None else ():
+        if old is None:
+            return None
+        for child in old.children:
             if id(child) not in self.kept and is_same_element(element, child, with_id=True):
                 return child
         return None

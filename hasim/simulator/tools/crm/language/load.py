@@ -185,42 +185,68 @@ def _apply_kind(
     only: bool,
     xml: bool,
 ) -> bool:
+    """Apply either the nodes or the other objects, and return whether it succeeded. See `apply`."""
     names = [create.get_object_id(incoming) for incoming in elements]
-    inner = (
-        {descendant.id for element in elements for descendant in element.walk() if descendant.tag in CHILD_TAGS}
-        if xml
-        else set()
-    )
-    to_delete = [item for item in existing if item.id not in names and item.id not in inner]
+    omitted = _list_omitted(existing, elements, xml=xml)
     if only:
-        known = {item.id for item in draft.inventory.items if item.is_node == is_node} - {item.id for item in existing}
-        clash = [name for name in names if name in known]
-        if clash:
-            draft.messages.error(f"Elements {', '.join(clash)} already exist")
+        other_ids = _collect_ids(draft, is_node=is_node) - {item.id for item in existing}
+        clashes = [name for name in names if name in other_ids]
+        if clashes:
+            draft.messages.error(f"Elements {', '.join(clashes)} already exist")
             return False
-    running = [item.id for item in to_delete if not draft.can_delete(item.id)]
+    running = [item.id for item in omitted if not draft.can_delete(item.id)]
     if running:
         draft.messages.error(f"Cannot delete running resources: {', '.join(running)}")
         return False
-    first = [item.id for item in to_delete if item.element.tag in CONSTRAINT_TAGS]
-    containers = [item.id for item in to_delete if item.element.tag in CONTAINER_TAGS]
-    if not (delete(draft, first) and delete(draft, containers)):
+
+    # Containers are deleted before anything is created, so that their members can join new ones.
+    constraints, containers, others = _split_by_deletion_order(omitted)
+    if not delete(draft, constraints) or not delete(draft, containers):
         return False
-    present = {item.id for item in draft.inventory.items if item.is_node == is_node}
-    fresh = [incoming for incoming in elements if create.get_object_id(incoming) not in present]
-    for incoming in sorted(fresh, key=lambda element: BY_TAG[element.tag].rank):
-        if not (_create_xml(draft, incoming) if xml else create.create_element(draft, incoming)):
-            return False
-    for incoming in elements:
-        if create.get_object_id(incoming) in present and not _update(
-            draft, incoming, is_node=is_node, merge=merge, xml=xml
-        ):
-            return False
-    rest = [item.id for item in to_delete if item.id not in (*first, *containers)]
-    if not delete(draft, list(reversed(rest))):
+    if not _create_or_update(draft, elements, is_node=is_node, merge=merge, xml=xml):
         return False
+    if not delete(draft, list(reversed(others))):
+        return False
+
+    # Check every object, so that all errors are reported.
     results = [_validate_new(draft, name, is_node=is_node) for name in names]
     return all(results)
+
+
+def _collect_ids(draft: DraftCib, *, is_node: bool) -> set[str]:
+    """Return the IDs of either the draft's nodes or its other objects."""
+    return {item.id for item in draft.inventory.items if item.is_node == is_node}
+
+
+def _list_omitted(existing: list[CibObject], elements: list[Element], *, xml: bool) -> list[CibObject]:
+    """Return the existing objects that the elements do not define."""
+    defined_ids = {create.get_object_id(element) for element in elements}
+    if xml:
+        # In XML, a container also defines its members.
+        for element in elements:
+            defined_ids.update(descendant.id for descendant in element.walk() if descendant.tag in CHILD_TAGS)
+    return [item for item in existing if item.id not in defined_ids]
+
+
+def _split_by_deletion_order(items: list[CibObject]) -> tuple[list[str], list[str], list[str]]:
+    """Return the IDs of the constraints, of the containers, and of the other objects."""
+    constraints = [item.id for item in items if item.element.tag in CONSTRAINT_TAGS]
+    containers = [item.id for item in items if item.element.tag in CONTAINER_TAGS]
+    others = [item.id for item in items if item.id not in constraints and item.id not in containers]
+    return constraints, containers, others
+
+
+def _create_or_update(draft: DraftCib, elements: list[Element], *, is_node: bool, merge: bool, xml: bool) -> bool:
+    """Create the objects that the draft lacks, and then update the others. Return False at the first failure."""
+    present_ids = _collect_ids(draft, is_node=is_node)
+    new_elements = [element for element in elements if create.get_object_id(element) not in present_ids]
+    present_elements = [element for element in elements if create.get_object_id(element) in present_ids]
+
+    create_object = _create_xml if xml else create.create_element
+    for element in sorted(new_elements, key=lambda element: BY_TAG[element.tag].rank):
+        if not create_object(draft, element):
+            return False
+    return all(_update(draft, element, is_node=is_node, merge=merge, xml=xml) for element in present_elements)
 
 
 def _create_xml(draft: DraftCib, element: Element) -> bool:

@@ -234,11 +234,12 @@ class ObjectValidator:
         given = list(dict.fromkeys(pair.get("name") or "" for pair in pairs if pair.get("name") is not None))
         worst = 0
         fence_agent = known.class_ == "stonith" and known.name.split(":", 1)[1].startswith(("fence_", "rhcs/"))
-        required = [parameter.name for parameter in known.parameters.values() if parameter.required]
-        for name in required if item.kind.keyword == "primitive" else []:
-            if name not in given and not (fence_agent and name in _AUTOMATIC):
-                self.messages.error(f'{item.id}: required parameter "{name}" not defined')
-                worst = 2
+        if item.kind.keyword == "primitive":
+            required = [parameter.name for parameter in known.parameters.values() if parameter.required]
+            for name in required:
+                if name not in given and not (fence_agent and name in _AUTOMATIC):
+                    self.messages.error(f'{item.id}: required parameter "{name}" not defined')
+                    worst = 2
         for name in given:
             if not name.startswith("$") and name not in known.parameters:
                 self.messages.error(f'{item.id}: parameter "{name}" is not known')

@@ -63,8 +63,10 @@ def _select_hosts(shell: CrmShell, arguments: list[str]) -> list[Host]:
         return [get_local_host(shell)]
     if "--all" in arguments and len(arguments) > 1:
         raise CommandError("Should either use --all or specific node(s)")
-    members, hosts = list_cluster_nodes(shell), []
-    for name in members if "--all" in arguments else arguments:
+    members = list_cluster_nodes(shell)
+    names = members if "--all" in arguments else arguments
+    hosts = []
+    for name in names:
         if name not in members:
             raise CommandError(f'Node "{name}" is not a cluster node')
         try:

@@ -357,7 +357,9 @@ def show_server(shell: CrmShell, arguments: list[str]) -> bool:
     cib = shell.query_cib()
     if cib is None:
         return False
-    for node in cib.nodes.all("node") if not arguments else ():  # crm 4.4.1 finds no nodes if any are given by name.
+    if arguments:  # crm 4.4.1 finds no nodes if any are given by name.
+        return True
+    for node in cib.nodes.all("node"):
         name = node.get("uname") or node.id
         shell.console.out((_get_address(cib, name) if node.get("type") == "remote" else "") or name)
     return True

@@ -99,7 +99,8 @@ def _clean(run: Invocation, parts: list[Primitive], *, just_failures: bool) -> i
     node = run.get_node()
     replies = _ReplyCounter(run, greeting=run.dialect.uses_legacy_messages)
     for part in parts:
-        for place in [node] if node is not None else _select_nodes(part, run):
+        places = [node] if node is not None else _select_nodes(part, run)
+        for place in places:
             _clean_one(run, part, place, just_failures, replies)
     print_shutdown_lock(run, run.require_resource())
     return replies.wait()

@@ -54,15 +54,14 @@ class _ColocationWalker:
     def build_entries(self, resource: Resource) -> list[ListEntry]:
         """Return the resources at the other end of a resource's colocations."""
         self.seen.add(resource)
-        return [
-            self._build_entry(colocation)
-            for colocation in (resource.with_this if self.dependents else resource.this_with)
-        ]
+        colocations = resource.with_this if self.dependents else resource.this_with
+        return [self._build_entry(colocation) for colocation in colocations]
 
     def build_elements(self, resource: Resource) -> Iterator[Element]:
         """Build the flat list of XML elements for a resource's colocations."""
         self.seen.add(resource)
-        for colocation in resource.with_this if self.dependents else resource.this_with:
+        colocations = resource.with_this if self.dependents else resource.this_with
+        for colocation in colocations:
             other = colocation.dependent if self.dependents else colocation.primary
             yield _build_colocation_element(colocation, self.run)
             if other not in self.seen:

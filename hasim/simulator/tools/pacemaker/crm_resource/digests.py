@@ -58,8 +58,10 @@ def _find_recorded_operation(run: Invocation, resource: Primitive, node: Node) -
     history = next(
         (history for history in histories if history.tag == "lrm_resource" and history.id == resource.id), None
     )
+    if history is None:
+        return None
     best: HistoryEntry | None = None
-    for entry in history.all("lrm_rsc_op") if history is not None else ():
+    for entry in history.all("lrm_rsc_op"):
         operation = read_entry(entry)
         if best is None or _is_better(operation, best):
             best = operation

@@ -107,7 +107,9 @@ def _list_history(run: Invocation, node: Node, history: Element, everything: boo
     if resource is not None and run.resource_id in ("", history.id):
         operations = sort_by_age([read_entry(operation) for operation in history.all("lrm_rsc_op")])
         start, stop = (-1, -1) if everything else find_active_range(operations)
-        for operation in operations[max(start, 0) :] if start >= stop else []:
+        if start < stop:
+            return
+        for operation in operations[max(start, 0) :]:
             _format_operation(run, resource, node, operation)
             yield _build_operation_element(run, resource, node, operation)
 

@@ -120,5 +120,6 @@ def _build_step(step: SimulatedAction) -> Iterator[Element]:
         yield Element(
             "rsc_action", {"resource": step.resource, "op": action.operation, "node": action.node, **interval}
         )
-    for attribute, value, id in step.notes if step.failed is not None else ():
-        yield _build_attribute(attribute, value, id)
+    if step.failed is not None:
+        for attribute, value, id in step.notes:
+            yield _build_attribute(attribute, value, id)

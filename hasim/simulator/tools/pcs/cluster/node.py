@@ -143,8 +143,9 @@ def remove(run: Invocation, words: list[str]) -> None:
     run.context.wait(_LEAVE_SECONDS)
     push(run, _remove_node_sections(tree, words), nodes=staying)
     running = [node for node in staying if run_on_node(run, node, "systemctl", "is-active", "pacemaker")[0] == 0]
-    for name in sorted(set(words)) if running else ():
-        run_on_node(run, running[0], "crm_node", "--force", "--remove", name)
+    if running:
+        for name in sorted(set(words)):
+            run_on_node(run, running[0], "crm_node", "--force", "--remove", name)
     for node in staying:
         if node not in running:
             _remove_from_cib_file(run, node, sorted(set(words)))

@@ -216,8 +216,10 @@ def write_on_node(run: Invocation, name: str, path: str, text: str, mode: int = 
 def send_known_hosts(run: Invocation, names: Iterable[str], hosts: Mapping[str, KnownHost | None]) -> None:
     """Update the known hosts on each reachable host, removing the entries that are None."""
     sim = get_simulation(run)
+    if not hosts:
+        return
     targets = []
-    for name in names if hosts else ():
+    for name in names:
         try:
             targets.append(log_in(run, name))
         except PcsdError:

@@ -156,7 +156,9 @@ def check_changed(
 ) -> None:
     """Validate changed parameters. Unknown parameters are accepted if the resource already has them."""
     present = resource.first("instance_attributes")
-    now = {pair.get("name") or "": pair.get("value") or "" for pair in (present.all("nvpair") if present else [])}
+    now = {}
+    if present is not None:
+        now = {pair.get("name") or "": pair.get("value") or "" for pair in present.all("nvpair")}
     if resolved.agent is not None:
         _check_names(run, resolved, [name for name in given if name not in now], kind)
         # Check only the required parameters that are being changed, or all of them if none is being changed.
@@ -182,7 +184,9 @@ def _check_fence_action(run: Invocation, resolved: ResolvedAgent, given: Mapping
 
 def _check_unique(run: Invocation, resolved: ResolvedAgent, given: Mapping[str, str], resource_id: str) -> None:
     """Report unique parameters whose value is already used by another resource with the same agent."""
-    for name in () if run.release is PcsRelease.V0_9 else resolved.unique:
+    if run.release is PcsRelease.V0_9:
+        return
+    for name in resolved.unique:
         value = given.get(name)
         same = [
             element.id

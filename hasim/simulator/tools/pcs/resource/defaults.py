@@ -158,8 +158,9 @@ def create_set(run: Invocation, words: list[str], section: str) -> None:
         run.error(f"invalid score '{options['score']}', use integer or INFINITY or -INFINITY")
     if problem:
         run.error(problem)
-    for error in iter_rule_errors(rule, _ALLOWED[section]) if rule is not None else ():
-        run.error(error)
+    if rule is not None:
+        for error in iter_rule_errors(rule, _ALLOWED[section]):
+            run.error(error)
     run.raise_if_failed()
     run.warn(OVERRIDDEN)
     run.store(_add_set(run.cib, section, pairs, options, rule))

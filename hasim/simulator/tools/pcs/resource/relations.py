@@ -74,9 +74,9 @@ def _build_tree(cib: Cib, start: Element) -> _TreeNode:
 
 def _iter_successors(cib: Cib, node: _TreeNode) -> Iterator[_RelationEntity]:
     """Yield the successors of a tree node, except its ancestors."""
-    for entity in (
-        _find_relations(cib, node.entity.element) if not node.entity.kind else _list_resources(cib, node.entity)
-    ):
+    is_relation = bool(node.entity.kind)
+    successors = _list_resources(cib, node.entity) if is_relation else _find_relations(cib, node.entity.element)
+    for entity in successors:
         back = f"{_OPPOSITE.get(entity.kind, '')}:{entity.element.id}"
         if entity.id not in node.parent and (back not in node.parent or len(entity.leads_to) > 1):
             yield entity

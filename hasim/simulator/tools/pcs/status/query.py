@@ -123,7 +123,13 @@ def _list_instances(run: Invocation, id: str) -> list[Element]:
         raise PcsError("error running crm_mon, is pacemaker running?")
     elements = (element for section in parse_xml(text).all("resources") for element in section.walk())
     found = [element for element in elements if element.tag in _TAGS and element.id.partition(":")[0] == id]
-    return [inner for outer in found for inner in (outer.all(*_TAGS) if outer.tag in ("clone", "bundle") else [outer])]
+    instances: list[Element] = []
+    for element in found:
+        if element.tag in ("clone", "bundle"):
+            instances += element.all(*_TAGS)
+        else:
+            instances.append(element)
+    return instances
 
 
 def _is_in_state(element: Element, state: str, options: Mapping[str, str]) -> bool:

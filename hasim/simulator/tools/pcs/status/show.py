@@ -206,7 +206,9 @@ def _show_pacemaker_nodes(run: Invocation) -> None:
     for title, remote in (("Pacemaker Nodes:", False), ("Pacemaker Remote Nodes:", True)):
         groups: dict[str, list[str]] = {name: [] for name in _GROUPS}
         for node in cluster.nodes:
-            for name in _list_node_headings(node, busy) if node.is_remote == remote else ():
+            if node.is_remote != remote:
+                continue
+            for name in _list_node_headings(node, busy):
                 groups[name].append(node.name)
         lines += [title, *(" ".join([f" {name}:", *names]) for name, names in groups.items())]
     run.out("\n".join(lines))

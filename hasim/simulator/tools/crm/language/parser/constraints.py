@@ -116,7 +116,8 @@ class _ResourceSetParser:
         schema = self.cursor.context.schema
         if self.suffix == "role":
             typed = self.cursor.context.normalize_role(typed)
-        for candidate in schema.actions if self.suffix == "action" else schema.roles:
+        candidates = schema.actions if self.suffix == "action" else schema.roles
+        for candidate in candidates:
             if candidate.lower() == typed.lower():
                 return candidate
         raise self.make_error(f"Invalid {self.suffix} for {text}")
@@ -235,7 +236,8 @@ def _parse_member(cursor: TokenCursor, name: str, suffix: str) -> dict[str, str]
     if suffix == "role":
         typed = cursor.context.normalize_role(typed)
     schema = cursor.context.schema
-    for candidate in schema.actions if suffix == "action" else schema.roles:
+    candidates = schema.actions if suffix == "action" else schema.roles
+    for candidate in candidates:
         if candidate.lower() == typed.lower():
             return {name: resource, f"{name}-{suffix}": candidate}
     if typed.isdecimal():
