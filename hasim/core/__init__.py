@@ -1,9 +1,9 @@
 """The cluster model: nodes, quorum, resources, constraints, fail counts, and the scheduler.
 
-This package is pure Python and has no notion of machines, daemons, or commands. The simulated daemons, the
-command-line tools, and the plots all use it. Read the modules in this order:
+This package is pure Python and has no notion of machines, daemons, or commands. `hasim.Cluster` reaches its
+rules through the daemons in `hasim.simulator`. Read the modules in this order:
 
-1. `cluster`: `ClusterModel`, which builds, breaks, and inspects the model. `configuration` has its edits.
+1. `configuration`: the edits that add resources and constraints.
 2. `node` and `quorum`: the state of a node, and whether a partition has enough votes to run resources.
 3. `resource` and `roles`: primitives, groups, clones, and bundles, and the roles that they can have.
 4. `scores` and `constraints`: where a resource prefers to run, with which others, and in which order. `moves`
@@ -14,6 +14,7 @@ command-line tools, and the plots all use it. Read the modules in this order:
 7. `scheduler.placement.primitive`: how the scores decide which node runs a resource.
 8. `scheduler.decision`: the function `schedule`, which turns the Cluster Information Base (CIB), the XML document that
    holds the configuration and the status, into a placement and a list of actions.
+9. `cluster`: `ClusterModel`, which applies these rules on its own, without a clock. No other module uses it.
 
 These modules are about a sixth of the package. ``docs/explanation/scheduler.md`` describes the rest of `scheduler`, and
 `simulate` executes actions on a copy of the CIB.
