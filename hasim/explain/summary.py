@@ -6,6 +6,7 @@ import re
 from dataclasses import replace
 from typing import Final
 
+from hasim.explain.cause import format_names
 from hasim.explain.explanation import Explanation, describe_links
 from hasim.i18n import get_template, has_message, join_sentences, split_sentences, translate
 from hasim.i18n.display import measure_width
@@ -35,6 +36,8 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
 def summarize_explanation(explanation: Explanation) -> str:
     """Return one sentence for what happened to the subject, or else its state, and one for the main cause.
 
+    If the cause is a fault that prevents fencing, a sentence in between says why recovery depends on it.
+
     >>> from hasim import Session
     >>> session = Session("tutorial")
     >>> session.kill("httpd")
@@ -54,8 +57,19 @@ def summarize_explanation(explanation: Explanation) -> str:
     # What the cluster cannot see, or was told by mistake, matters more than the scheduler's reason.
     decisive = explanation.hidden_cause or explanation.agent_error or explanation.mistake
     decisive = decisive or ("" if explanation.lasting_cause else explanation.actual_state)
-    reason = split_sentences(decisive)[0] if decisive else _summarize_cause(explanation)
-    return join_sentences([state, reason], lang)
+    if not decisive:
+        return join_sentences([state, _summarize_cause(explanation)], lang)
+    return join_sentences([state, _describe_fencing_wait(explanation), split_sentences(decisive)[0]], lang)
+
+
+def _describe_fencing_wait(explanation: Explanation) -> str:
+    """Return the sentence that links a lost resource to a fault of the fence device, or "" if it does not wait."""
+    if not explanation.reaction or not explanation.causes:
+        return ""
+    lang, cause = explanation.lang, explanation.causes[0]
+    if not cause.key.startswith("unfenced"):
+        return ""
+    return translate("summary.unfenced", lang, subject=explanation.subject, nodes=format_names(cause.nodes, lang))
 
 
 def _summarize_cause(explanation: Explanation) -> str:

@@ -54,6 +54,7 @@ class OutageDetails(TypedDict):
     right: float
     title: str
     trigger: str
+    responses: str
     phases: list[PhaseDetails]
 
 

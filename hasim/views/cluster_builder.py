@@ -206,11 +206,15 @@ def _collect_node(name: str, power: str, reports: Mapping[str, cluster_status.Cl
         return NodeView(name, power, kind=kind)
     if not reports:
         return NodeView(name, "stopped", kind=kind)
-    if not kind and name in reports:
-        own = reports[name]
-        return NodeView(name, own.nodes.get(name, "offline"), dc=own.dc == name, quorate=own.quorate)
     first = next(iter(reports.values()))
     state = first.nodes.get(name, "offline")
+    if not kind and name in reports:
+        own = reports[name]
+        own_state = own.nodes.get(name, "offline")
+        # Until a starting node has a DC, its own CIB has no status and lists every node as UNCLEAN.
+        if own_state == "unclean" and not own.dc and state != "unclean":
+            own_state = "pending"
+        return NodeView(name, own_state, dc=own.dc == name, quorate=own.quorate)
     if kind:
         return NodeView(name, state, kind=kind)
     if state in MEMBER_STATES:

@@ -64,6 +64,7 @@ class FencingView:
     """A fencing operation that is in progress, or whose target has not rejoined.
 
     `phase` is "pending", "done" or "failed". `method` is "device", "watchdog", "manual", or "" if there is none yet.
+    `is_retry` is true if the operation is pending and follows one that failed.
     """
 
     origin: str
@@ -73,6 +74,7 @@ class FencingView:
     device: str = ""
     countdown: Countdown | None = None
     action: str = ""
+    is_retry: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -319,9 +321,23 @@ def _explains_target_state(sim: Simulation, operation: FenceOperation, state: st
     if operation.target not in sim.machines or state not in ("offline", "unclean"):
         return False
     # A target that has rejoined and left again is absent for another reason.
+    return not _has_rejoined(sim, operation)
+
+
+def _has_rejoined(sim: Simulation, operation: FenceOperation) -> bool:
+    """Return whether the target of a completed fencing operation has joined the cluster since."""
     corosync = sim.stacks[operation.owner].corosync
     peer = corosync.seen.get(operation.target) if corosync else None
-    return peer is None or peer.joined_at <= operation.completed
+    return peer is not None and peer.joined_at > operation.completed
+
+
+def _is_retry(sim: Simulation, operation: FenceOperation) -> bool:
+    """Return whether the previous operation against the same target failed, and the target has not rejoined."""
+    fencer = sim.stacks[operation.owner].fencer
+    if fencer is None:
+        return False
+    previous = next((each for each in fencer.history(operation.target) if each.ended), None)
+    return previous is not None and previous.phase is FencePhase.FAILED and not _has_rejoined(sim, previous)
 
 
 def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView:
@@ -361,7 +377,9 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
         left = operation.delay + device.delay(target, operation.id)
     is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY_MS
     delay = Countdown("delay", left, sim.time + left - operation.started_at) if is_delayed else None
-    return FencingView(attempt.peer, target, "pending", "device", attempt.device, delay)
+    return FencingView(
+        attempt.peer, target, "pending", "device", attempt.device, delay, is_retry=_is_retry(sim, operation)
+    )
 
 
 def _collect_failures(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> Iterator[FatalFailure]:

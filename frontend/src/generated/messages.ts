@@ -280,6 +280,7 @@ export interface OutageDetails {
   right: number;
   title: string;
   trigger: string;
+  responses: string;
   phases: PhaseDetails[];
 }
 

@@ -5,7 +5,7 @@ import type { OutageDetails, TimeAxis } from "../generated/messages";
 
 const toPercent = (fraction: number) => `${100 * fraction}%`;
 
-function listCardParts({ title, trigger, phases }: OutageDetails): HTMLElement[] {
+function listCardParts({ title, trigger, responses, phases }: OutageDetails): HTMLElement[] {
   const [bar, key] = [createBox("hasim-outage-bar"), createBox("hasim-outage-key")];
   for (const { phase, seconds, label, duration, meaning } of phases) {
     const segment = createElement("span", `hasim-phase ${phase}`);
@@ -19,7 +19,7 @@ function listCardParts({ title, trigger, phases }: OutageDetails): HTMLElement[]
     );
   }
   const heading = createBox("hasim-outage-heading", createText("hasim-outage-title", title), createText("", trigger));
-  return [heading, bar, key];
+  return [heading, createBox("hasim-outage-responses", responses), bar, key];
 }
 
 export function createOutageLayer(hint: string, signal: AbortSignal) {

@@ -535,6 +535,8 @@ class ReactionExplainer:
         if waited_longer and ended_later:
             option, delay_ms = (loser_delays - winner_delays).most_common(1)[0]
             return Clause(self._say("fenced.delayed", **names, option=option, seconds=f"{delay_ms / 1000:g}"), option)
+        if not won.delays and not lost.delays:
+            return Clause(self._say("fenced.race.no_delay", **names))
         return Clause(self._say("fenced.race", **names))
 
     def _list_takeover_deciders(self, outcome: Outcome, lost: str, choice: list[Clause]) -> list[Clause]:

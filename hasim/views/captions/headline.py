@@ -170,7 +170,7 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     A resource with one of its `starts` before the first selected cause is only said to be running.
     """
 
-    def compose(selected: Sequence[Claim], remark: str = "") -> Headline:
+    def compose(selected: Sequence[Claim], remark: str = "", *, with_rejoin: bool = False) -> Headline:
         selected = _add_rejoins(selected, full.results)
         causes = [cause for cause in full.causes if cause in selected]
         results = [result for result in full.results if result in selected]
@@ -179,8 +179,12 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
             for index, result in enumerate(results):
                 if started_earlier.intersection(result.resources):
                     results[index] = restate_start(result)
+        worded = causes
+        if with_rejoin:
+            omitted = [result for result in full.results if result not in selected]
+            worded = [_mention_rejoin(cause, omitted) for cause in causes]
         # The remark ends the last sentence.
-        first = format_sentence(causes, context, lang, "" if results else remark, is_abridged=full.is_abridged)
+        first = format_sentence(worded, context, lang, "" if results else remark, is_abridged=full.is_abridged)
         second = format_sentence(results, context, lang, remark)
         impact = full.impact if remark else None
         return Headline(join_sentences([first, second], lang), causes, results, impact, full.is_abridged)
@@ -204,7 +208,20 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     impact = full.impact.format(context, lang) if full.impact else ""
     remark = impact if fits(essential, impact) else ""
     selected = select_fitting(essential, ranked, partial(fits, remark=remark))
+    longer = compose(selected, remark, with_rejoin=True)
+    if measure_width(longer.text) <= MAX_WIDTH:
+        return longer
     return compose(selected, remark)
+
+
+def _mention_rejoin(cause: Claim, omitted: Sequence[Claim]) -> Claim:
+    """Reword a fencing to say that the node is back, if the result that says so had no room of its own."""
+    if cause.key != "fenced":
+        return cause
+    for result in omitted:
+        if result.key == "joined" and result.nodes == cause.nodes and result.time > cause.time:
+            return replace(cause, key="fenced.rejoined")
+    return cause
 
 
 def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Claim]:

@@ -220,6 +220,8 @@ def _label_fencing(fencing: FencingView, target: NodeView, lang: str) -> str:
     key = f"diagram.fencing.{fencing.phase}.{fencing.method}".rstrip(".")
     if (fencing.phase, fencing.method, target.state) == ("done", "device", "off"):
         key += ".off"  # The requested action may be "reboot" although the node stays off.
+    elif fencing.is_retry:
+        key += ".retry"
     return translate(key, lang, node=fencing.origin, device=fencing.device, action=fencing.action)
 
 

@@ -52,6 +52,9 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
         page.keyboard.press("Enter")
         steps.append(page.evaluate(READ_STEP))
         lab_page.save_screenshot(f"fence-race-{number + 1}")
+        client = page.locator(".hasim-client:visible").bounding_box()
+        for label in page.locator(".hasim-node-messages:visible").all():
+            assert label.bounding_box()["y"] >= client["y"] + client["height"] - 1
     expected = [
         ("The link between node1 and node2 failed.", "", []),
         ("The Corosync token did not reach", "token timed out", ["node1 ✕ token lost", "node2 ✕ token lost"]),

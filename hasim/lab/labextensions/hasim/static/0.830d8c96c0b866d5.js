@@ -388,6 +388,7 @@
   /* Nodes */
   & .hasim-nodes { flex: 1 0 auto; display: flex; width: 100%; justify-content: center; }
   &.with-fence-arrow .hasim-nodes { margin-top: 1.3em; }
+  &:not(.with-fence-arrow) .hasim-nodes:has(.hasim-node-messages) { margin-top: .6em; }
   & .hasim-nodes.grid { flex: none; min-height: min(9em, .4 * var(--hasim-viewport-height)); display: grid; grid-template-columns: repeat(var(--hasim-columns), minmax(0, 22em)); gap: .6em .9em; }
   & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .25em; min-width: 0; padding: 0 .5em .5em;
     border: 2px solid var(--hasim-ok); border-radius: .65em; background: var(--hasim-view-background); }

@@ -1,0 +1,77 @@
+"""Tests that the Board answers what an audience asks about a failover with fencing."""
+
+import pytest
+
+from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.demos import build_demo
+from hasim.explain.summary import summarize_explanation
+from hasim.i18n import LANGUAGES, translate
+from hasim.plotting._outage_details import list_outage_details
+from hasim.plotting._time_scale import TimeScale
+from hasim.views.animation import build_headline
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram.serialize import serialize_view
+from hasim.views.timeline_series import build_client_series
+from tests.views.animation.helpers import animate, run_and_settle
+from tests.views.animation.test_fencing import CUT, create_session, list_states
+
+pytestmark = pytest.mark.slow
+
+FREEZE = run_and_settle("pkill -STOP -x corosync")
+
+
+@pytest.mark.parametrize(("lang", "word"), [("en", "rejoined"), ("ja", "復帰")])
+def test_caption_says_that_fenced_node_is_back_only_if_it_is(lang: str, word: str) -> None:
+    assert word in animate(create_session(), *FREEZE, lang=lang).summary
+    assert word not in animate(create_session(), *CUT, lang=lang).summary
+
+
+def test_fenced_node_is_not_unclean_while_it_rejoins() -> None:
+    states = list_states(animate(create_session(), *FREEZE), "node1")
+    assert "unclean" not in states[states.index("booting") :]
+
+
+def test_outage_details_name_the_response_and_add_up() -> None:
+    session = create_session()
+    animate(session, {"fault": "broken", "node": "node1"}, {"settle": True})
+    timeline = session.timeline()
+    scale = TimeScale((timeline.start, timeline.end), (0, 1), width=1, end=timeline.end)
+    (outage,) = list_outage_details(timeline, build_client_series(timeline), scale, "en")
+    assert outage["responses"].startswith("Clients saw: no response")
+    total = sum(float(phase["duration"].removesuffix(" s")) for phase in outage["phases"])
+    assert outage["title"] == f"Outage of {total:g} s"
+
+
+@pytest.mark.parametrize("delay", [0, 5])
+def test_fence_race_warns_only_without_a_delay(delay: int) -> None:
+    session = create_session()
+    animate(session, *run_and_settle(f"crm resource param switch set pcmk_delay_base {delay}"), *CUT)
+    answer = summarize_explanation(session.why("node2"))
+    assert "each asked to fence the other" in answer
+    assert ("either or both can lose power" in answer) == (delay == 0)
+
+
+def test_failed_fencing_is_shown_as_retried_and_as_holding_up_recovery() -> None:
+    session = create_session()
+    session.fault("host-down", host="192.168.0.250")
+    session.fault("power-off", node="node1")
+    for seconds, is_retry in ((10, False), (300, True)):
+        session.wait(seconds)
+        facts = serialize_view(build_cluster_view(session), "en")["facts"]["node1"]
+        assert ("is retrying" in facts[-1]["text"]) == is_retry
+    for lang in LANGUAGES:
+        answer = summarize_explanation(session.why("vip", lang=lang))
+        assert translate("summary.unfenced", lang, subject="vip", nodes="node1") in answer
+        assert "192.168.0.250" in answer
+
+
+def test_quorum_demo_ends_with_the_reconnection_and_a_safe_policy() -> None:
+    demos = {name: table for lesson in LESSONS for name, table in lesson.demos.items()}
+    session, rows = build_demo(next(table for name, table in demos.items() if "quorum" in name), "en", "crm")
+    for row in rows:
+        if "note" in row:
+            before, start = session.world, len(session.history)
+        if row.keys() & {"run", "wait", "settle", "fault"}:
+            session.apply(row)
+    assert translate("caption.fault.plug", "en", node="node3") in build_headline(before, session.history[start:], "en")
+    assert build_cluster_view(session).mechanisms.quorum_policy == "stop"
