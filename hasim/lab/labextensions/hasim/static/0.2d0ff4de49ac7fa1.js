@@ -388,7 +388,6 @@
   /* Nodes */
   & .hasim-nodes { flex: 1 0 auto; display: flex; width: 100%; justify-content: center; }
   &.with-fence-arrow .hasim-nodes { margin-top: 1.3em; }
-  &:not(.with-fence-arrow) .hasim-nodes:has(.hasim-node-messages) { margin-top: .6em; }
   & .hasim-nodes.grid { flex: none; min-height: min(9em, .4 * var(--hasim-viewport-height)); display: grid; grid-template-columns: repeat(var(--hasim-columns), minmax(0, 22em)); gap: .6em .9em; }
   & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .25em; min-width: 0; padding: 0 .5em .5em;
     border: 2px solid var(--hasim-ok); border-radius: .65em; background: var(--hasim-view-background); }
@@ -508,6 +507,7 @@
   &:not([data-density="full"]) {
     gap: .3em; padding-block: 2px; line-height: 1.2;
     & .hasim-client { margin-bottom: .2em; }
+    &:has(.hasim-device.fence) .hasim-client { margin-bottom: .6em; } /* room for the label of a fencing request */
     & .hasim-nodes + .hasim-devices { margin-top: 1em; }
     & :is(.hasim-client, .hasim-device) { padding-block: .1em; }
     & .hasim-nodes.grid { gap: .35em .5em; }
