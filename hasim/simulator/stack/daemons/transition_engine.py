@@ -80,7 +80,7 @@ def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> Non
 
 
 def _get_recheck_interval(sim: Simulation, dc: str) -> int:
-    interval = get_cluster_option(sim, dc, "cluster-recheck-interval", "15min")
+    interval = get_cluster_option(sim, dc, "cluster-recheck-interval")
     return parse_duration(interval) or DEFAULT_RECHECK_INTERVAL_MS
 
 
@@ -183,7 +183,7 @@ def abort(sim: Simulation, dc: str, reason: str, delay: int | None = SCHEDULER_D
 
 
 def _get_transition_delay(sim: Simulation, dc: str) -> int:
-    older = get_cluster_option(sim, dc, "crmd-transition-delay", "0")
+    older = get_cluster_option(sim, dc, "crmd-transition-delay")
     return parse_duration(get_cluster_option(sim, dc, "transition-delay", older))
 
 
@@ -252,7 +252,9 @@ def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     """Record each node on which a resource's failures have newly reached its migration threshold."""
     bans = {}
     for leaf in cluster.leaves():
-        for node in cluster.nodes if leaf.migration_threshold > 0 else ():
+        if leaf.migration_threshold <= 0:
+            continue
+        for node in cluster.nodes:
             count = get_fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
                 bans[leaf.name, node.name] = count
@@ -337,7 +339,7 @@ class _ActionLimits:
         """Read the limits that the controllers have announced, and the migration limit."""
         controllers = {name: stack.controller for name, stack in sim.stacks.items() if stack.controller}
         operations = {name: state.action_limit for name, state in controllers.items() if state.action_limit > 0}
-        migrations = parse_integer(get_cluster_option(sim, dc, "migration-limit", "-1")) or 0
+        migrations = parse_integer(get_cluster_option(sim, dc, "migration-limit")) or 0
         return cls(operations, migrations)
 
 
@@ -418,9 +420,11 @@ def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: b
 def fail_actions_on(sim: Simulation, dc: str, node: str) -> None:
     """Fail the actions in progress on a lost node, as no result will arrive."""
     controller = sim.stacks[dc].controller
-    run = controller.run if controller else None
-    for action in run.in_flight() if run else []:
-        if node in (action.node, action.router_node) and action.operation != "stonith" and run is not None:
+    if controller is None or controller.run is None:
+        return
+    run = controller.run
+    for action in run.in_flight():
+        if node in (action.node, action.router_node) and action.operation != "stonith":
             confirm(sim, dc, run.number, action.id, failed=True)
 
 
