@@ -507,6 +507,7 @@
   &:not([data-density="full"]) {
     gap: .3em; padding-block: 2px; line-height: 1.2;
     & .hasim-client { margin-bottom: .2em; }
+    &:has(.hasim-device.fence) .hasim-client { margin-bottom: .6em; } /* room for the label of a fencing request */
     & .hasim-nodes + .hasim-devices { margin-top: 1em; }
     & :is(.hasim-client, .hasim-device) { padding-block: .1em; }
     & .hasim-nodes.grid { gap: .35em .5em; }
