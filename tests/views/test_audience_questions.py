@@ -34,7 +34,7 @@ def test_fenced_node_is_not_unclean_while_it_rejoins() -> None:
 def test_outage_details_name_the_response_and_add_up() -> None:
     session = create_session()
     animate(session, {"fault": "broken", "node": "node1"}, {"settle": True})
-    timeline = session.timeline()
+    timeline = session.replay.timeline()
     scale = TimeScale((timeline.start, timeline.end), (0, 1), width=1, end=timeline.end)
     (outage,) = list_outage_details(timeline, build_client_series(timeline), scale, "en")
     assert outage["responses"].startswith("Clients saw: no response")
