@@ -51,7 +51,10 @@ class StatementIndex:
             if item is not None:
                 return self._format(item)
         parent = self._find_parent(subject)
-        return self._format(parent) if parent is not None and cause.id.startswith("#group") else ""
+        is_from_group = cause.id.startswith("#group")  # The group statement implies this colocation.
+        if parent is not None and is_from_group:
+            return self._format(parent)
+        return ""
 
     def find_by_id(self, id_: str) -> str:
         """Return the statement that defines the given id, directly or in a nested element."""

@@ -236,6 +236,7 @@ class Explanation:
         if not is_mistake and not is_told_by_reaction:
             statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
         if self.situation.startswith("running") and not self.mistake:
+            # A running resource gets its first warning here, unless a mistake has been named.
             statements += select_statements(self, WARNING)[:1]
         return statements
 
@@ -259,11 +260,13 @@ class Explanation:
         """Return the sentence for the situation, with as many of its causes as fit."""
         lang = self.lang
         parts = _describe_leading(self.causes, lang)
-        more = len(self.causes) - len(parts)
-        if sum(map(len, parts)) < MAX_HEADLINE_LENGTH:
-            parts += describe_links(self.causes[: len(parts)], lang)
-        if more:
-            parts.append(translate("explanation.more-causes", lang, count=more))
+        shown = self.causes[: len(parts)]
+        omitted_count = len(self.causes) - len(shown)
+        has_room = sum(map(len, parts)) < MAX_HEADLINE_LENGTH
+        if has_room:
+            parts += describe_links(shown, lang)
+        if omitted_count:
+            parts.append(translate("explanation.more-causes", lang, count=omitted_count))
         causes = translate("why.separator", lang).join(parts)
         key = _OUTDATED_MESSAGES.get(self.situation, self.situation) if self.is_outdated else self.situation
         return Statement(SITUATION, f"situation.{key}", {"subject": self.subject, "causes": causes, **self.fields})
@@ -313,6 +316,7 @@ def add_statements(
 
 def note_omitted(explanation: Explanation, causes: Iterable[Cause]) -> list[Statement]:
     """Return a note for each of the causes that an explanation does not describe yet."""
+    # A cause may have been told in a statement, in the reason of a placement, or in the list of the first line.
     told = [value for item in explanation.statements for value in item.fields.values() if isinstance(value, Cause)]
     if "reason" in explanation.fields:
         told += explanation.cited

@@ -108,6 +108,7 @@ def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[E
     for name, state in status.nodes.items():
         if state == "unclean" and (problem := _diagnose_fencing(sim, node, name)):
             fencing[name] = problem
+    # A later failure of the same operation replaces an earlier one.
     observations = {}
     for record in (*world.setup_transitions, *records):
         if isinstance(record, OperationResultRecord) and record.failed:
@@ -160,6 +161,7 @@ def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]
     for name, machine in world.machines.items():
         if not machine.on:
             down[name] = "power" if machine.power == "off" else "booting"
+    # Machines that are not cluster nodes count as missing only while they are down.
     for name, reason in down.items():
         if name not in world.nodes:
             yield name, reason
@@ -194,7 +196,11 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
 
 
 def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingProblem | None:
-    """Return why the partition of `node` has no device with which it could even try to fence a target, if so."""
+    """Return why the partition of `node` has no device with which it could even try to fence a target, if so.
+
+    The checks go from general to specific: whether there is any device or watchdog, whether a device claims the target,
+    whether a fencing level is complete, and whether a peer can run the device.
+    """
     devices = list_configured_devices(sim, node)
     levels = read_topology(sim, node, target)
     sbd = sim.stacks[node].sbd
@@ -204,6 +210,7 @@ def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingPro
     if not devices and not has_watchdog:
         is_diskless = sbd is not None and not sbd.settings.devices
         return FencingProblem("no-watchdog-timeout" if is_diskless else "disabled")
+    # The nodes that could run a device. If there is none besides the target, `node` stands in.
     peers = [name for name in list_fencers(sim, node) if name != target] or [node]
     matching = _select_matching_devices(sim, devices, peers, target)
     if has_watchdog:
@@ -258,6 +265,7 @@ def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem
     """Diagnose why a target has not been fenced: no device can be tried, none works, or the last attempt failed."""
     if problem := find_fencing_obstacle(sim, node, target):
         if problem.key == "disabled":
+            # Name the disabled devices that could fence the target.
             usable = (device for device in list_disabled_devices(sim, node) if can_fence(sim, node, device, target))
             return FencingProblem("disabled", tuple(device.id for device in usable))
         return problem

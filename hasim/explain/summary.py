@@ -30,9 +30,9 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
     first, second, *_ = [*sentences, "", ""]
     announcement = translate("summary.announcement", lang)
     if measure_width(first) + measure_width(second) <= MAX_LEAD_WIDTH:
-        count = 1 if announcement in second else 2
+        count = 1 if announcement in second else 2  # Both fit, but the second may belong with the third.
     else:
-        count = 2 if announcement in first else 1
+        count = 2 if announcement in first else 1  # Only one fits, but it may need the second.
     return join_sentences(sentences[:count], lang), join_sentences(sentences[count:], lang)
 
 
@@ -48,8 +48,10 @@ def summarize_explanation(explanation: Explanation) -> str:
     'The cluster restarted httpd on node1 at ... because httpd was killed on node1. The monitor, ...'
     """
     lang, reaction = explanation.lang, explanation.reaction
+    # A recorded reaction with a known decider already provides both sentences.
     if reaction and reaction.decider:
         return join_sentences([reaction.event, reaction.decider], lang)
+    # A situation without a short message of its own is summarized by the start of the full first line.
     key = f"summary.{explanation.situation}"
     if not has_message(key):
         present = replace(explanation, reaction=None).cause.removeprefix(explanation.symptom).strip()
@@ -83,6 +85,8 @@ def _summarize_cause(explanation: Explanation) -> str:
         return ""
     lang = explanation.lang
     cause = explanation.lasting_cause or explanation.causes[0]
+
+    # Prefer the short wording of the cause, if there is one.
     key = f"summary.cause.{cause.key}"
     if has_message(key):
         clause = translate(key, lang, **cause.fields)
@@ -90,12 +94,14 @@ def _summarize_cause(explanation: Explanation) -> str:
         key = f"explain.{cause.key}"
         clause = cause.describe(lang)
 
+    # The remark counts the other causes of a problem, or else names the first dependency.
     other_count = len(explanation.causes) - 1
     if explanation.is_problem and other_count:
         remark = translate("explanation.more-causes", lang, count=other_count)
     else:
         remark = next(iter(describe_links([cause], lang)), "")
 
+    # Cut the clause down to one short sentence without its period.
     if remark or measure_width(clause) > MAX_CAUSE_WIDTH:
         clause = PARENTHESES.sub("", clause)
     clause = split_sentences(clause)[0].removesuffix(translate("sentence.end", lang))

@@ -36,6 +36,7 @@ class BlockerSearch:
         self.lost_nodes = LostNodeCauseBuilder(self.cluster, self.cib, facts)
         self.failures = FailureCauseBuilder(self.cluster, self.cib, self.candidates)
         self.scores = self.candidates.scores
+        # A record without a reporting function is a promotion score.
         self._promotions = {record.resource: record for record in decision.scores if not record.function}
         self._visited: set[tuple[str, bool]] = set()
         self._visited_pairs: set[tuple[str, str]] = set()
@@ -46,10 +47,10 @@ class BlockerSearch:
             return
         self._visited.add((leaf.id, promoted))
         yield from self._find_global_blockers(leaf)
-        if leaf.assigned is None:
+        if leaf.assigned is None:  # No node takes it, so look for a reason on each.
             for node in self.cluster.nodes:
                 yield from self.find_blockers_on_node(leaf, node)
-        else:
+        else:  # It has a node, but its actions may be blocked.
             yield from self._trace_orderings(leaf, "start")
             if promoted:
                 yield from self._find_promotion_blockers(leaf)
@@ -64,12 +65,14 @@ class BlockerSearch:
     # -- cluster-wide causes --
 
     def _find_global_blockers(self, leaf: Primitive) -> Iterator[Cause]:
+        """Yield the causes that keep a primitive from running on any node."""
         options = self.cluster.options
         if options.stop_all_resources:
             yield self._blame_property("stop-all", "stop-all-resources", "false")
         if options.fencing_enabled and not self.cluster.has_fence_device:
             yield self._blame_missing_device()
-        if not self.cluster.quorate and options.no_quorum_policy != "ignore" and leaf.requires is not Requires.NOTHING:
+        needs_quorum = options.no_quorum_policy != "ignore" and leaf.requires is not Requires.NOTHING
+        if needs_quorum and not self.cluster.quorate:
             yield self.lost_nodes.blame_quorum()
         yield from self._find_disabling_settings(leaf)
         yield from self.find_unmanaged_parent(leaf)
@@ -176,10 +179,13 @@ class BlockerSearch:
         if not members:
             return
         first = leaf if leaf in members else members[0]
+        # The status may record a history under any of these names.
         names = frozenset(
             name for member in members for name in (member.id, member.configured_id, member.attribute_name)
         )
-        target = group.configured_id if group is not None and len(members) > 1 else first.configured_id
+        target = first.configured_id
+        if group is not None and len(members) > 1:
+            target = group.configured_id
         fixes = tuple(changes.stop_manually(target, node.name, names) for node in first.active_on)
         nodes = tuple(node.name for node in first.active_on)
         fields = {"resource": first.name, "value": first.multiple_active.value}
@@ -199,13 +205,13 @@ class BlockerSearch:
 
     def find_blockers_on_node(self, leaf: Primitive, node: Node, *, promoted: bool = False) -> Iterator[Cause]:
         """Yield the causes that keep a primitive off a node or, if `promoted`, keep its instance there unpromoted."""
-        if instance := self.find_instance(leaf, node):
+        if instance := self.find_instance(leaf, node):  # Nothing keeps the clone off this node.
             if promoted:
                 yield from self._find_promotion_blockers(instance)
             return
         yield from self.find_node_problems(node)
         breakdown = self.scores.get_breakdown(leaf.id, node.name)
-        if breakdown.score is None:
+        if breakdown.score is None:  # The node was never a candidate.
             yield from self._blame_opt_in(leaf, node)
             return
         entry = leaf.scores.get(node)
@@ -215,7 +221,11 @@ class BlockerSearch:
             yield from self._trace_negative_scores(entry.causes, leaf, node)
 
     def find_node_problems(self, node: Node) -> Iterator[Cause]:
-        """Yield the reasons why a node cannot run any resource."""
+        """Yield the reasons why a node cannot run any resource.
+
+        Of the states remote, unclean, offline, shutting down, pending and standby, only the first that applies is
+        reported. Maintenance is reported in addition.
+        """
         start, nodes = changes.start_node(node.name), (node.name,)
         if node.is_remote and not node.available and node.connection is not None:
             if not node.online:
@@ -226,13 +236,7 @@ class BlockerSearch:
         elif node.unclean:
             yield self.lost_nodes.blame_unclean(node)
         elif not node.online:
-            problem = self.facts.missing_nodes.get(node.name)
-            if node.pending or problem == "joining":
-                key = "pending"
-            elif problem and node.name not in self.facts.ignored_nodes:
-                key = f"offline-{problem}"
-            else:
-                key = "offline"
+            key = self._classify_offline(node)
             yield Cause(key, {}, start.edit, nodes, self.lost_nodes.suggest_rejoin(node))
         elif node.shutting_down:
             yield Cause("shutting-down", {}, start.edit, nodes, (start,))
@@ -244,7 +248,17 @@ class BlockerSearch:
             fix = changes.end_maintenance(node.name)
             yield Cause("node-maintenance", {}, fix.edit, nodes, (fix,), elements=("maintenance",))
 
+    def _classify_offline(self, node: Node) -> str:
+        """Return the message key for an offline node, which names the actual reason if that is known."""
+        problem = self.facts.missing_nodes.get(node.name)
+        if node.pending or problem == "joining":
+            return "pending"
+        if problem and node.name not in self.facts.ignored_nodes:
+            return f"offline-{problem}"
+        return "offline"
+
     def _blame_standby(self, node: Node) -> Iterator[Cause]:
+        """Yield what has put a node in standby: its attribute, or else failures with ``on-fail=standby``."""
         if not node.standby_on_fail:
             fix = changes.end_standby(node.name)
             yield Cause("standby", {}, fix.edit, (node.name,), (fix,), elements=("standby",))
@@ -263,17 +277,8 @@ class BlockerSearch:
             attribute, constraint_id = unknown
             yield blame_unknown_attribute(attribute, constraint_id, node, allow.edit, self.facts)
             return
-        allowing, unmatched = [], []
-        for location in self.cib.constraints.all("rsc_location"):
-            if location.get("rsc") != top:
-                continue
-            for rule in location.all("rule"):
-                if (rule.get("score") or "").startswith("-"):
-                    continue
-                allowing.append(location.id)
-                # A rule for one role can match without allowing the resource.
-                if not (location.get("role") or rule.get("role")):
-                    unmatched.append(location.id)
+        # A rule for one role can match without allowing the resource. Any other rule must have failed to match.
+        allowing, unmatched = self._list_opt_in_rules(top)
         if unmatched:
             key, fields = "opt-in.rule", {"id": unmatched[0], "resource": top}
         else:
@@ -281,6 +286,21 @@ class BlockerSearch:
         fixes = (allow, changes.set_property("symmetric-cluster", "true"))
         settings = (Setting("symmetric-cluster"),)
         yield Cause(key, fields, allow.edit, (node.name,), fixes, elements=tuple(allowing), settings=settings)
+
+    def _list_opt_in_rules(self, resource: str) -> tuple[list[str], list[str]]:
+        """Return the constraint id of each rule that could allow a resource, and of those that apply to all roles."""
+        allowing, for_all_roles = [], []
+        for location in self.cib.constraints.all("rsc_location"):
+            if location.get("rsc") != resource:
+                continue
+            for rule in location.all("rule"):
+                is_negative = (rule.get("score") or "").startswith("-")
+                if is_negative:
+                    continue
+                allowing.append(location.id)
+                if not (location.get("role") or rule.get("role")):
+                    for_all_roles.append(location.id)
+        return allowing, for_all_roles
 
     def _trace_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the causes behind the -INFINITY terms of a score or, if there are none, behind all negative terms."""
@@ -336,6 +356,7 @@ class BlockerSearch:
     def _blame_constraints(
         self, key: str, owner: Resource, node: Node, candidates: Iterable[changes.RemedyChange]
     ) -> Iterator[Cause]:
+        """Yield one cause that the candidate changes remove together, or nothing if there are no candidates."""
         fixes = tuple(candidates)
         if fixes:
             name = owner.top.configured_id
@@ -353,20 +374,21 @@ class BlockerSearch:
         if attribute := blame_attribute(self.cluster, constraint, rule, node, self.facts):
             yield attribute
             return
-        promoted = any(
+        bans_promotion = any(
             location.id == constraint.id and location.role is Role.PROMOTED for location in self.cluster.locations
         )
-        if promoted:
-            kind = "promotion-ban"
-        elif is_from_move(constraint.id):
-            kind = "cli-ban"
-        else:
-            kind = "location"
         fields = {"id": constraint.id, "resource": constraint.get("rsc") or owner.top.configured_id}
-        if kind == "location" and cause.score > -INFINITY:
-            kind, fields = "location-negative", fields | {"score": str(cause.score)}
+        if bans_promotion:
+            key = "promotion-ban"
+        elif is_from_move(constraint.id):
+            key = "cli-ban"
+        elif cause.score > -INFINITY:
+            key = "location-negative"
+            fields["score"] = str(cause.score)
+        else:
+            key = "location"
         fixes = (changes.unmove(constraint, self.cib),)
-        yield Cause(kind, fields, removal.edit, (node.name,), fixes, elements=(constraint.id,), depth=CauseDepth.RULE)
+        yield Cause(key, fields, removal.edit, (node.name,), fixes, elements=(constraint.id,), depth=CauseDepth.RULE)
 
     def find_constraint(self, id: str) -> Element | None:
         """Return the constraint that has the given id or contains an element with that id."""
@@ -376,11 +398,13 @@ class BlockerSearch:
         return None
 
     def _blame_ticket(self, id: str) -> Iterator[Cause]:
+        """Yield the ticket that the constraint with this id requires."""
         constraint = self.find_constraint(id)
         if constraint is not None:
             name = constraint.get("ticket") or ""
             fix = changes.grant_ticket(name)
             is_recorded = any(state.tag == "ticket_state" and state.id == name for state in self.cib.status.walk())
+            # Without a real status, an unrecorded ticket may well be granted.
             key = "unknown-ticket" if self.facts.is_status_assumed and not is_recorded else "ticket"
             yield Cause(key, {"ticket": name, "id": constraint.id}, fix.edit, (), (fix,), elements=(id,))
 
@@ -422,28 +446,35 @@ class BlockerSearch:
         colocation = self._find_colocation(id, owner)
         constraint = self.find_constraint(id)
         fields = {"resource": owner.name, "other": other.name}
+
+        # With a negative score, the constraint itself is the cause, so there is nothing to trace.
         if colocation is not None and colocation.score < 0 and constraint is not None:
-            removal = changes.remove_constraint(constraint)
             key = _classify_anti_colocation(colocation)
-            fields["id"] = constraint.id
-            yield Cause(key, fields, removal.edit, (node.name,), (removal,), elements=(id,), depth=CauseDepth.RULE)
+            yield _blame_colocation(key, fields, constraint, element=id, nodes=(node.name,), depth=CauseDepth.RULE)
             return
+
         primary_role = colocation.primary_role if colocation is not None else None
-        promoted = primary_role is Role.PROMOTED
-        link = ResourceDependency("with-promoted" if promoted else "with", owner.name, other.name, id)
+        yield from self._trace_primary(
+            id, owner, other, node, promoted=primary_role is Role.PROMOTED, is_implicit=constraint is None
+        )
+
+        if constraint is None:  # An implicit colocation, as in a group, cannot be removed.
+            yield Cause("colocation-elsewhere", fields, lambda cib: cib, (node.name,), depth=CauseDepth.RELATION)
+        else:
+            key = "colocation-unpromoted" if primary_role is Role.UNPROMOTED else "colocation"
+            yield _blame_colocation(key, fields, constraint, element=id, nodes=(), depth=CauseDepth.RELATION)
+
+    def _trace_primary(
+        self, id: str, owner: Resource, primary: Resource, node: Node, *, promoted: bool, is_implicit: bool
+    ) -> Iterator[Cause]:
+        """Yield what keeps the primary of the colocation `id` off a node, linked to its dependent `owner`."""
+        link = ResourceDependency("with-promoted" if promoted else "with", owner.name, primary.name, id)
         own_ids = {ancestor.configured_id for ancestor in iter_lineage(owner)}
-        for blocker in self._trace_absence(other, node, promoted=promoted):
-            if constraint is None and blocker.fields.get("resource") in own_ids:
+        for blocker in self._trace_absence(primary, node, promoted=promoted):
+            if is_implicit and blocker.fields.get("resource") in own_ids:
                 yield blocker  # It affects the resource directly, for example through its group.
             else:
                 yield blocker.with_link(link)
-        if constraint is None:
-            yield Cause("colocation-elsewhere", fields, lambda cib: cib, (node.name,), depth=CauseDepth.RELATION)
-        else:
-            removal = changes.remove_constraint(constraint)
-            key = "colocation-unpromoted" if primary_role is Role.UNPROMOTED else "colocation"
-            fields["id"] = constraint.id
-            yield Cause(key, fields, removal.edit, (), (removal,), elements=(id,), depth=CauseDepth.RELATION)
 
     def find_primary(self, leaf: Primitive, node: Node) -> tuple[Primitive, ResourceDependency] | None:
         """Return the running primitive that keeps `leaf` off a node through a mandatory colocation, and the link."""
@@ -458,6 +489,7 @@ class BlockerSearch:
                 running = [one for one in running if one.next_role is Role.PROMOTED]
             if running:
                 link = ResourceDependency("with-promoted" if promoted else "with", leaf.name, other.name, term.id)
+                # Of several instances, prefer the one on the node of `leaf`.
                 primary = next((one for one in running if one.assigned is leaf.assigned), running[0])
                 return primary, link
         return None
@@ -480,7 +512,9 @@ class BlockerSearch:
         if not running:
             for leaf in leaves:
                 yield from self.find_blockers(leaf, promoted=promoted)
-        elif all(leaf.assigned is not node for leaf in running) and (other.id, node.name) not in self._visited_pairs:
+            return
+        runs_elsewhere = all(leaf.assigned is not node for leaf in running)
+        if runs_elsewhere and (other.id, node.name) not in self._visited_pairs:
             self._visited_pairs.add((other.id, node.name))
             yield from self.find_blockers_on_node(running[0], node, promoted=promoted)
 
@@ -509,8 +543,9 @@ class BlockerSearch:
         fields = {"resource": leaf.configured_id, "name": f"master-{leaf.configured_id}"}
         edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="1")
         if value is None:
-            is_set = any(name in other.attributes for other in self.cluster.nodes)
-            key = "no-promotion-score" if is_set or can_promote(leaf.provider, leaf.type) else "no-promote-action"
+            is_set_elsewhere = any(name in other.attributes for other in self.cluster.nodes)
+            supports_promotion = is_set_elsewhere or can_promote(leaf.provider, leaf.type)
+            key = "no-promotion-score" if supports_promotion else "no-promote-action"
             return Cause(key, fields, edit, (node.name,), elements=(name,))
         return Cause("promotion-score", {**fields, "value": value}, edit, (node.name,), elements=(name,))
 
@@ -539,7 +574,7 @@ class BlockerSearch:
         other = action.resource
         if other is None:
             return
-        if other is leaf:
+        if other is leaf:  # Of its own actions, only a probe is reported.
             if action.task == "monitor" and action.node is not None:
                 yield self._blame_pending_probe(leaf, action.node)
             return
@@ -551,6 +586,7 @@ class BlockerSearch:
             kind = "after"
         other_name = other.name if isinstance(other, Primitive) else other.configured_id
         link = ResourceDependency(kind, leaf.name, other_name)
+        # Blame whatever blocks the other resource, including its promotion if it has one.
         promoted = action.task in ("promote", "promoted") or other.promotable
         for part in other.leaves():
             for blocker in self.find_blockers(part, promoted=promoted):
@@ -564,6 +600,15 @@ class BlockerSearch:
         key = "order-min" if shortage else "order"
         fields = {"id": ordering.id, "resource": leaf.name, **shortage}
         return Cause(key, fields, removal.edit, (), (removal,), elements=(ordering.id,), depth=CauseDepth.RELATION)
+
+
+def _blame_colocation(
+    key: str, fields: dict[str, str], constraint: Element, *, element: str, nodes: tuple[str, ...], depth: CauseDepth
+) -> Cause:
+    """Return a colocation constraint as a cause whose remedy is to remove it. `element` is the id of the evidence."""
+    removal = changes.remove_constraint(constraint)
+    fields = {**fields, "id": constraint.id}
+    return Cause(key, fields, removal.edit, nodes, remedies=(removal,), elements=(element,), depth=depth)
 
 
 def _classify_anti_colocation(colocation: Colocation) -> str:

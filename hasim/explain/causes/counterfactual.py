@@ -53,15 +53,18 @@ def prove_causes(suspects: Sequence[Cause], runner: CounterfactualRunner, is_res
         state = runner.predict_without(causes)
         return state is not None and is_resolved(state)
 
+    # Blame a dependency only if states and rules alone do not explain the problem.
     for max_depth in (CauseDepth.RULE, CauseDepth.RELATION):
         usable = [cause for cause in ranked if cause.depth <= max_depth]
         cluster_wide = [cause for cause in usable if not cause.nodes]
         if cluster_wide and suffices(cluster_wide):
             return _minimize(cluster_wide, suffices)
+        # Clearing any one node may be enough.
         groups = _group_by_nodes(usable)
         sufficient = [local for local in groups if suffices([*cluster_wide, *local])]
         if sufficient:
             return _select_necessary(cluster_wide, sufficient, suffices)
+        # The causes of several nodes may have to go together.
         if usable and suffices(usable):
             return _minimize(usable, suffices)
     return []
@@ -71,6 +74,7 @@ def _select_necessary(
     cluster_wide: Sequence[Cause], groups: Sequence[Sequence[Cause]], suffices: SufficiencyTest
 ) -> list[Cause]:
     """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes."""
+    # Every group suffices together with the cluster-wide causes, so the first one stands for all.
     needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
     local = [_minimize(group, lambda kept: suffices([*needed, *kept])) for group in groups]
     distinct = {cause.identity: cause for group in (needed, *local) for cause in group}
@@ -83,6 +87,7 @@ def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
     nodes = dict.fromkeys(node for cause in local for node in cause.nodes)
     groups: dict[tuple[int, ...], list[Cause]] = {}
     for node in nodes:
+        # Nodes with the same causes get the same key, and so share a group.
         indices = tuple(index for index, cause in enumerate(local) if node in cause.nodes)
         groups[indices] = [local[index] for index in indices]
     return list(groups.values())

@@ -55,7 +55,7 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
         ids = {provider.id for provider in prerequisite.on}
         providers = [other for other in cluster.leaves() if other.configured_id in ids]
         if prerequisite.missing.rc != operation.rc or not providers:
-            continue
+            continue  # The start failed in another way, or no resource provides the prerequisite.
         if any(provider.top is leaf.top for provider in providers):
             continue  # A group needs no constraints between its members.
         if any(_has_started_before(cluster.cib, node, provider.attribute_name, operation) for provider in providers):
@@ -135,14 +135,21 @@ class FailureCauseBuilder:
     candidates: CandidateGenerator
 
     def blame_operation(self, failure: FailedOperation, key: str, **extra_fields: str) -> Cause:
-        """Return a failed operation as a cause with the given message key, or a more specific one if that applies."""
+        """Return a failed operation as a cause with the given message key, or a more specific one if that applies.
+
+        Each step below may replace the key, so a missing constraint overrides a missing agent and the ``on-fail``
+        policy.
+        """
         operation, node = failure.operation, failure.node
         result = describe_result(operation.rc, operation.status, operation.exit_reason)
         fixes = self._suggest_repairs(failure, result)
         fields = {"resource": failure.resource.name, "operation": operation.operation, "result": result, **extra_fields}
-        if key == "not-installed" and operation.status == AGENT_MISSING and failure.resource.agent_class == "ocf":
+
+        lacks_ocf_agent = operation.status == AGENT_MISSING and failure.resource.agent_class == "ocf"
+        if key == "not-installed" and lacks_ocf_agent:
             key = "no-agent"
             fields["agent"] = f"ocf:{failure.resource.provider}:{failure.resource.type}"
+
         configured = failure.resource.operation_by_key.get((operation.operation, operation.interval_ms))
         policy = configured.get("on-fail") if configured is not None else None
         if key in ("failed", "blocked", "blocked-other") and policy in ("stop", "block"):
@@ -151,12 +158,15 @@ class FailureCauseBuilder:
         elif key == "failed" and policy == "fence" and not self.cluster.options.fencing_enabled:
             key = "failed-policy"
             fields["policy"] = "fence (stonith-enabled=false)"
+
         if dependency := find_missing_constraints(self.cluster, failure):
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)
             kinds = "/".join(tag.removeprefix("rsc_") for tag in missing)
             key = "missing-constraint"
             fields |= {"other": other.configured_id, "missing": kinds}
+
+        # Name the option that chose the response to the failure.
         settings: tuple[Setting, ...] = ()
         if key in _OPTION_BY_KEY:
             settings = (Setting(_OPTION_BY_KEY[key]),)
@@ -186,7 +196,11 @@ class FailureCauseBuilder:
         return tuple(fixes)
 
     def blame_threshold(self, owner: Resource, node: Node) -> Cause:
-        """Return the cause for a resource that has reached its migration threshold on a node."""
+        """Return the cause for a resource that has reached its migration threshold on a node.
+
+        The default is to report the fail count. If a start has failed there, report that start instead, with the option
+        that turned it into a ban.
+        """
         leaf = _find_failed_member(owner, node)
         count = format_score(count_failures(leaf, node))
         threshold = format_score(leaf.migration_threshold)
@@ -220,6 +234,7 @@ class FailureCauseBuilder:
         """Yield the failures that ban a resource from a node regardless of its threshold."""
         names = {leaf.name for leaf in owner.top.leaves()}
         related = [failure for failure in self.cluster.failures if failure.resource.name in names]
+        # Prefer the operation that the score names to any other failure on the node.
         banning = [failure for failure in related if failure.operation.id == cause.id]
         if not banning:
             banning = [failure for failure in related if failure.node is node]

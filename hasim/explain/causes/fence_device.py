@@ -34,7 +34,8 @@ def add_device_fault(
 
 def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
-    named = {name for cause in explanation.causes if cause.key in DEVICE_FAILURE for name in cause.elements}
+    failed = (cause for cause in explanation.causes if cause.key in DEVICE_FAILURE)
+    named = {name for cause in failed for name in cause.elements}
     if "start-failed" in explanation.cause_keys:
         named.add(explanation.primitive)
     node = next((name for name in world.nodes if world.machines[name].on), "")
@@ -60,6 +61,7 @@ def _find_wrong_login(explanation: Explanation, world: World, cib: Cib) -> State
             call = build_call(sim, node, device)
             # Parameters are checked only together with the login.
             is_refused = device.agent.find_problem(call) and not device.agent.find_parameter_error(call)
+            # Ask again in a scratch simulation in which the hardware checks no login.
             sim.network = replace(world.network, power_switch_login=None)
             if is_refused and not device.agent.find_problem(build_call(sim, node, device)):
                 return Statement(HIDDEN_CAUSE, "hidden_cause.login", {"device": device.id})
@@ -84,7 +86,7 @@ def _diagnose_silence(sim: Simulation, world: World, device: FenceDevice, nodes:
     """Say why the hardware at a device's address answers none of the nodes, or return None."""
     given = build_call(sim, nodes[0], device).get_parameter("ip", "ipaddr")
     address = resolve(sim, nodes[0], given) or ""
-    if address not in world.network.hosts:
+    if address not in world.network.hosts:  # There is no hardware at all.
         return None
     fields = {"device": device.id, "address": given}
     server = find_server_by_bmc(world.network, address)
@@ -122,6 +124,7 @@ def _find_wrong_victim(
             fields = {"device": device.id, "node": request.target}
             if victim and victim != request.target:
                 return Statement(HIDDEN_CAUSE, "hidden_cause.wrong-victim", {**fields, "victim": victim})
+            # Blame a missing plug only if an attempt has reported it, and the device works otherwise.
             errors = [cause.fields.get("reason", "") for cause in explanation.causes if device.id in cause.elements]
             has_missed_plug = any(device.agent.no_plug in error for error in errors)
             if has_missed_plug and not victim and device.agent.lists and not device.agent.find_problem(call):

@@ -35,10 +35,12 @@ def find_fencing_loop(context: Context) -> FencingLoop | None:
     """Return the fencing loop that the cluster is in, if any."""
     records, view = context.records, context.viewpoint
     fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"]
+    # Two nodes fence each other in turn.
     pair = _find_alternating_targets(fencings, context.world.time)
     if pair and not all(node in view.members for node in pair):
         is_ignored = context.cluster.options.no_quorum_policy == "ignore"
         return FencingLoop("loop.ignore" if is_ignored else "loop", pair)
+    # One node is fenced again and again for the same failure. Start with the node that was fenced last.
     for node in dict.fromkeys(record.target for record in reversed(fencings)):
         resource = _find_recurring_failure(records, node)
         if resource and view.cib.by_id(resource) is not None:
@@ -71,8 +73,10 @@ def _find_recurring_failure(records: Sequence[EventRecord], node: str) -> str:
     before, last, current = periods[-3:]
     for resource in sorted(_list_unstoppable(before) & _list_unstoppable(last)):
         attempts = [record for record in current if record.resource == resource]
-        if not attempts or any(record.failed for record in attempts):
-            return resource.partition(":")[0]
+        has_recovered = bool(attempts) and not any(record.failed for record in attempts)
+        if not has_recovered:
+            name, _, _ = resource.partition(":")  # Drop the instance number.
+            return name
     return ""
 
 
@@ -88,7 +92,7 @@ def add_fencing_loop(explanation: Explanation, context: Context) -> Explanation:
         return explanation
     named = {explanation.subject, *(node for cause in explanation.causes for node in cause.nodes)}
     is_involved = explanation.primitive == loop.resource or any(node in named for node in loop.nodes)
-    if loop.resource and not is_involved:
+    if loop.resource and not is_involved:  # Nodes that fence each other concern every explanation.
         return explanation
     fields = {"node": loop.nodes[0], "peer": loop.nodes[-1], "resource": loop.resource}
     fixes = [changes.disable_at_boot(node) for node in loop.nodes if _starts_at_boot(context.world, node)]

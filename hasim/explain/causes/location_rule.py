@@ -29,7 +29,11 @@ from hasim.simulator.stack.agents.node_attributes import (
 def blame_attribute(
     cluster: WorkingSet, constraint: Element, rule: Element | None, node: Node, facts: RuntimeFacts
 ) -> Cause | None:
-    """Return a cause that names the node attribute that makes a constraint's rule match, or None."""
+    """Return a cause that names the node attribute that makes a constraint's rule match, or None.
+
+    The cases, in order: the attribute is unset, it is wrongly compared as a string, it is an ordinary attribute, or a
+    ping resource has set it.
+    """
     deciding = find_deciding_attribute(cluster, rule, node)
     if deciding is None:
         return None
@@ -54,6 +58,7 @@ def blame_attribute(
 
     host_list = get_parameters(writer).get("host_list", "")
     fields |= {"writer": writer.configured_id, "hosts": host_list}
+    # The result of the ping decides which remedies make sense.
     key, lost_hosts = _diagnose_ping(cluster, name, value, node, host_list.split(), facts)
     if key == "no-hosts":
         fixes = ()
@@ -72,10 +77,12 @@ def _blame_unset_attribute(
     if name in facts.unknown_attributes:
         return blame_unknown_attribute(name, constraint.id, node, edit, facts)
     key, details = _diagnose_unset_attribute(cluster, name, node)
+    # The attribute may be set on the node without having reached this CIB.
     is_apart = facts.missing_nodes.get(node.name) in ("network", "joining")
     is_writer_running = key == "attribute-unwritten" and node.name in facts.running.get(details["writer"], ())
     if is_apart or is_writer_running:
         key, details = "attribute-unreported", {}
+    # Suggest removing the constraint only if no node has the attribute and no idle ping resource would set it.
     is_orphaned = key != "attribute-unwritten" and all(name not in other.attributes for other in cluster.nodes)
     fixes = (changes.remove_constraint(constraint),) if is_orphaned else ()
     fields = {"name": name, "id": constraint.id, **details}
@@ -96,9 +103,9 @@ def _diagnose_ping(
         key = "unreachable.some" if parse_score(value) else "unreachable"
         return key, hosts
     lost = [host for host in hosts if not facts.can_reach(node.name, host)]
-    if hosts and not lost:
+    if hosts and not lost:  # All hosts answer now.
         key = "reachable" if is_healthy else "attribute-stale"
-    elif is_healthy or not hosts:
+    elif is_healthy or not hosts:  # Lost hosts do not explain the value.
         key = "attribute"
     elif len(lost) < len(hosts):
         key = "unreachable.some"
@@ -124,8 +131,10 @@ def _find_misordered_limit(rule: Element | None, name: str, value: str) -> str:
 def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:
     """Return the message key and fields for a missing attribute, naming the ping resource that should set it."""
     writers = {get_parameters(leaf).get("name", "pingd"): leaf for leaf in cluster.leaves() if leaf.type in PING_AGENTS}
+    # A ping resource would set the attribute, but does not run on this node.
     if name in writers and _find_ping_resource(cluster, name, node) is None:
         return "attribute-unwritten", {"writer": writers[name].configured_id}
+    # A ping resource sets an attribute that no rule tests, so the names may have been meant to match.
     tested = {each for constraint in cluster.cib.constraints.children for each in iter_tested_attributes(constraint)}
     unused = [each for each in writers if each not in tested]
     if unused and not any(name in other.attributes for other in cluster.nodes):
@@ -145,10 +154,12 @@ def find_unknown_attribute(
     """Return (attribute, constraint id) if a location rule of the resource reads an attribute of unknown value."""
     ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
     for constraint in cluster.cib.constraints.all("rsc_location"):
-        if any((element.get("rsc") or element.id) in ids for element in constraint.walk()):
-            for name in iter_tested_attributes(constraint):
-                if name in facts.unknown_attributes and name not in node.attributes:
-                    return name, constraint.id
+        names_resource = any((element.get("rsc") or element.id) in ids for element in constraint.walk())
+        if not names_resource:
+            continue
+        for name in iter_tested_attributes(constraint):
+            if name in facts.unknown_attributes and name not in node.attributes:
+                return name, constraint.id
     return None
 
 
@@ -174,6 +185,7 @@ def find_deciding_attribute(
     score_attribute = resolved.get("score-attribute") if resolved.get("score") is None else None
     if score_attribute:
         return score_attribute, node.attributes.get(score_attribute), "0"
+    # Change one attribute at a time until the rule no longer matches.
     context = replace(cluster.rules, groups=())
     for name, value in _iter_alternative_values(resolved):
         attributes = {key: text for key, text in node.attributes.items() if key != name}
@@ -190,8 +202,10 @@ def _iter_alternative_values(rule: Element) -> Iterator[tuple[str, str | None]]:
         name, value = expression.get("attribute"), expression.get("value") or ""
         if expression.tag != "expression" or not name or name in BUILT_IN_ATTRIBUTES:
             continue
+        # A number and its two neighbors cover both sides of any comparison.
         if value.removeprefix("-").isdecimal():
             for step in (1, 0, -1):
                 yield name, str(int(value) + step)
+        # An equal value, zero, no value, and a different value.
         for text in (value or "1", "0", None, f"not-{value}"):
             yield name, text

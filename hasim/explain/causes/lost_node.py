@@ -88,6 +88,7 @@ class LostNodeCauseBuilder:
             return
         if problem.may_work:
             yield changes.fence_again(node.name)
+        # No device lists the node as a target.
         if problem.key == "unknown" and problem.devices:
             fix = changes.add_fence_target(self.cib, problem.devices[0], node.name)
             if fix is not None:
@@ -111,11 +112,15 @@ class LostNodeCauseBuilder:
             and parse_score(constraint.get("score")) < 0
         ]
         yield from (changes.unmove(constraint, self.cib) for constraint in bans)
+        # In an opt-in cluster, a device needs a constraint that allows it.
         if online and not bans and not self.cluster.options.symmetric:
             yield changes.prefer_node(device, online[0], "0", lambda id: self.cib.by_id(id) is not None)
 
     def blame_unclean(self, node: Node) -> Cause:
-        """Return the cause for an unclean node, including why it has not been fenced."""
+        """Return the cause for an unclean node, including why it has not been fenced.
+
+        The first obstacle that applies is named: disabled fencing, no device, no quorum, or a problem of the devices.
+        """
         start, problem = changes.start_node(node.name), self.facts.fencing.get(node.name)
         manual, rejoin = self._suggest_manual_fencing(node), self.suggest_rejoin(node)
         # A node whose services are merely stopped does not have to be switched off.
@@ -135,7 +140,7 @@ class LostNodeCauseBuilder:
             if quorum.key in ("no-quorum-pair", "no-quorum-two-node"):
                 key = f"unclean-{quorum.key}"
             return replace(quorum, key=key, nodes=(node.name,), remedies=(*quorum.remedies, *fixes))
-        if problem is None:
+        if problem is None:  # Nothing is known to prevent the fencing.
             return Cause("unclean", {}, start.edit, (node.name,), fixes)
         fields = {"devices": ", ".join(problem.devices), "reason": problem.reason}
         key = f"unclean-{self._name_problem(problem)}"
@@ -145,6 +150,7 @@ class LostNodeCauseBuilder:
         """Return the suffix of the message key. The fencer treats a device that has not opted in as banned."""
         if problem.key != "banned" or self.cluster.options.symmetric:
             return problem.key
+        # It is a real ban only if a location constraint of a device names a surviving node.
         devices = (leaf.top for leaf in self.cluster.leaves() if leaf.configured_id in problem.devices)
         locations = (location for top in devices for item in top.walk() for location in item.locations)
         nodes = (entry.node for location in locations for entry in location.entries)

@@ -20,6 +20,7 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
     facts = list(_state_fatal_errors(explanation, world, records))
     if explanation.cause_keys & {"no-quorum-two-node", "unclean-no-quorum-two-node"}:  # Only a new Corosync waits.
         facts += _state_watchdog_resets(records)
+    # An sbd that is enabled but not running provides no fencing yet.
     if explanation.cause_keys & {"no-fence-device", "unclean-no-device"}:
         unguarded = (node for node in world.nodes if world.stacks[node].launcher and not world.stacks[node].sbd)
         if idle := [node for node in unguarded if has_idle_sbd(world, node)]:

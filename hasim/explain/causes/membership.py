@@ -67,6 +67,7 @@ def _has_packaged_cluster(world: World, node: str) -> bool:
     text = str(file.content)
     if "cluster_name: debian" not in text or re.findall(r"ring0_addr: *(\S+)", text) != ["127.0.0.1"]:
         return False
+    # Look for resources in the live CIB or, if Pacemaker is not running, in the saved one.
     if live_cib := world.stacks[node].cib:
         return not live_cib.resources.children
     saved_cib = machine.find_file(cibstore.PATH)
@@ -83,7 +84,7 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     elif address not in machine.addresses:
         yield _blame("address", node, address=address)
     elif stack.corosync is not None and stack.launcher is not None:
-        return
+        return  # Both services are running.
     elif len(world.nodes) > 1 and _has_packaged_cluster(world, node):
         return  # Starting its services would not help; see diagnose_packaged.
     elif missing := list(_diagnose_programs(world, node)):
@@ -112,8 +113,12 @@ def _diagnose_programs(world: World, node: str) -> Iterator[Cause]:
     """Yield a cause if Corosync or Pacemaker is not installed on a machine, or is masked there."""
     machine = world.machines[node]
     if missing := [name for name, path in PROGRAMS.items() if not machine.find_file(path)]:
-        if "pacemaker-remote" not in machine.packages:
-            yield _blame("packages", node) if len(missing) > 1 else _blame("package", node, name=missing[0])
+        if "pacemaker-remote" in machine.packages:
+            return  # A remote node needs neither program.
+        if len(missing) > 1:
+            yield _blame("packages", node)
+        else:
+            yield _blame("package", node, name=missing[0])
     elif masked := [unit for unit in CLUSTER_UNITS if _read_enablement(world, node, unit) == "masked"]:
         command = f"systemctl unmask {' '.join(masked)} && systemctl start pacemaker"
         yield _blame("masked", node, command, unit=masked[0])
@@ -180,7 +185,11 @@ def diagnose_hosts(world: World, node: str, names: Iterable[str]) -> Iterator[Ca
 
 
 def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
-    """Yield the reasons why two nodes that both run Corosync do not form one cluster."""
+    """Yield the reasons why two nodes that both run Corosync do not form one cluster.
+
+    A frozen Corosync, a packaged one-node cluster and a pending restart each end the search, in this order. Otherwise,
+    both sides are examined, and then their settings are compared.
+    """
     sim = Simulation(world)
     own, other = world.stacks[node].corosync, world.stacks[peer].corosync
     if own is None or other is None or can_communicate(sim, node, peer):
@@ -246,15 +255,19 @@ def _has_unread_changes(world: World, node: str) -> bool:
 
 
 def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
-    """Yield the faults of a running node's Corosync and quorum device that keep it from having quorum."""
+    """Yield the faults of a running node's Corosync and quorum device that keep it from having quorum.
+
+    Only the first that applies is reported: a pending restart, no quorum provider, too many expected votes, node list
+    entries without a machine, or a missing vote of the quorum device.
+    """
     corosync = world.stacks[node].corosync
     if corosync is None or (corosync.quorate and corosync.conf.provider):
         return
     conf = corosync.conf
     saved = _read_saved(world, node)
-    read_quorum = attrgetter("provider", "two_node", "wait_for_all", "votes")
-    listed_votes = replace(conf, expected=0).votes
-    if saved is not None and read_quorum(saved.conf) != read_quorum(conf):
+    get_quorum_settings = attrgetter("provider", "two_node", "wait_for_all", "votes")
+    listed_votes = replace(conf, expected=0).votes  # The votes without the expected_votes setting.
+    if saved is not None and get_quorum_settings(saved.conf) != get_quorum_settings(conf):
         yield _blame("restart", node, _RESTART)  # The other causes would describe a file that has changed since.
     elif not conf.provider:
         yield _blame("no-provider", node)
@@ -333,6 +346,7 @@ def _diagnose_authentication(world: World, nodes: list[str]) -> list[Cause]:
     """Return what keeps pcs from authenticating to the nodes or, if nothing does, the nodes that have yet to do so."""
     host_faults = (cause for node in nodes for cause in diagnose_hosts(world, node, world.nodes))
     causes = [cause for cause in host_faults if cause.key == "join.wrong-host"]
+    # The nodes that have not authenticated yet have no tokens.
     strangers = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
     for node in strangers:
         if not check_password(world.machines[node], "hacluster", None):
@@ -356,6 +370,7 @@ def diagnose_peer_pcsd(world: World, node: str, peer: str) -> Iterator[Cause]:
 def _diagnose_firewall(world: World, node: str, peer: str, daemon: str, protocol: str, port: int) -> Iterator[Cause]:
     """Yield a cause if the firewall of `node`, regardless of the peer's, blocks a port in either direction."""
     sim = Simulation(world)
+    # Test in a scratch simulation in which the peer has no firewall.
     sim.machines[peer] = replace(world.machines[peer], chains={})
 
     def can_send(source: str, target: str) -> bool:

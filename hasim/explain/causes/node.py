@@ -35,6 +35,7 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
     changes = adapt_changes((change for cause in causes for change in cause.remedies), cluster.cib)
     remedies = tuple(Remedy((change,), lang=lang) for change in changes)
     settings: tuple[Setting, ...] = ()
+    # Without fencing, nothing stops a node that is only cut off from the network.
     is_cut_off = facts.missing_nodes.get(name) == "network" and cluster.quorate
     if is_cut_off and not cluster.options.fencing_enabled:
         notes += (Statement(ACTUAL_STATE, "actual_state.unfenced.node"),)

@@ -44,6 +44,7 @@ def find_ordering_cycle(
     constraints = [
         child for child in decision.cluster.cib.constraints.children if _is_in_cycle(child, steps, decision.cluster)
     ]
+    # Keep only the constraints without which the cycle changes or disappears.
     removals = []
     for removal in islice(map(changes.remove_constraint, constraints), MAX_TRIALS):
         edited = schedule_edited(removal.edit)
@@ -63,6 +64,7 @@ def _is_in_cycle(constraint: Element, steps: Collection[CycleStep], cluster: Wor
     if constraint.tag not in ("rsc_order", "rsc_colocation"):
         return False
     referenced = list_referenced_ids(constraint)
+    # For each resource of the cycle, collect the ids by which the constraint names it or its parents.
     endpoints = set()
     for name in {resource for _, resource in steps}:
         member = cluster.resource(name)
@@ -105,6 +107,7 @@ def _trace_cycle(inputs: Mapping[int, list[int]], first: int) -> list[int]:
     import networkx as nx
 
     graph: nx.DiGraph[int] = nx.DiGraph([(action, other) for action, others in inputs.items() for other in others])
+    # Visit the actions nearest first. An action is on a cycle if a path from it leads back to it.
     for entry, approach in nx.single_source_shortest_path(graph, first).items():
         for last, path in nx.single_source_shortest_path(graph, entry).items():
             if graph.has_edge(last, entry):
@@ -125,7 +128,7 @@ def _to_step(action: GraphAction) -> CycleStep | None:
 def _summarize_path(decision: Decision, path: list[int]) -> tuple[CycleStep, ...]:
     """Convert actions to steps, omitting a group or clone action if a member has the same action."""
     lineages = {leaf.id: [ancestor.id for ancestor in iter_lineage(leaf)] for leaf in decision.cluster.leaves()}
-    candidates = []
+    candidates = []  # Each step with its primitive, which is None for the action of a group or clone.
     covered_by_members: set[CycleStep] = set()
     for action_id in path:
         action = decision.graph.actions[action_id]

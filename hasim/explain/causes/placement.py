@@ -80,7 +80,11 @@ def _waits_for_all_instances(dependent: Resource | None, other: Resource) -> boo
 
 
 def _explain_root(search: BlockerSearch, row: ResourceRow, lang: str) -> str:
-    """Describe what happens to the first resource in a restart chain, or return "" if that is unknown."""
+    """Describe what happens to the first resource in a restart chain, or return "" if that is unknown.
+
+    The scheduler's own reason comes first. Without one, look for a failure, a multiple-active state, an unfinished
+    migration and changed parameters, in this order, and finally just name the start or move.
+    """
     if row.reason:
         return translate("placement_reason.reason", lang, reason=describe_reason(row.reason, lang))
     leaf = next((leaf for leaf in search.cluster.leaves() if leaf.id == row.resource), None)
@@ -124,13 +128,17 @@ MAX_HEADLINE_CAUSES = 2
 def explain_placement(
     scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
 ) -> Explanation:
-    """Explain where a resource runs or is going. The causes are what keeps it off the other nodes."""
+    """Explain where a resource runs or is going. The causes are what keeps it off the other nodes.
+
+    Two lists are built: `causes` holds all that was found, and `reasons` the clauses of the first line.
+    """
     multiple_active = _explain_multiple_active(search, leaf, lang)
     if multiple_active is not None:
         return multiple_active
     instances = [instance for instance in search.cluster.leaves() if instance.configured_id == leaf.configured_id]
     subject = _find_changing_instance(instances, state) or leaf
 
+    # Failures come before the reasons against the other nodes, unless those already explain the move.
     causes, reasons = _explain_other_nodes(scheduler, search, subject, state, lang)
     failures = _find_failures(search, subject, state)
     recovers = bool(failures) and "stop" in state.tasks
@@ -139,6 +147,7 @@ def explain_placement(
         causes = [*failures, *causes]
         reasons = [*failures, *reasons]
 
+    # A restart gets a single reason: the failure if there is one, or else the root of the restart chain.
     restart = _explain_first_restart(search, instances, lang)
     restarts = bool(restart) or recovers
     if restart and not failures:
@@ -148,7 +157,7 @@ def explain_placement(
 
     situation, nodes = _classify_placement(instances, state, restarts=restarts)
     change = _Change(situation, nodes, reasons)
-    if situation == "running":
+    if situation == "running":  # The nodes stay the same, but an instance may still change.
         change = _explain_other_change(search, instances, failures, lang) or change
     return _describe_change(search.cluster, subject, state, change, causes, lang)
 
@@ -182,7 +191,10 @@ def _explain_first_restart(search: BlockerSearch, instances: list[Primitive], la
 def _classify_placement(
     instances: list[Primitive], state: PredictedResourceRoles, *, restarts: bool
 ) -> tuple[str, list[str]]:
-    """Return the situation of a resource that is going to run, and the nodes that the situation is about."""
+    """Return the situation of a resource that is going to run, and the nodes that the situation is about.
+
+    A change of nodes takes precedence over a restart, and a restart over a start or a promotion.
+    """
     if state.old_nodes and state.new_nodes:
         return "moves", state.new_nodes
     if state.old_nodes:
@@ -224,11 +236,13 @@ def _explain_other_nodes(
     scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
 ) -> tuple[list[Cause], Sequence[Cause | str]]:
     """Return a reason for every node on which the resource does not run or is not promoted, and the main clauses."""
+    # A remote connection cannot run on the node that it connects.
     nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
     others = [node for node in nodes if node.name not in state.planned][:MAX_OTHER_NODES]
     absences = _explain_absences(search, leaf, others, lang)
     causes = demote_idle_bans(scheduler, search, leaf, _sort_by_relevance(absences, state), lang)
     clauses = []
+    # For a promotable clone, add why the other instances are not promoted.
     promoted = [node for node in nodes if state.planned.get(node.name) is Role.PROMOTED]
     if promoted and (instance := search.find_instance(leaf, promoted[0])):
         rivals = [node for node in nodes if node.name in state.planned and node not in promoted]
@@ -276,7 +290,11 @@ _SITUATION_BY_VERB = {
 def _explain_other_change(
     search: BlockerSearch, instances: list[Primitive], failures: list[Cause], lang: str
 ) -> _Change | None:
-    """Return a reload, a demotion, a change to a single instance, or an unhandled failure, if there is one."""
+    """Return a reload, a demotion, a change to a single instance, or an unhandled failure, if there is one.
+
+    The first instance with a planned action decides. Its reason is the failures, or else what blocks the promotion of a
+    demoted instance, or else the scheduler's reason.
+    """
     rows = {row.resource: row for row in search.decision.summary.resources}
     for instance in instances:
         row = rows.get(instance.id)
@@ -292,6 +310,7 @@ def _explain_other_change(
                 return _Change(situation, nodes, blockers[:MAX_HEADLINE_CAUSES])
         reason = _explain_root(search, row, lang) if row.reason else translate(key, lang)
         return _Change(situation, nodes, [reason])
+    # No action is planned, so any failed instance stays as it is.
     failed_on = [node.name for instance in instances if instance.failed for node in instance.active_on]
     if failed_on:
         return _Change("failed", failed_on, failures or [translate("placement_reason.failed", lang)])

@@ -67,7 +67,11 @@ def explain_absence(
 def demote_idle_bans(
     scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, causes: list[Cause], lang: str
 ) -> list[Cause]:
-    """Move the leading bans to the end if the primitive would be on the same node without them."""
+    """Move the leading bans to the end if the primitive would be on the same node without them.
+
+    Such a ban is called idle. The bans are removed one after another, and the test ends at the first one that matters
+    or cannot be tested.
+    """
     if leaf.in_clone or not leaf.assigned:
         return list(causes)
     # A ban that drove the resource off a node has had its effect, even if stickiness would now keep it away.
@@ -81,6 +85,7 @@ def demote_idle_bans(
         decision = scheduler.try_schedule(*removals, explain=True)
         if decision is None:
             break
+        # The same primitive in the run without the bans.
         twin = decision.cluster.resource(leaf.id)
         if not isinstance(twin, Primitive) or twin.assigned is None or twin.assigned.id != leaf.assigned.id:
             break
@@ -88,6 +93,7 @@ def demote_idle_bans(
         reasons += explain_absence(BlockerSearch(decision, search.facts), twin, node, lang)
         idle.append(ban)
     leading = causes[len(idle) :]
+    # If all causes were idle bans, lead with the preference that decides without them.
     if not leading and reasons and reasons[0].key == "preferred":
         leading = [replace(reasons[0], key="preferred-anyway")]
     return [*leading, *idle]
@@ -138,9 +144,11 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     is_tie = own.total == rival.total
     wins_tie = is_tie and is_current and own.total > 0  # A tie at 0 is broken by the number of resources first.
 
+    # The other node is ruled out.
     if deciding is not None and rival.total <= -INFINITY:
         ban = next((term for term in rival.terms if term.score <= -INFINITY), deciding)
         return [blame("excluded", ban)]
+    # A term decides for the current node.
     if deciding is not None and (own.total > rival.total or wins_tie):
         key = "sticky" if deciding.kind is CauseKind.STICKINESS else "preferred"
         score = _describe_total(own, deciding, lang)
@@ -148,6 +156,7 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
         if opposing is not None and (opposing.kind, opposing.id) != (deciding.kind, deciding.id):
             causes.append(blame("tied" if is_tie else "outweighed", opposing))
         return causes
+    # No term explains the choice.
     if not is_tie or search.facts.is_status_assumed:
         return [blame("allowed")]
     return [blame(_classify_tie(search.cluster, promoted=promoted, is_current=is_current, wins_tie=wins_tie))]
@@ -174,6 +183,7 @@ def _select_terms(own: _NodeScore, rival: _NodeScore) -> tuple[ScoreCause | None
     # A positive difference favors the primitive's own node.
     differences = [term for term in own.terms if term not in rival.terms]
     differences += [replace(term, score=-term.score) for term in rival.terms if term not in own.terms]
+    # Strongest first. Among equals, a location constraint comes first.
     differences.sort(key=lambda term: (abs(term.score), term.kind is CauseKind.LOCATION), reverse=True)
     favoring = [term for term in differences if term.score > 0]
     opposing = next((term for term in differences if term.score < 0), None)
@@ -199,19 +209,23 @@ def _blame_term(
 ) -> Cause:
     """Return the outcome of a comparison of scores as a cause, which names `term` if there is one."""
     fields["resource"] = leaf.name
-    id_ = ""
+    constraint_id = ""
     settings: tuple[Setting, ...] = ()
     if term is not None:
         fields["term"] = _describe_term(term, lang)
         if term.kind is CauseKind.STICKINESS:
             settings = (Setting("resource-stickiness"),)
         else:
-            id_ = term.id
-    constraint = search.find_constraint(id_) if key == "preferred" and is_from_move(id_) else None
-    fixes = () if constraint is None else (changes.unmove(constraint, search.cib),)
+            constraint_id = term.id
+    # Only a preference that a move has left behind gets a remedy.
+    fixes: tuple[changes.RemedyChange, ...] = ()
+    if key == "preferred" and is_from_move(constraint_id):
+        constraint = search.find_constraint(constraint_id)
+        if constraint is not None:
+            fixes = (changes.unmove(constraint, search.cib),)
     depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
     edit = changes.combine_edits(fixes)
-    return Cause(key, fields, edit, (node.name,), fixes, elements=(id_,), depth=depth, settings=settings)
+    return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint_id,), depth=depth, settings=settings)
 
 
 def _describe_total(score: _NodeScore, deciding: ScoreCause, lang: str) -> str:
@@ -237,8 +251,13 @@ def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bo
     terms = search.scores.get_breakdown(leaf.id, node.name).causes
     if promoted:
         instance = search.find_instance(leaf, node)
-        record = search.get_promotion_score(instance)[1] if instance is not None else None
-        terms = record.causes if record is not None else (ScoreCause(CauseKind.PROMOTION, -INFINITY),)
+        record = None
+        if instance is not None:
+            _, record = search.get_promotion_score(instance)
+        if record is not None:
+            terms = record.causes
+        else:  # Without an instance that has a promotion score, the node is ruled out.
+            terms = (ScoreCause(CauseKind.PROMOTION, -INFINITY),)
     if search.facts.is_status_assumed:
         return [term for term in _expand_dependents(terms) if term.kind is CauseKind.LOCATION]
     return list(terms)

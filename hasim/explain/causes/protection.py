@@ -31,6 +31,7 @@ def find_missing_protection(context: Context) -> Iterator[tuple[str, Statement]]
 def _find_fencing_faults(sim: Simulation, cluster: WorkingSet, online: list[str]) -> Iterator[tuple[str, Statement]]:
     """Yield a node and each reason why another of the online nodes could not fence it."""
     is_reported = any(check_fence_targets(cluster))  # Two nodes on one outlet are a mistake of the configuration.
+    # Nodes with the same problem share one statement.
     problems: dict[FencingProblem, list[str]] = {}
     for node in online:
         peer = next(name for name in online if name != node)

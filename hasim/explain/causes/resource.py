@@ -117,9 +117,12 @@ class PrimitiveSituation:
 
 
 def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> PrimitiveSituation:
-    """Return the most serious situation of a primitive."""
+    """Return the most serious situation of a primitive.
+
+    The first test that applies wins. Each lambda tells whether another predicted state has left that situation.
+    """
     state = prediction.get_state(leaf.configured_id)
-    expected, promoted = count_expected_instances(prediction.cluster, [leaf])
+    expected, expected_promoted = count_expected_instances(prediction.cluster, [leaf])
     if leaf.removed and (expected or leaf.in_clone is None):  # With clone-max=0, the only instance counts as removed.
         return PrimitiveSituation(leaf, state, "removed", lambda other: False)
     if state.blocked:
@@ -135,7 +138,7 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
         return PrimitiveSituation(
             leaf, state, "waiting", lambda other: bool(other.planned) and not other.awaited_fencing
         )
-    if promoted and not state.promoted:
+    if expected_promoted and not state.promoted:
         return PrimitiveSituation(leaf, state, "unpromoted", lambda other: other.promoted)
     if leaf.assigned is None and len(state.planned) < expected and leaf.in_clone is not None:
         return PrimitiveSituation(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
@@ -147,6 +150,7 @@ def find_unsettled_resources(decision: Decision) -> list[str]:
     ids = _list_problems(TransitionPrediction(decision))
     covered = {leaf.top for name in ids for leaf in resolve_primitives(decision.cluster, name)}
     ranks = rank_activity(decision)
+    # Add the resources that have failed or are changing, each through its most serious member.
     for leaf in sorted(ranks, key=lambda leaf: ranks[leaf]):
         if leaf.top not in covered and ranks[leaf] < Activity.FAILED_EARLIER:
             covered.add(leaf.top)
@@ -189,8 +193,10 @@ class ResourceExplainer:
 
     def _select_worst(self, leaves: Sequence[Primitive]) -> PrimitiveSituation:
         """Return the status of the first primitive with the most serious situation."""
+        # In reverse order, the first instance of each primitive overwrites the later ones.
         first_instances = {leaf.configured_id: leaf for leaf in reversed(leaves)}
         statuses = [classify_resource(self._prediction, leaf) for leaf in reversed(first_instances.values())]
+        # The most serious activity among the instances of each primitive.
         activities: dict[str, Activity] = {}
         for leaf, activity in rank_activity(self._decision).items():
             known = activities.get(leaf.configured_id, Activity.NONE)
@@ -245,6 +251,7 @@ class ResourceExplainer:
         else:
             differing = reported - actual
         explanation = replace(explanation, is_outdated=bool(differing))
+        # It already runs on all planned nodes, but the cluster reports only some of them, or none.
         has_started_unreported = reported < planned <= actual
         if explanation.situation == "starts" and has_started_unreported:
             fields = {**explanation.fields, "nodes": format_list(list(running), self._lang)}
@@ -264,6 +271,7 @@ class ResourceExplainer:
         causes = list(explanation.causes)
         if explanation.situation in ("stopped", "stopping") and all(cause.nodes for cause in causes):
             search = BlockerSearch(self._decision, self._facts)
+            # Add the most direct blocker of each node that no cause names.
             covered = {name for cause in causes for name in cause.nodes}
             unexplained = [node for node in search.cluster.nodes if node.name not in covered]
             for node in unexplained[:MAX_OTHER_NODES]:
@@ -314,15 +322,18 @@ class ResourceExplainer:
         causes, is_proven = self.find_causes()
         situation = status.situation if causes else f"{status.situation}.unknown"
         targets = self._list_targets()
+        # It should stop, but the transition has no stop that can run.
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
             causes = self._find_cycle() or causes
         unverifiable = _select_unverifiable(causes)
+        # A clone instance has no node, but is still active.
         if situation == "instance" and status.leaf.active_on:
             targets = [node.name for node in status.leaf.active_on]
             situation, causes = self._explain_instance_stop(causes)
         if _is_undetermined(causes):
             situation = "undetermined.promotion" if status.situation == "unpromoted" else "undetermined"
+            # Put the uncertain causes first.
             causes.sort(key=lambda cause: not cause.is_uncertain)
         return Explanation(
             status.leaf.name,
@@ -383,8 +394,8 @@ class ResourceExplainer:
     def _state_takeover(self) -> Iterator[Statement]:
         """Name the nodes in standby if no other node could take over a resource that cannot stop."""
         search, leaf, lang = BlockerSearch(self._decision, self._facts), self._status.leaf, self._lang
-        others = [node for node in search.cluster.nodes if node.online and not node.unclean]
-        others = [node for node in others if node not in leaf.active_on]
+        members = [node for node in search.cluster.nodes if node.online and not node.unclean]
+        others = [node for node in members if node not in leaf.active_on]
         if leaf.in_clone or not others or not all(node.standby for node in others):
             return
         causes = merge_causes(cause for node in others for cause in search.find_node_problems(node))
@@ -407,6 +418,7 @@ class ResourceExplainer:
         for _ in range(MAX_SEARCH_ROUNDS):
             proven = prove_causes(suspects, self._runner, self._status.is_resolved)
             if proven:
+                # Rather than the colocation, blame a disabled clone behind it, which cannot be proven.
                 if all(cause.key == "colocation" for cause in proven):
                     proven = _select_before_promotion(suspects) or proven
                 return self._add_quorum(proven, suspects), True
@@ -414,6 +426,7 @@ class ResourceExplainer:
             if not masked:
                 break
             suspects = [*suspects, *masked]
+        # Nothing could be proven, so report the most direct suspects.
         return _select_shallowest(visible), False
 
     def _find_masked_causes(self, suspects: Sequence[Cause]) -> list[Cause]:
@@ -458,9 +471,9 @@ class ResourceExplainer:
         remedies = self._verify_remedies((change,) for change in changes[:limit])
         if self._status.situation == "unmanaged":
             remedies = self._enable_first(remedies) or remedies
-        if not remedies:
+        if not remedies:  # Try one change for each cause.
             remedies = self._verify_combinations(_combine_first_changes(causes))
-        if not remedies:
+        if not remedies:  # Try all changes at once.
             remedies = self._verify_combinations([changes])
         return prefer_safe_remedies(remedies)
 
@@ -502,8 +515,10 @@ class ResourceExplainer:
             return placement
         for leaf in prediction.cluster.leaves():
             state = prediction.get_state(leaf.configured_id)
-            if leaf.in_clone is None and self._facts.fencing.keys() & set(state.awaited_fencing):
+            awaits_failing_fencing = any(name in self._facts.fencing for name in state.awaited_fencing)
+            if leaf.in_clone is None and awaits_failing_fencing:
                 placement[leaf.name] = tuple(state.current)
+            # A copy on a node that cannot be fenced still counts as active.
             stuck = (node.name for node in leaf.active_on if node.unclean and node.name in self._facts.fencing)
             placement[leaf.name] = tuple(sorted({*placement[leaf.name], *stuck}))
         return placement
@@ -649,9 +664,11 @@ def suggest_remedies(
         causes, _ = explainer.find_causes()
     if node is None:
         return explainer.find_remedies(causes)
+    # First let the resource run at all, then extend each such remedy to the requested node.
     relevant = [cause for cause in causes if not cause.nodes or node in cause.nodes or explainer.is_waiting]
     general = explainer.find_remedies(relevant)
     extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]
+    # Also search for changes that place it on the node directly.
     direct = find_remedies(cib, now, resource, node, zone=zone).remedies
     others = [replace(remedy, lang=lang) for remedy in direct]
     remedies = (*explainer.correct_mistakes(node), *extended, *others)

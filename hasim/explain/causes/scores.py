@@ -108,9 +108,11 @@ def describe_unscored_causes(
         return ()
     causes = []
     if not any(leaf.assigned is host for leaf in leaves):
+        # What keeps the resource off this node in particular.
         causes = _list_exclusions(search, resource, leaves, host)
     explainer = ResourceExplainer(scheduler, resource, lang, facts, search.decision)
     if explainer.has_problem and not _has_negative_score(search, resource, node):
+        # What keeps it from running at all, unless the score already explains its absence.
         known = {cause.identity for cause in causes}
         found, _ = explainer.find_causes()
         causes += [cause for cause in found if cause.identity not in known and _applies_to(cause, host)]
@@ -147,11 +149,11 @@ def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Prim
     leaf = leaves[0]
     spare = _find_spare_instance(leaf)
     settings = list(search.find_unmanaged_causes(leaf))
-    if spare is None:
+    if spare is None:  # No instance is left for this node.
         settings += search.blame_clone_limit(leaf)
-    keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
+    unscored_keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
     causes = list(search.find_node_problems(host))
-    causes += [cause for cause in settings if cause.key in keys]
+    causes += [cause for cause in settings if cause.key in unscored_keys]
     if host.available and not _has_negative_score(search, resource, host.name):
         # The score omits capacity, and that of a group or clone omits those of its members or instances.
         causes += search.find_blockers_on_node(spare or leaf, host)
@@ -313,11 +315,11 @@ def _list_planned_actions(decision: Decision, leaf: Primitive) -> Iterator[Plann
             predecessors = [edge.action for edge in action.before if edge.action.required and not edge.action.pseudo]
             node = action.node.name if action.node is not None else ""
             yield PlannedAction(
-                _format_action(action),
-                node,
-                action.reason,
-                tuple(dict.fromkeys(map(_format_action, predecessors))),
-                action.runnable,
+                name=_format_action(action),
+                node=node,
+                reason=action.reason,
+                waits_for=tuple(dict.fromkeys(map(_format_action, predecessors))),
+                is_runnable=action.runnable,
             )
 
 

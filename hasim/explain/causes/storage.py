@@ -30,8 +30,8 @@ def add_storage_fault(explanation: Explanation, context: Context) -> Explanation
     if explanation.situation == "running" and (lost := _find_lost_disk(explanation, context)):
         brief = replace(explanation, situation="running.brief", causes=(), find_evidence=tuple)  # Scores do not matter.
         return add_statements(brief, lost, first=True)
-    keys = ("start-failed", "not-installed", "no-promotion-score", "promotion-score")
-    named = {cause.fields["resource"] for cause in explanation.causes if cause.key in keys}
+    symptom_keys = ("start-failed", "not-installed", "no-promotion-score", "promotion-score")
+    named = {cause.fields["resource"] for cause in explanation.causes if cause.key in symptom_keys}
     if not named or not explanation.is_problem:
         return explanation
     faults = (fault for name, fault in find_storage_faults(context) if name in named)
@@ -100,11 +100,13 @@ def _check_drbd(sim: Simulation, nodes: list[str], name: str) -> Iterator[Statem
     replicas = {node: drbd.load(sim.machines[node], name) for node in nodes}
     up = [node for node in nodes if replicas[node].role != drbd.DOWN]
     if up and not any(replicas[node].up_to_date for node in up):
-        is_new = len(up) > 1 and all(drbd.load(each, name).generations == (0,) for each in sim.machines.values())
+        histories = (drbd.load(machine, name).generations for machine in sim.machines.values())
+        is_new = len(up) > 1 and all(generations == (0,) for generations in histories)
         yield Statement(HIDDEN_CAUSE, "storage.new" if is_new else "storage.outdated", {"name": name, "nodes": up})
     if alone := [node for node in up if replicas[node].alone]:
         yield Statement(HIDDEN_CAUSE, "storage.standalone", {"name": name, "nodes": alone})
     elif len(up) > 1 and not any(drbd.list_peers(sim, node, name) for node in up):
+        # If the network connects the nodes, a firewall must be what separates the replicas.
         key = "storage.firewall" if sim.network.is_connected(up[0], up[1]) else "storage.disconnected"
         yield Statement(HIDDEN_CAUSE, key, {"name": name, "nodes": up[:2]})
 
@@ -120,7 +122,7 @@ def _check_device(sim: Simulation, nodes: list[str], device: str, fstype: str) -
         yield Statement(HIDDEN_CAUSE, "storage.lost", {"device": device, "nodes": lost})
     mounted = [node for node in attached if _is_mounted(sim, node, device)]
     mounted_volumes = {volume_keys[node] for node in mounted}
-    if len(mounted_volumes) < len(mounted):
+    if len(mounted_volumes) < len(mounted):  # Two nodes have mounted the same volume.
         yield Statement(HIDDEN_CAUSE, "storage.double-mount", {"device": device, "nodes": mounted})
     if not mounted:
         yield from _check_format(sim, [node for node in attached if node not in lost], device, fstype)

@@ -59,7 +59,11 @@ def _find_dead_instance(world: World, leaves: list[Primitive]) -> tuple[Primitiv
 
 
 def find_hidden_cause(context: Context, name: str) -> Statement | None:
-    """Describe a fault that affects a running resource although no monitor can detect it, or return None."""
+    """Describe a fault that affects a running resource although no monitor can detect it, or return None.
+
+    The faults are a frozen Corosync, an unplugged cable that no resource watches, and a firewall that blocks a web
+    server. The first one found is reported.
+    """
     world, cluster = context.world, context.cluster
     running = find_running(world)
     is_network_watched = any(leaf.type in (*PING_AGENTS, "ethmonitor") for leaf in cluster.leaves())
@@ -95,6 +99,7 @@ def state_extra_copy(context: Context, name: str, node: str) -> Statement:
     cluster, running = context.cluster, find_running(context.world)
     leaf = resolve_primitives(cluster, name)[0]
     fields = {"resource": leaf.name, "node": node}
+    # What looks like an extra copy may be another resource of the same type that runs on that node.
     for other in cluster.leaves():
         is_alike = other.type == leaf.type and running.get(other.configured_id) == running.get(name)
         # A clone instance on the other node would be there anyway.
@@ -126,10 +131,10 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
     names = (leaf.id, leaf.attribute_name, leaf.configured_id)
     intervals_ms = [request.interval for request in requests if request.resource in names]
     fields = {"resource": leaf.name}
-    if intervals_ms:
+    if intervals_ms:  # A monitor is active, and its next run is still to come.
         key = "monitor-interval"
         fields["seconds"] = f"{min(intervals_ms) / 1000:g}"
-    elif monitors := list_recurring_monitors(leaf):
+    elif monitors := list_recurring_monitors(leaf):  # Monitors are configured, but none is active.
         key = "monitor-idle" if any(is_enabled for _, is_enabled in monitors) else "monitor-disabled"
     else:
         key = "unmonitored"

@@ -57,7 +57,7 @@ class CandidateGenerator:
         yield from self._fix_meta_attributes(leaf)
         yield from self._fix_node(node)
         breakdown = self.scores.get_breakdown(leaf.id, node.name)
-        if breakdown.score is None:
+        if breakdown.score is None:  # The node was never a candidate.
             yield from self._fix_opt_in(leaf, node)
         elif breakdown.score < 0:
             yield from self._fix_negative_scores(breakdown.causes, leaf, node)
@@ -67,6 +67,7 @@ class CandidateGenerator:
     # -- cluster and node settings --
 
     def _fix_properties(self) -> Iterator[RemedyChange]:
+        """Yield the changes that lift cluster-wide obstacles: properties, a lack of quorum, and missing fencing."""
         options = self.cluster.options
         if options.stop_all_resources:
             yield changes.set_property("stop-all-resources", "false")
@@ -138,6 +139,7 @@ class CandidateGenerator:
             yield changes.set_property("symmetric-cluster", "true")
 
     def _fix_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[RemedyChange]:
+        """Yield the changes against each negative term of a score, including terms from dependent resources."""
         for cause in causes:
             if cause.score >= 0:
                 continue
@@ -155,6 +157,7 @@ class CandidateGenerator:
     def _fix_score_cause(
         self, cause: ScoreCause, owner: Resource, inner: Resource, node: Node
     ) -> Iterator[RemedyChange]:
+        """Yield the changes against one negative term of the score of `owner`. `inner` is the resource it names."""
         match cause.kind:
             case CauseKind.LOCATION:
                 yield from self._remove_constraint(cause.id)
@@ -201,12 +204,14 @@ class CandidateGenerator:
             return
         for expression in element.all("expression"):
             name, operation = expression.get("attribute") or "", expression.get("operation") or ""
+            # Built-in attributes start with "#" and cannot be set. Transient ones are left to whatever sets them.
             is_transient = any(name in other.transient for other in self.cluster.nodes)
             if operation in _EXPRESSIONS and name and not name.startswith("#") and not is_transient:
                 yield changes.set_node_attribute(node.name, name, expression.get("value") or "1")
 
     def suggest_cleanup(self, resource: Resource, node: Node) -> RemedyChange:
         """Return a change that cleans up a resource and the rest of its group or clone on a node."""
+        # Whether the resource behind each name that the status may use is active on the node.
         active: dict[str, bool] = {}
         for leaf in resource.top.leaves():
             for name in {leaf.attribute_name, leaf.configured_id, leaf.id}:
@@ -231,7 +236,8 @@ class CandidateGenerator:
         if leaf is None:
             return
         instances = {child.id for child in other.walk()}
-        for record in self.cluster.records:  # Constraints that promote another node's instance instead.
+        # Remove the constraints that promote another node's instance instead: negative here, or not negative elsewhere.
+        for record in self.cluster.records:
             is_promotion_score = not record.function
             if not is_promotion_score or record.resource not in instances:
                 continue
@@ -292,7 +298,7 @@ class CandidateGenerator:
     ) -> Iterator[RemedyChange]:
         """Yield changes for a resource that is allowed on the node but not assigned to it."""
         winner = leaf.assigned
-        if winner is None or winner is node:
+        if winner is None or winner is node:  # There is no other node to outscore.
             entry = leaf.scores.get(node)
             if entry is not None and entry.score < 0:  # The score became negative during assignment.
                 yield from self._fix_negative_scores(entry.causes, leaf, node)
@@ -302,6 +308,7 @@ class CandidateGenerator:
         top = leaf.top
         best = self.scores.get_breakdown(leaf.id, winner.name)
         best_score = best.score or 0
+        # With finite scores, the smallest preference that wins is enough.
         if -INFINITY < score < INFINITY and best_score < INFINITY:
             yield self._prefer(leaf, node, best_score - score + 1)
         yield changes.move(top.configured_id, node.name)
@@ -341,6 +348,7 @@ class CandidateGenerator:
         parts = [part for other in blocking for part in other.leaves()]
         blocking_ids = {ancestor.id for part in parts for ancestor in iter_lineage(part)}
         own_ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
+        # Either let the blocking resources run on some node, or remove the orderings that wait for them.
         for part in parts:
             if part.assigned is None or part.effective_next_role is Role.STOPPED:
                 for node in self.cluster.nodes:

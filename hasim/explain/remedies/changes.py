@@ -368,6 +368,7 @@ def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
 
     def edit(cib: Cib) -> Cib:
         cib = cib_edits.set_nvpair(cib, element, "instance_attributes", name, value, f"{device}-instance_attributes")
+        # Assume that the fencing then succeeds.
         return cib_edits.mark_fenced(cib, node)
 
     fields = {"resource": device, "node": node, "name": name}
@@ -391,7 +392,10 @@ def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = Fals
     element = Element("rsc_colocation", attributes)
     edit = partial(cib_edits.put_constraint, constraint=element)
     fields = {"resource": resource, "other": other}
-    key, verb = ("colocate.promoted", "colocation-promoted") if promoted else ("colocate.only", "colocation")
+    if promoted:
+        key, verb = "colocate.promoted", "colocation-promoted"
+    else:
+        key, verb = "colocate.only", "colocation"
     return _build(key, f"remedy.{verb}", edit, fields, target=resource, id=id_, role=role, xml=write_xml_line(element))
 
 
@@ -479,7 +483,9 @@ def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
             if constraint is not None and _is_protective(constraint):
                 guards_data = constraint.tag == "rsc_ticket" or _pins_promotion(constraint)
                 risks.add("data" if guards_data else "protection")
-    return next((risk for risk in ("data", "protection") if risk in risks), "")
+    if "data" in risks:  # The more serious risk wins.
+        return "data"
+    return "protection" if "protection" in risks else ""
 
 
 def assess_command_risk(command: str) -> str:

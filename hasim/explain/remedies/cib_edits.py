@@ -40,16 +40,17 @@ def build_location(id: str, resource: str, node: str, score: str) -> Element:
 
 def set_nvpair(cib: Cib, holder: Element, tag: str, name: str, value: str, set_id: str) -> Cib:
     """Set a name-value pair in the `tag` attribute sets of `holder`, creating the pair or set if necessary."""
+    # Sets that depend on a rule, or only refer to another set, are left alone.
     blocks = [block for block in holder.all(tag) if block.first("rule") is None and not block.get("id-ref")]
     for block in blocks:
         for pair in block.all("nvpair"):
             if pair.get("name") == name:
                 return cib.edit(pair, pair.with_attributes({"value": value}))
-    set_id = blocks[0].id if blocks else find_free_id(cib, set_id)
-    pair = Element("nvpair", {"id": find_free_id(cib, f"{set_id}-{name}"), "name": name, "value": value})
+    block_id = blocks[0].id if blocks else find_free_id(cib, set_id)
+    new_pair = Element("nvpair", {"id": find_free_id(cib, f"{block_id}-{name}"), "name": name, "value": value})
     if blocks:
-        return cib.edit(blocks[0], blocks[0].with_child(pair))
-    return cib.edit(holder, holder.with_child(Element(tag, {"id": set_id}, (pair,))))
+        return cib.edit(blocks[0], blocks[0].with_child(new_pair))
+    return cib.edit(holder, holder.with_child(Element(tag, {"id": block_id}, (new_pair,))))
 
 
 def find_free_id(cib: Cib, id: str) -> str:
@@ -106,18 +107,26 @@ def override_node_attribute(cib: Cib, node: str, name: str, value: str | None) -
     cib = remove_node_attribute(cib, node, name)
     if value is None:
         return cib
-    for state in _select_nodes(cib.status, "node_state", node):
-        block = state.first("transient_attributes") or Element("transient_attributes", {"id": state.id})
-        attributes = block.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{state.id}"})
-        pair = Element("nvpair", {"id": f"{attributes.id}-{name}", "name": name, "value": value})
-        other_sets = [child for child in block.children if child.id != attributes.id]
-        updated = block.with_children([attributes.with_child(pair), *other_sets])
-        kept = [child for child in state.children if child.tag != block.tag]
-        return cib.edit(state, state.with_children([updated, *kept]))
-    if next(_select_nodes(cib.nodes, "node", node), None) is None:  # a guest node without a state
-        guest = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
-        return override_node_attribute(cib.with_section(cib.status.with_child(guest)), node, name, value)
-    return set_node_attribute(cib, node, name, value)
+    state = next(_select_nodes(cib.status, "node_state", node), None)
+    if state is not None:
+        return cib.edit(state, _add_transient_attribute(state, name, value))
+    is_configured = next(_select_nodes(cib.nodes, "node", node), None) is not None
+    if is_configured:
+        return set_node_attribute(cib, node, name, value)
+    # A guest node without a state gets one first.
+    guest = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
+    return override_node_attribute(cib.with_section(cib.status.with_child(guest)), node, name, value)
+
+
+def _add_transient_attribute(state: Element, name: str, value: str) -> Element:
+    """Return a ``node_state`` with one more transient attribute, creating the enclosing elements if necessary."""
+    block = state.first("transient_attributes") or Element("transient_attributes", {"id": state.id})
+    attributes = block.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{state.id}"})
+    pair = Element("nvpair", {"id": f"{attributes.id}-{name}", "name": name, "value": value})
+    other_sets = [child for child in block.children if child.id != attributes.id]
+    updated = block.with_children([attributes.with_child(pair), *other_sets])
+    kept = [child for child in state.children if child.tag != block.tag]
+    return state.with_children([updated, *kept])
 
 
 def add_fence_device(cib: Cib, id: str, agent: str) -> Cib:
@@ -151,9 +160,10 @@ def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iter
         kept = []
         for child in histories.children:
             remaining = [entry for entry in child.children if _identify_call(entry) not in failed_calls]
-            if child.id not in active or len(remaining) == len(child.children):
+            if child.id not in active or len(remaining) == len(child.children):  # There is nothing to clear.
                 kept.append(child)
             elif active[child.id]:
+                # An empty history would make the resource look stopped, so record a probe instead.
                 kept.append(child.with_children(remaining or [_build_probe_entry(child.children[0], child.id)]))
         return histories.with_children(kept)
 
@@ -247,9 +257,11 @@ def mark_online(cib: Cib, node: str) -> Cib:
         ),
     )
     kept = [child for child in cib.status.children if child.tag != "node_state" or child.get("uname") != node]
-    members = len(peers) + 1
-    node_count = len([node for node in cib.nodes.all("node") if node.get("type") in (None, "member")])
-    quorum = {"have-quorum": "1"} if 2 * members > node_count else {}
+
+    # The partition gains quorum if it has a majority with this node.
+    online_count = len(peers) + 1
+    voters = [element for element in cib.nodes.all("node") if element.get("type") in (None, "member")]
+    quorum = {"have-quorum": "1"} if 2 * online_count > len(voters) else {}
     return cib.with_section(cib.status.with_children([*kept, state])).with_root_attributes(quorum)
 
 

@@ -155,6 +155,7 @@ class _RemedySearch:
 
     def run(self) -> RemedySearchResult:
         """Try ever larger sets of changes, until one is a safe remedy or no trials are left."""
+        # The resource may need no change at all.
         if self._is_assigned(self._start):
             self._decide(self._start)
         if self._start.decision is not None and self._can_start(self._start):
@@ -162,6 +163,7 @@ class _RemedySearch:
         cleared = self._remove_leftovers()
         frontier = [cleared] if cleared is not None else []
         seen = {state.key for state in frontier}
+        # Each round adds one change to every state. `_try_change` collects the solutions in `_remedies`.
         for _ in range(MAX_CHANGES):
             frontier = self._expand(frontier, seen)
             if any(not remedy.risk for remedy in self._remedies) or self._trials_left <= 0:
@@ -183,7 +185,7 @@ class _RemedySearch:
         state = self._start
         while leftovers := [change for change in self._iter_candidates(state) if change.key == "remove-cli-constraint"]:
             successor = self._try_change(state, leftovers[0])
-            if successor is None:
+            if successor is None:  # The removal has either solved the problem or had no effect.
                 return None if self._remedies else state
             state = successor
         return state
@@ -205,7 +207,10 @@ class _RemedySearch:
         return sorted(successors, key=self._rate, reverse=True)
 
     def _try_change(self, state: _TrialState, change: RemedyChange) -> _TrialState | None:
-        """Apply one more change; return None if it solves the problem, has no effect or is invalid."""
+        """Apply one more change; return None if it solves the problem, has no effect or is invalid.
+
+        A solution is added to `_remedies`. Every call uses up trials, and a full scheduler run costs extra.
+        """
         self._trials_left -= 1
         self._trial_count += 1
         try:
@@ -270,6 +275,7 @@ class _RemedySearch:
         assert decision is not None
         leaves = list_instances(decision.cluster, self._resource)
         names = {name for leaf in leaves for name in (leaf.id, leaf.attribute_name)}
+        # The operations that the transition runs for the resource on the node.
         tasks = set()
         for action in decision.graph.list_executable_actions():
             if action.primitive is None or action.node != self._node:
@@ -292,6 +298,7 @@ class _RemedySearch:
         return node.available, max(scores, default=-1)
 
     def _build_remedy(self, state: _TrialState) -> Remedy:
+        """Return the changes of a solved state as a remedy, with their effects on other resources."""
         before, after = _read_placement(self._start.cluster), _read_placement(state.cluster)
         leaves = (*list_instances(state.cluster, self._resource), *resolve_primitives(state.cluster, self._resource))
         own = {leaf.name for leaf in leaves}
@@ -318,7 +325,8 @@ def _list_starts(decision: Decision, leaf: Resource) -> list[Action]:
 def _find_blocking_resources(decision: Decision, leaf: str) -> list[Resource]:
     """Return the resources whose unrunnable actions block a start."""
     resource = decision.cluster.resource(leaf)
-    blocking: dict[Resource, None] = {}
+    blocking: dict[Resource, None] = {}  # An ordered set.
+    # Walk backward from the starts through the actions that cannot run.
     stack = _list_starts(decision, resource) if resource is not None else []
     seen = set(map(id, stack))
     while stack:

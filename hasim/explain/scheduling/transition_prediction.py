@@ -63,6 +63,7 @@ class TransitionPrediction:
 
     def __init__(self, decision: Decision) -> None:
         self.cluster, self._graph = decision.cluster, decision.graph
+        # For each primitive, the ids of its executable actions by (operation, node).
         self._done: dict[str, dict[tuple[str, str], int]] = {}
         for action in self._graph.list_executable_actions():
             if action.primitive is not None:
@@ -110,7 +111,10 @@ class TransitionPrediction:
         return self._done.get(leaf.id, {}) | self._done.get(leaf.attribute_name, {})
 
     def _predict_roles(self, leaf: Primitive) -> dict[str, Role]:
-        """Return the planned role of one instance, by node."""
+        """Return the planned role of one instance, by node.
+
+        The scheduler's assignment counts only as far as the actions that realize it can run.
+        """
         node = leaf.assigned
         if node is None:
             if leaf.managed:
@@ -135,6 +139,7 @@ class TransitionPrediction:
         fencings = {action.id for action in actions.values() if action.operation == "stonith" and action.downed}
         if not starts or not fencings:
             return ()
+        # Collect all actions that the starts wait for, directly or indirectly.
         inputs = {action.id: synapse.inputs for synapse in self._graph.synapses for action in synapse.actions}
         seen, stack = set(starts), list(starts)
         while stack:
@@ -146,7 +151,10 @@ class TransitionPrediction:
 
 
 def count_expected_instances(cluster: WorkingSet, leaves: Iterable[Resource]) -> tuple[int, int]:
-    """Return the configured numbers of instances and of promoted instances."""
+    """Return the configured numbers of instances and of promoted instances.
+
+    The first resource that is in a clone or bundle decides. Any other resource has one instance, which is not promoted.
+    """
     for leaf in leaves:
         clone = leaf.in_clone
         if isinstance(clone, Clone):
