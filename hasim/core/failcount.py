@@ -74,6 +74,11 @@ def is_fatal_failure(operation: str, *, start_failure_is_fatal: bool) -> bool:
     return operation == "stop" or (operation == "start" and start_failure_is_fatal)
 
 
+def is_counted_failure(operation: str, interval_ms: int) -> bool:
+    """Return whether a failure that is not fatal adds one to the fail count. That of a probe does not."""
+    return interval_ms != 0 or operation in ("start", "promote", "demote", "migrate_to", "migrate_from", "asyncmon")
+
+
 def sum_fail_counts(counts: Iterable[int]) -> int:
     """Return the total of the fail counts of several operations or resources, at most INFINITY.
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name, is_fatal_failure
+from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name, is_counted_failure, is_fatal_failure
 from hasim.core.properties import get_flag
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded
@@ -25,9 +25,6 @@ from hasim.simulator.stack.daemons.transition_engine import abort, confirm, sche
 from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.status.records import KillRecord
 from hasim.simulator.stack.world import Simulation
-
-COUNTED_OPERATIONS = frozenset({"start", "promote", "demote", "migrate_to", "migrate_from", "asyncmon"})
-"""Non-recurring operations whose failures increment the fail count."""
 
 
 @on(events.OperationResultRecorded)
@@ -99,7 +96,7 @@ def _change(sim: Simulation, dc: str, request: OperationRequest) -> str:
         return "INFINITY"
     if request.operation == "asyncmon" and sim.dialect.counts_reported_failures_twice:
         return "value+=2"  # Pacemaker 2.1 counts this failure twice.
-    return "value++" if request.interval or request.operation in COUNTED_OPERATIONS else ""
+    return "value++" if is_counted_failure(request.operation, request.interval) else ""
 
 
 @on(events.AttributeWritten)
