@@ -92,7 +92,8 @@ def diagnose_cluster(
         findings = [Finding(Rank.MISSING_NODE, explain_stopped_cluster(world, world.nodes[0], lang, records))]
     else:
         findings = _detect_findings(Context(world, records, viewpoint, lang), commands, has_refusals=bool(refusals))
-    findings += [Finding(_rank_refusal(command, item, findings, world), item) for command, item in refusals]
+    # Each refused command is ranked against the other findings, which it may have caused.
+    findings += [Finding(_rank_refusal(command, refusal, findings, world), refusal) for command, refusal in refusals]
     findings.sort(key=lambda finding: finding.rank)
     explanations = _lead_with_symptom(findings)
     if explanations:
@@ -106,8 +107,9 @@ def _lead_with_symptom(findings: Sequence[Finding]) -> list[Explanation]:
     explanations = [finding.explanation for finding in findings]
     for index, (rank, outage) in enumerate(findings):
         if rank is Rank.OUTAGE and findings[0].rank is Rank.REFUSED_REMEDY:
-            explanations[0] = add_statements(explanations[0], *select_statements(outage, SYMPTOM))
-            explanations[index] = add_statements(outage, replacing=SYMPTOM)
+            symptoms = select_statements(outage, SYMPTOM)
+            explanations[0] = add_statements(explanations[0], *symptoms)
+            explanations[index] = add_statements(outage, replacing=SYMPTOM)  # This removes its symptoms.
     return explanations
 
 
@@ -158,15 +160,18 @@ def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_r
 def _is_duplicate(context: Context, finding: Finding, known: Finding) -> bool:
     """Return whether a known finding already says what another one would."""
     new, old = finding.explanation, known.explanation
+    # A finding that consists of one mistake is covered if the known one starts with that mistake.
     if finding.rank in (Rank.MISTAKE, Rank.LEFTOVER_MOVE, Rank.HAZARD):
         (mistake,) = select_statements(new, MISTAKE)
         if mistake.key == "check.error.stop" and new.subject == old.primitive and "stop-unfenced" in old.cause_keys:
             return True  # That finding tests which repair is still needed.
         return mistake in old.headline
+    # A past failure is covered by any finding about the same resource.
     if finding.rank in (Rank.PAST_FAILURE, Rank.FAILURE_BY_MISTAKE):
         # An outage may give the error of a resource on which the website depends.
         blamed = [item.fields.get("resource") for item in old.causes if old.agent_error or item.key == "not-installed"]
         return new.primitive == old.primitive or (known.rank is Rank.OUTAGE and new.primitive in blamed)
+    # Of the remaining kinds, only an outage covers another finding, and never a lost preference.
     if known.rank is not Rank.OUTAGE or finding.rank is Rank.LOST_PREFERENCE:
         return False
     # An outage speaks for its whole group or clone.
@@ -180,17 +185,20 @@ def _detect_problems(context: Context, commands: Sequence[PastCommand], *, has_r
     loop = find_fencing_loop(context)
     looping = set(loop.nodes) if loop else set()
     problems = explain_problems(context)
-    names = sorted((outsiders | looping) - {item.subject for item in problems})
-    names += _find_hidden_faults(context, {item.primitive for item in problems})
-    problems += [explain_in_context(context, name) for name in names]
+    # Add what the status omits: machines that never joined, fencing loops, and unnoticed faults.
+    unreported = sorted((outsiders | looping) - {item.subject for item in problems})
+    unreported += _find_hidden_faults(context, {item.primitive for item in problems})
+    problems += [explain_in_context(context, name) for name in unreported]
     devices = {device.id for device in read_devices(context.cib, int(context.world.now))}
     failed = _list_failed(context)
     for problem in problems:
-        item = _mention_failure(problem) if problem.is_requested and problem.primitive in failed else problem
+        item = problem
+        if problem.is_requested and problem.primitive in failed:
+            item = _mention_failure(problem)
         if item.primitive in devices and _only_follows_nodes(item):
             continue
         if has_refusals and (item.situation == "missing" or item.subject in outsiders):
-            yield Finding(Rank.MISSING_NODE, item)
+            yield Finding(Rank.MISSING_NODE, item)  # It may be why the commands were refused.
         elif item.subject in looping:
             yield Finding(Rank.FENCING_LOOP, item)
         else:
@@ -220,7 +228,10 @@ def _only_follows_nodes(explanation: Explanation) -> bool:
 
 
 def _find_hidden_faults(context: Context, known: set[str]) -> Iterator[str]:
-    """Yield the resources that have a fault although the cluster reports them as running."""
+    """Yield the resources that have a fault although the cluster reports them as running.
+
+    The primitives in `known` already have a finding. At most one name is yielded for each top-level resource.
+    """
     running = find_running(context.world)
     for top in context.cluster.resources:
         if top.removed:
@@ -266,13 +277,14 @@ def _mention_failure(explanation: Explanation) -> Explanation:
 def _detect_mistakes(context: Context) -> Iterator[Finding]:
     """Yield the certain mistakes in the configuration, and those that look like typos."""
     cluster, network = context.decision.cluster, context.world.network
-    taken = check_node_addresses(cluster, network.addresses, network.hosts)
-    for error in (*taken, *find_config_errors(context.decision), *find_unknown_parameters(cluster)):
+    taken_addresses = check_node_addresses(cluster, network.addresses, network.hosts)
+    for error in (*taken_addresses, *find_config_errors(context.decision), *find_unknown_parameters(cluster)):
         if not error.is_certain and error.message not in TYPO_ERRORS:
             continue
         # An invalid score counts as 0, which overrides a default.
         is_ignored = error.key.startswith("option:") and error.message != "check.error.score"
-        item = Explanation(error.subject, "ignored-option" if is_ignored else "config-error", lang=context.lang)
+        situation = "ignored-option" if is_ignored else "config-error"
+        item = Explanation(error.subject, situation, lang=context.lang)
         remedies = partial(error.list_remedies, context.lang)
         item = replace(item, statements=(error.to_statement(),), find_remedies=remedies)
         if is_from_move(error.subject):
@@ -295,15 +307,16 @@ def _explain_lost_move(leftover: Explanation, context: Context) -> Explanation:
 def _detect_lost_preferences(context: Context, commands: Sequence[PastCommand]) -> Iterator[Finding]:
     """Explain each location constraint that a command has added, but that has never got its resource to its node."""
     for constraint in context.cib.constraints.all("rsc_location"):
-        node, leaves = constraint.get("node"), resolve_primitives(context.cluster, constraint.get("rsc") or "")
+        node = constraint.get("node")
+        leaves = resolve_primitives(context.cluster, constraint.get("rsc") or "")
         if not node or not leaves or is_from_move(constraint.id) or parse_score(constraint.get("score")) <= 0:
-            continue
+            continue  # It is not a plain preference for one node.
         if any(host.name == node for leaf in leaves for host in leaf.active_on):
-            continue
+            continue  # The preference is met.
         name = leaves[0].configured_id
         before = _find_world_without(constraint.id, commands)
         if before is None or _has_run_since(context, name, node, before):
-            continue
+            continue  # No command added it, or it has been met since.
         placement = explain_in_context(context, name)
         if _has_lost_preference(placement, node):
             yield Finding(Rank.LOST_PREFERENCE, placement)
@@ -340,16 +353,21 @@ def _detect_hazards(context: Context) -> Iterator[Finding]:
 
 
 def _rank_refusal(command: PastCommand, refusal: Explanation, findings: Sequence[Finding], world: World) -> Rank:
-    """Rank a refused command above the findings that it may have caused, and below the others."""
+    """Rank a refused command above the findings that it may have caused, and below the others.
+
+    It is compared with the outage, the first problem, an unmanaged resource, and the missing nodes, in this order.
+    """
     for outage in _select_findings(findings, Rank.OUTAGE):
         if _ends_outage(refusal, world):
             return Rank.REFUSED_REMEDY
+        # The website was not down before the command, which was to set up what the outage blames.
         view = find_viewpoint(command.before)
         if _concerns_cause(refusal, outage) and view and find_outage(command.before, view) is None:
             return Rank.REFUSAL_BEHIND_OUTAGE
     problems = _select_findings(findings, Rank.FENCING_LOOP, Rank.REPEATED_FAILURE, Rank.PROBLEM, Rank.FENCE_DEVICE)
     if problems and _is_secondary(command, refusal, problems[0]):
         return Rank.SECONDARY_REFUSAL
+    # An attempt to repair an unmanaged resource, for which no corrected command is known.
     unmanaged = [item for item in _select_findings(findings, Rank.REQUESTED_STATE) if item.situation == "unmanaged"]
     if unmanaged and not refusal.remedies and _was_unsettled(command.before, unmanaged[0]):
         return Rank.REFUSAL_WHILE_UNMANAGED
@@ -388,9 +406,12 @@ def _ends_outage(refusal: Explanation, world: World) -> bool:
 def _concerns_cause(refusal: Explanation, problem: Explanation) -> bool:
     """Return whether a command was meant to set up something that a problem blames as missing or misconfigured."""
     causes = [cause for cause in problem.causes if cause.key in categories.LACKS_SETUP]
-    names = [name for cause in causes for name in (*cause.elements, *cause.fields.values())]
-    names += [str(value) for item in select_statements(problem, MISTAKE) for value in item.fields.values()]
-    return refusal.fields["topic"] in _SETUP_TOPICS and mentions_any(refusal.subject, names)
+    blamed: list[str] = []
+    for cause in causes:
+        blamed += [*cause.elements, *cause.fields.values()]
+    for mistake in select_statements(problem, MISTAKE):
+        blamed += [str(value) for value in mistake.fields.values()]
+    return refusal.fields["topic"] in _SETUP_TOPICS and mentions_any(refusal.subject, blamed)
 
 
 def _was_unsettled(past: World, problem: Explanation) -> bool:
@@ -405,13 +426,17 @@ def _was_unsettled(past: World, problem: Explanation) -> bool:
 def _keeps_node_out(refusal: Explanation, missing: Sequence[Explanation]) -> bool:
     """Return whether a refusal may be why nodes are missing, as opposed to a result of what keeps them out."""
     main_causes = [item.causes[0] for item in missing if item.causes]
+    # An obstacle is anything other than a setup that has not been done yet.
     is_obstructed = any(cause.key not in categories.NOT_SET_UP for cause in main_causes)
     topic = refusal.fields["topic"]
+    # A refused start of the cluster services is only a result if there is an obstacle.
     if topic == "unit" and CLUSTER_SERVICES.search(refusal.subject):
         return not is_obstructed
+    # Every node needs these steps.
     if topic in PREPARATIONS:
         return True
     if topic not in ("authentication", "setup") or is_obstructed:
         return False
+    # Authentication or setup was refused, which counts unless only other nodes are missing.
     missing_nodes = {item.subject for item in missing if item.situation in ("missing", "node")}
     return not missing_nodes or refusal.fields["node"] in missing_nodes

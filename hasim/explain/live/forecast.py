@@ -40,12 +40,14 @@ def verify_plan(explanation: Explanation, context: Context) -> Explanation:
     """Continue a copy of the simulation. If the announced action does not happen, say so and name any obstacle."""
     plan, lang = PLANS[explanation.situation], context.lang
     trial = run_trial(context.world, [])
-    missed = [node for node in explanation.targets if not _has_happened(plan, explanation.primitive, node, trial)]
-    if not missed:
+    missed_nodes = [node for node in explanation.targets if not _has_happened(plan, explanation.primitive, node, trial)]
+    if not missed_nodes:
         return explanation
-    fields = {"subject": explanation.subject, "nodes": missed}
+    # Reword the explanation around the action that did not happen and its first obstacle.
+    fields = {"subject": explanation.subject, "nodes": missed_nodes}
     action = Statement(ACTUAL_STATE, f"plan.{plan}", fields).describe(lang)
     obstacle = next(_describe_obstacles(explanation.primitive, context, trial), "")
+    # Why the cluster wants the action becomes a statement of its own.
     reason = explanation.fields.get("reason")
     if not reason and explanation.causes:
         reason = explanation.causes[0].describe(lang)
@@ -86,10 +88,12 @@ def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[s
         if leaf in own_leaves:
             yield obstacle
         else:
+            # The obstacle is another resource's, so say first that this one waits for it.
             dependency = ResourceDependency("waits", name, leaf.name).describe(lang)
             yield dependency + translate("why.separator", lang) + obstacle
     if own_leaves:
-        yield from (cause.describe(lang) for cause in search.find_unmanaged_parent(own_leaves[0]))
+        for cause in search.find_unmanaged_parent(own_leaves[0]):
+            yield cause.describe(lang)
 
 
 def _describe_obstacle(

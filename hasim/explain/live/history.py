@@ -40,17 +40,19 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
 
     `start` is the session start in epoch seconds. In a split cluster, the last transition that chose the node is used.
     """
-    node = ""
+    # Going back in time, first find the node of the last start, and then the transition that chose it.
+    start_node = ""
     for record in reversed(records):
-        if isinstance(record, OperationRecord) and not node:
+        if isinstance(record, OperationRecord) and not start_node:
             if record.resource == resource and record.operation in ("start", "promote", "migrate_from"):
-                node = record.node
-        elif isinstance(record, TransitionRecord) and node:
+                start_node = record.node
+        elif isinstance(record, TransitionRecord) and start_node:
             cib, now = record.cib, int(start + record.time / 1000)
             leaf = schedule(cib, now, explain=True, zone=zone).cluster.resource(resource)
-            if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != node:
-                continue
-            was_there = leaf.current_node is not None and leaf.current_node.name == node
+            if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != start_node:
+                continue  # This transition did not assign the primitive to that node.
+            # A transition that only kept the primitive there did not choose the node.
+            was_there = leaf.current_node is not None and leaf.current_node.name == start_node
             if not was_there:
                 return frozenset(tied.name for tied in find_colocation_root(leaf).tied_nodes)
     return frozenset()
@@ -74,11 +76,12 @@ def add_past_mistakes(explanation: Explanation, context: Context) -> Explanation
     if outcome is None or not (outcome.kind == "restarted" or explanation.warnings):
         return explanation
     cib, decided = outcome.decision.cib, to_epoch(context.world, outcome.decision.time)
-    then = explain_resource(cib, decided, outcome.resource, lang=context.lang, zone=context.zone)
-    if "multiple-active" in then.cause_keys and not explanation.hidden_cause:
-        leaf = resolve_primitives(unpack_cached(cib, decided, context.world.timezone), then.primitive)[0]
+    past = explain_resource(cib, decided, outcome.resource, lang=context.lang, zone=context.zone)
+    # It was active on several nodes then, which an enabled systemd unit may explain.
+    if "multiple-active" in past.cause_keys and not explanation.hidden_cause:
+        leaf = resolve_primitives(unpack_cached(cib, decided, context.world.timezone), past.primitive)[0]
         explanation = add_statements(explanation, find_enabled_unit(context.world, leaf, context.lang))
-    for mistake in select_statements(then, MISTAKE):
+    for mistake in select_statements(past, MISTAKE):
         if mistake in explanation.statements and not explanation.mistake:  # Only a warning now, but it decided then.
             explanation = add_statements(explanation, mistake)
     return explanation
@@ -88,10 +91,12 @@ def find_wait(explanation: Explanation, records: Sequence[EventRecord]) -> State
     """Name the pending operation that delays a planned action, if any."""
     if explanation.situation not in ("starts", "restarts", "moves", "stopping"):
         return None
+    # Go back to the latest transition, and keep the oldest operation since then that has not finished.
     finished = set()
     wait = None
     for item in reversed(records):
         if isinstance(item, TransitionRecord):
+            # If the running transition includes the resource, it does not wait for that transition to end.
             is_planned = any(row.resource.partition(":")[0] == explanation.primitive for row in item.actions)
             return None if is_planned else wait
         if isinstance(item, OperationRecord):
@@ -111,15 +116,17 @@ def add_restart(explanation: Explanation, context: Context) -> Explanation:
     if verbs.isdisjoint(("Restart", "Stop")):
         return explanation
     decided = to_epoch(context.world, latest.time)
-    then = explain_resource(latest.cib, decided, explanation.subject, lang=context.lang, zone=context.zone)
+    past = explain_resource(latest.cib, decided, explanation.subject, lang=context.lang, zone=context.zone)
+    # A plain stop is only explained if it ended one of several copies.
     if "Stop" in verbs:
-        causes = [cause for cause in then.causes if cause.key == "multiple-active"]
+        causes = [cause for cause in past.causes if cause.key == "multiple-active"]
         stop = Statement(HIDDEN_CAUSE, "hidden_cause.stopped", {"cause": causes[0]}) if causes else None
         return add_statements(explanation, stop, first=True)
-    if "reason" not in then.fields:
+    # The transition planned a restart, so its reason replaces the present one.
+    if "reason" not in past.fields:
         return explanation
-    reason = translate("placement_reason.restarting", context.lang, reason=then.fields["reason"])
-    return replace(explanation, cited=then.cited, fields={**explanation.fields, "reason": reason})
+    reason = translate("placement_reason.restarting", context.lang, reason=past.fields["reason"])
+    return replace(explanation, cited=past.cited, fields={**explanation.fields, "reason": reason})
 
 
 def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
@@ -127,9 +134,10 @@ def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
     if not any(leaf.configured_id == name and leaf.in_clone for leaf in context.cluster.leaves()):
         return
     operations = (record for record in context.records if isinstance(record, OperationRecord))
-    latest = {record.node: record for record in operations if record.resource.partition(":")[0] == name}
+    last_operations = {record.node: record for record in operations if record.resource.partition(":")[0] == name}
     for node in context.facts.missing_nodes:
-        has_failed_to_stop = node in latest and latest[node].operation == "stop" and latest[node].rc
+        last = last_operations.get(node)
+        has_failed_to_stop = last is not None and last.operation == "stop" and last.rc
         if not has_failed_to_stop:
             continue
         fencing = _find_last_fencing(context, node)
@@ -143,17 +151,22 @@ def find_past_fencing(context: Context, node: str, *, is_unclean: bool) -> Itera
     if not is_unclean and (fencing := _find_last_fencing(context, node)):
         key = "actual_state.fenced" if fencing["reason"] else "actual_state.fenced.no_reason"
         yield Statement(ACTUAL_STATE, key, {"subject": node, **fencing})
+    yield from _explain_exit_after_fencing(context, node)
+
+
+def _explain_exit_after_fencing(context: Context, node: str) -> Iterator[Statement]:
+    """State why Pacemaker is down on a running machine, if it has learned of its own fencing since the boot."""
     machine = context.world.machines[node]
-    latest = {record.kind: record.time for record in context.records if getattr(record, "target", "") == node}
-    was_notified = latest.get("fenced-alive", machine.booted) > machine.booted
+    last_times = {record.kind: record.time for record in context.records if getattr(record, "target", "") == node}
+    was_notified = last_times.get("fenced-alive", machine.booted) > machine.booted
     if not was_notified or not machine.on or context.world.stacks[node].launcher is not None:
         return
     if machine.storage_fenced:
-        kind = "storage"
-    elif machine.booted > latest.get("fencing", machine.booted):
-        kind = "early"
+        kind = "storage"  # The device only cut off the shared storage.
+    elif machine.booted > last_times.get("fencing", machine.booted):
+        kind = "early"  # The node rebooted and rejoined before the confirmation arrived.
     else:
-        kind = "alive"
+        kind = "alive"  # The device reported success, but the machine kept running.
     yield Statement(ACTUAL_STATE, f"actual_state.fenced.{kind}", {"node": node})
 
 

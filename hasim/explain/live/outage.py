@@ -36,6 +36,7 @@ def find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitiv
     server = _find_first(web_servers, website.servers)
     if address is None or server is None:
         return None
+    # If the probe has no verdict while a resource is down, request the page from the configured address.
     response = http_client.probe_website(sim)
     are_both_running = running.get(server.configured_id) and running.get(address.configured_id)
     if response is None and not are_both_running:
@@ -51,7 +52,10 @@ def _find_first(leaves: Sequence[Primitive], names: Iterable[str]) -> Primitive 
 
 
 def explain_outage(context: Context) -> Explanation | None:
-    """Explain why the client does not get the web page. Return None if it does, or if there is no website."""
+    """Explain why the client does not get the web page. Return None if it does, or if there is no website.
+
+    The first suspect that is not running, or that has a fault, is blamed.
+    """
     if (outage := find_outage(context.world, context.viewpoint)) is None:
         return None
     address, server, response = outage
@@ -60,10 +64,8 @@ def explain_outage(context: Context) -> Explanation | None:
     kind, fields = _inspect_server(context.world, response, context.lang)
     for leaf in _list_suspects(context, address, server, response):
         explanation = explain_in_context(context, leaf.configured_id)
-        if leaf is address and explanation.is_requested:  # Undoing the request does not help a broken server.
-            behind = explain_in_context(context, server.configured_id)
-            if (behind.hidden_cause or behind.agent_error) and explanation.cause_keys <= behind.cause_keys:
-                explanation = behind
+        if leaf is address and explanation.is_requested:
+            explanation = _prefer_broken_server(context, explanation, server)
         has_fault = select_statements(explanation, MISTAKE, HIDDEN_CAUSE, ACTUAL_STATE)
         if explanation.situation.startswith("running") and not has_fault:
             continue
@@ -75,6 +77,18 @@ def explain_outage(context: Context) -> Explanation | None:
     # No resource is to blame, so the server's answer is all that can be told.
     explanation = Explanation(server.configured_id, f"outage.{kind}", {"nodes": nodes, **fields}, lang=context.lang)
     return add_statements(explanation, *symptoms)
+
+
+def _prefer_broken_server(context: Context, of_address: Explanation, server: Primitive) -> Explanation:
+    """Return the server's explanation if it has the address's causes and a fault, or else that of the address.
+
+    The address is in a requested state, but undoing the request does not help a broken server.
+    """
+    of_server = explain_in_context(context, server.configured_id)
+    is_broken = of_server.hidden_cause or of_server.agent_error
+    if is_broken and of_address.cause_keys <= of_server.cause_keys:
+        return of_server
+    return of_address
 
 
 def _list_symptoms(context: Context, response: http_client.ClientResponse, nodes: str) -> list[Statement]:
@@ -96,9 +110,9 @@ def _list_suspects(
     """Return the resources that may be to blame for a response, most likely first."""
     if response.seen == http_client.ERROR:
         return []
-    if not response.servers:
+    if not response.servers:  # No machine answers.
         return [address, server]
-    if len(response.servers) > 1:
+    if len(response.servers) > 1:  # Several machines answer for the address.
         return [address]
     # Another server may be the one that clients connect to, as a proxy is.
     others = {}
@@ -124,6 +138,7 @@ def _inspect_machine(world: World, machine: Machine, address: str, lang: str) ->
     if machine.is_blocking(f"{http_client.PORT}/tcp", source=http_client.ADDRESS):
         return "firewall", {}
     if not (listeners := find_listeners(machine, *target)):
+        # Nothing listens there, so a web server either uses another socket or does not run.
         sockets = _list_sockets(machine)
         kind = "port" if sockets else "no-server"
         return kind, {"sockets": format_list(sockets, lang)}
@@ -131,6 +146,7 @@ def _inspect_machine(world: World, machine: Machine, address: str, lang: str) ->
     connection = accept_connection(Simulation(world), machine.name, target, http_client.ADDRESS, request)
     if connection is None or (page := connection.response) is None:
         return "unknown", {}
+    # The server has answered, but not with the page.
     config = listeners[0].data["server"]
     fields = {"root": config.site_root or config.document_root, "status": f"{page.status} {page.reason}".strip()}
     if page.lacks_index:

@@ -59,6 +59,7 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
     explainer = ReactionExplainer(episodes, world, explanation.lang)
     if explanation.situation.startswith(("node", "missing")):
         if reaction := explainer.explain_fencing(explanation.subject):
+            # The reaction already tells when and why the node was fenced.
             others = (each for each in explanation.statements if each.key not in _PAST_FENCINGS)
             explanation = replace(explanation, statements=tuple(others))
     elif explanation.situation == "running":
@@ -76,7 +77,8 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
     for name, value in fields.items():
         if isinstance(value, tuple):
             fields[name] = format_names(value, lang)
-    what, node = format_names(trigger.resources, lang), format_names(trigger.nodes, lang)
+    what = format_names(trigger.resources, lang)
+    node = format_names(trigger.nodes, lang)
     count = len(trigger.resources or trigger.nodes)
     clause = translate(f"caption.{trigger.kind}", lang, **{"what": what, "node": node, "count": count, **fields})
     return clause.replace("|", "")
@@ -87,8 +89,9 @@ def is_current(cause: Cause, world: World) -> bool:
     if cause.key != "unreachable":
         return True
     hosts = cause.fields["hosts"].split()
-    wired = [node for node in cause.nodes if hosts and world.machines[node].addresses]
-    return not any(all(world.network.is_host_reachable(node, host) for host in hosts) for node in wired)
+    wired_nodes = [node for node in cause.nodes if hosts and world.machines[node].addresses]
+    reconnected = (node for node in wired_nodes if all(world.network.is_host_reachable(node, host) for host in hosts))
+    return next(reconnected, None) is None
 
 
 def _merge_triggers(triggers: Sequence[Effect]) -> list[Effect]:
@@ -153,6 +156,7 @@ def _name_quorum_rule(ring: CorosyncState, policy: str) -> str:
         if is_tie:
             return "tie_won"
         return "device" if ring.has_device_vote else "majority"
+    # The partition has no quorum. A policy that lets resources run anyway matters more than the reason.
     if policy in ("ignore", "freeze"):
         return policy
     if ring.waiting:
@@ -185,7 +189,11 @@ class ReactionExplainer:
     lang: str
 
     def explain_placement(self, present: Explanation) -> Reaction | None:
-        """Explain how a running resource came to be where it is."""
+        """Explain how a running resource came to be where it is, or return None if the episodes do not tell.
+
+        In order of precedence, the reaction is about a clone instance that has just been stopped, a second copy of a
+        resource that must run once, or the outcome that last placed the resource.
+        """
         running = find_running(self.world).get(present.primitive, [])
         if reaction := self._explain_lost_instance(present, running):
             return reaction
@@ -195,15 +203,22 @@ class ReactionExplainer:
         is_clone = self._is_clone(outcome)
         if is_clone and episode is not self._find_last_reaction():
             return None  # The instances were placed at different times.
-        if not is_clone and len(running) > 1:
+        runs_twice = not is_clone and len(running) > 1
+        if runs_twice:
             return self._explain_duplicate(episode, outcome, running)
         if present.actual_state or present.hidden_cause or present.symptom:
             return None  # The cluster's reasons matter less than what it does not know.
+        return self._explain_with_best_reason(present, episode, outcome, is_clone=is_clone)
+
+    def _explain_with_best_reason(
+        self, present: Explanation, episode: Episode, outcome: Outcome, *, is_clone: bool
+    ) -> Reaction:
+        """Explain a placement with the scheduler's reason of that time or, if it may be outdated, the present one."""
         # The scheduler places a new resource before its probes show where it cannot run.
         was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
-        if is_clone or (episode is self.episodes[-1] and not was_premature):
+        is_up_to_date = episode is self.episodes[-1] and not was_premature
+        if is_clone or is_up_to_date:
             return self.explain_outcome(episode, outcome)
-        # The reason of that time may be gone, so the present one follows.
         return self._tell_outcome(episode, outcome, self._describe_stay(present))
 
     def _explain_lost_instance(self, present: Explanation, running: Sequence[str]) -> Reaction | None:
@@ -216,9 +231,11 @@ class ReactionExplainer:
             return None
         was_running = outcome.node in find_running(episode.before).get(name, ())
         if not was_running or outcome.node in running:
-            return None
-        causes = [cause for cause in present.causes if outcome.node in cause.nodes] or present.causes
-        return self._tell_outcome(episode, outcome, [self._describe_cause(cause) for cause in causes[:1]])
+            return None  # No instance was lost, or it is back.
+        causes_on_node = [cause for cause in present.causes if outcome.node in cause.nodes]
+        causes = causes_on_node or present.causes
+        clauses = [self._describe_cause(cause) for cause in causes[:1]]
+        return self._tell_outcome(episode, outcome, clauses)
 
     def _find_placement(self, name: str, running: Sequence[str]) -> tuple[Episode, Outcome] | None:
         """Return the outcome that last placed a primitive and its episode, if the primitive still runs there."""
@@ -253,11 +270,12 @@ class ReactionExplainer:
             return None
         episode = self.episodes[-1]
         if not episode.triggers or not find_running(episode.before).get(name):
-            return None
+            return None  # No trigger is known, or the resource was already down.
         obstacles = self.list_obstacles(present)
         stops = [outcome for outcome in episode.outcomes if (outcome.resource, outcome.kind) == (name, "stopped")]
         if stops:
             return self._tell_outcome(episode, stops[0], obstacles)
+        # It went down without a stop by the cluster.
         return self.tell(self._say("event.down", resource=name), episode.triggers, obstacles, about=(name,))
 
     def explain_fencing(self, node: str) -> Reaction | None:
@@ -266,13 +284,17 @@ class ReactionExplainer:
             return None
         fencing = next((each for each in reversed(episode.fencings) if each.node == node), None)
         if fencing is None or fencing.request is None:
-            return None
+            return None  # Without a request, an administrator only declared the node to be off.
         event = self._say("event.fenced", node=node, when=format_time(self.world, fencing.time))
         triggers = [trigger for trigger in episode.triggers if trigger.time <= fencing.request.time]
-        return self.tell(event, triggers, self._list_fencing_deciders(episode, fencing, triggers), about=(node,))
+        deciders = self._list_fencing_deciders(episode, fencing, triggers)
+        return self.tell(event, triggers, deciders, about=(node,))
 
     def _list_fencing_deciders(self, episode: Episode, fencing: Fencing, triggers: Sequence[Effect]) -> list[Clause]:
-        """Say who or what had a node fenced, if that is known."""
+        """Say who or what had a node fenced, if that is known.
+
+        The first that applies is named: a user's request, the watchdog, a fence race, or the scheduler's reason.
+        """
         node = fencing.node
         if any(trigger.kind == "fence_requested" for trigger in triggers):
             return [Clause(self._say("fenced.requested"))]
@@ -285,15 +307,20 @@ class ReactionExplainer:
         return []
 
     def explain_membership(self, event: str, node: str, kinds: tuple[str, ...]) -> Reaction:
-        """Explain the last change of a node's membership or quorum by the triggers with these prefixes."""
+        """Explain the last change of a node's membership or quorum.
+
+        `event` is the clause that states the change. Only the triggers whose kind starts with one of `kinds` are named.
+        """
+        # Take the triggers that preceded the last change.
         triggers = []
         for episode in reversed(self.episodes):
-            changes = [each.time for each in episode.select(records.MembershipRecord) if each.node == node]
-            if changes:
-                earlier = (trigger for trigger in episode.triggers if trigger.time <= changes[-1])
+            change_times = [each.time for each in episode.select(records.MembershipRecord) if each.node == node]
+            if change_times:
+                earlier = (trigger for trigger in episode.triggers if trigger.time <= change_times[-1])
                 triggers = [trigger for trigger in earlier if trigger.kind.startswith(kinds)]
                 break
         clauses = self.describe_quorum(node)
+        # If quorum is missing, a faulty link to another node comes before the count of votes.
         ring = self.world.stacks[node].corosync
         if ring is not None and not ring.quorate:
             mistakes = [cause for other in self.world.nodes for cause in diagnose_link(self.world, node, other)]
@@ -363,13 +390,17 @@ class ReactionExplainer:
         return text[0].upper() + text[1:]
 
     def _describe_cause(self, cause: Cause, *, with_tie: bool = False) -> Clause:
-        """Describe a cause briefly, together with the dependency through which it applies."""
+        """Describe a cause briefly, together with the dependency through which it applies.
+
+        If a tie placed the resource on which this one depends, the tie is only mentioned `with_tie`.
+        """
         text = cause.describe(self.lang)
         # The totals matter if the other node has a score too, or if the total names a larger term.
-        is_plain = cause.fields.get("rival") == "0" and _SCORE.fullmatch(cause.fields["score"])
-        if is_plain and has_message(key := f"reaction.cause.{cause.key}"):
+        can_omit_totals = cause.fields.get("rival") == "0" and _SCORE.fullmatch(cause.fields["score"])
+        if can_omit_totals and has_message(key := f"reaction.cause.{cause.key}"):
             text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
-        texts = [*describe_links([cause], self.lang)[:1], text]
+        first_link = describe_links([cause], self.lang)[:1]
+        texts = [*first_link, text]
         if cause.links and cause.key in _TIES and not with_tie:  # How a tie placed the other resource is a detail.
             return Clause(texts[0])
         setting = cause.settings[0].name if cause.settings else ""
@@ -380,8 +411,10 @@ class ReactionExplainer:
     def list_reasons_to_stay(self, present: Explanation) -> list[Clause]:
         """Return what keeps a running resource on its node. A preference that loses comes with what beats it."""
         causes = [cause for cause in present.causes if cause.key not in _PAST_FAILURES]
-        contested = [replace(cause, links=()) for cause in causes[1:2] if cause.key in ("tied", "outweighed")]
-        return [self._describe_cause(cause, with_tie=True) for cause in (*causes[:1], *contested)]
+        reasons = causes[:1]
+        if len(causes) > 1 and causes[1].key in ("tied", "outweighed"):
+            reasons.append(replace(causes[1], links=()))
+        return [self._describe_cause(cause, with_tie=True) for cause in reasons]
 
     def list_obstacles(self, present: Explanation) -> list[Clause]:
         """Return what keeps a resource down, unless a fault outside the cluster's view explains that better."""
@@ -400,25 +433,37 @@ class ReactionExplainer:
         return any(leaf.in_clone or leaf.bundle for leaf in leaves)
 
     def _list_deciders(self, episode: Episode, outcome: Outcome) -> list[Clause]:
-        """Return what decided an outcome: an event of the episode or, failing that, the scheduler's reason."""
+        """Return what decided an outcome: an event of the episode or, failing that, the scheduler's reason.
+
+        Events come first because they are more specific than scores. The first of these that applies is named: a
+        recovery in place, a removed obstacle, a new clone instance, the fencing of the previous node, and a promotion.
+        """
+        # A monitor found a failure, and the fail count allowed a restart on the same node.
         if outcome.kind == "restarted" and (recovery := self._describe_recovery(episode, outcome)):
             return [recovery]
+        # A cleanup or a lifted ban has opened the node again.
         if outcome.kind in ("started", "moved") and (obstacle := self._describe_former_obstacle(episode, outcome)):
             return [obstacle]
         if outcome.kind == "started" and self._is_clone(outcome):
             return [Clause(self._say("clone", resource=outcome.resource))]
+        # The resource had to wait until its previous node was fenced.
         hosts = _find_previous_hosts(episode, outcome)
         for fencing in episode.fencings:
             if fencing.node in hosts and outcome.decision.time <= fencing.time <= outcome.time:
                 return [self._describe_takeover(episode, fencing)]
         if outcome.kind == "promoted":
             return [Clause(self._say("promotion", node=outcome.node))]
-        now, zone = to_epoch(self.world, outcome.decision.time), get_timezone(self.world.timezone)
-        then = explain_resource(outcome.decision.cib, now, outcome.resource, lang=self.lang, zone=zone)
+        return self._list_scheduler_deciders(episode, outcome, hosts)
+
+    def _list_scheduler_deciders(self, episode: Episode, outcome: Outcome, hosts: Sequence[str]) -> list[Clause]:
+        """Return the reason that the scheduler had when it planned an outcome. `hosts` are the previous nodes."""
+        decided = to_epoch(self.world, outcome.decision.time)
+        zone = get_timezone(self.world.timezone)
+        then = explain_resource(outcome.decision.cib, decided, outcome.resource, lang=self.lang, zone=zone)
         if then.situation.startswith("restarts"):
             return [Clause(then.fields["reason"])]
         if then.is_problem or outcome.kind == "restarted":
-            return []
+            return []  # The reasons for a placement would not explain this outcome.
         return self._list_placement_deciders(episode, outcome, then, hosts)
 
     def _list_placement_deciders(
@@ -427,16 +472,20 @@ class ReactionExplainer:
         """Say why a resource went to its node. `then` explains that decision, and `hosts` are its previous nodes."""
         cause = _find_main_cause(then, hosts)
         if cause and not is_current(cause, self.world):
-            return []
+            return []  # The cause no longer holds.
         choice = self._describe_choice(episode, outcome, then, cause)
+        # A takeover from a node that has left the partition.
         for host in hosts:
             if is_outside_partition(outcome.decision.cib, host):
                 return self._list_takeover_deciders(outcome, host, choice)
+        # Quorum decided if it has just been gained, or if the cluster acted without it.
         has_gained_quorum = any(trigger.kind == "quorum.gained" for trigger in episode.triggers)
         if has_gained_quorum or not self._unpack(outcome.decision).quorate:
             return self.describe_quorum(outcome.node)
+        # There was nothing to choose, because the other nodes were unavailable.
         if not choice and then.cause_keys & _NODE_STATES:
             return self._describe_only_node(episode, outcome, then)
+        # An ordinary choice by scores, which stickiness could have prevented if it was a move.
         if then.situation == "moves" and cause and self._lacked_stickiness(outcome, cause):
             choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
         return choice
@@ -445,15 +494,16 @@ class ReactionExplainer:
         self, episode: Episode, outcome: Outcome, then: Explanation, cause: Cause | None
     ) -> list[Clause]:
         """Name a failed start on another node that the scheduler's causes omit, or else the main cause."""
-        tried = _find_last_failed_start(episode, outcome)
-        if tried and tried != outcome.node and then.cause_keys.isdisjoint(categories.CANNOT_START):
-            return [Clause(self._say("tried", resource=outcome.resource, node=tried))]
+        failed_node = _find_last_failed_start(episode, outcome)
+        if failed_node and failed_node != outcome.node and then.cause_keys.isdisjoint(categories.CANNOT_START):
+            return [Clause(self._say("tried", resource=outcome.resource, node=failed_node))]
         return [self._describe_cause(cause)] if cause else []
 
     def _describe_only_node(self, episode: Episode, outcome: Outcome, then: Explanation) -> list[Clause]:
         """Say that one node was left, after the state of another one that the triggers do not mention."""
         only_node = Clause(self._say("only_node", node=outcome.node))
-        departed = {node for each in episode.triggers if each.kind.startswith(_DEPARTURES) for node in each.nodes}
+        departures = [trigger for trigger in episode.triggers if trigger.kind.startswith(_DEPARTURES)]
+        departed = {node for trigger in departures for node in trigger.nodes}
         for cause in then.causes:
             if cause.key in _NODE_STATES and departed.isdisjoint(cause.nodes):
                 return [self._describe_cause(cause), only_node]
@@ -461,13 +511,15 @@ class ReactionExplainer:
 
     def _describe_former_obstacle(self, episode: Episode, outcome: Outcome) -> Clause | None:
         """Name the failure or the ban that had kept a resource off its node, if the only trigger has removed one."""
-        triggers, cib = episode.find_triggers(outcome), get_current_cib(episode.before)
+        triggers = episode.find_triggers(outcome)
+        cib = get_current_cib(episode.before)
         if cib is None or len(triggers) != 1 or triggers[0].kind not in ("cleanup", "cleared", "ban_removed"):
             return None
         if cib.by_id(outcome.resource) is None:
-            return None
+            return None  # The resource did not exist yet.
         now, zone = int(episode.before.now), get_timezone(self.world.timezone)
-        for cause in explain_resource(cib, now, outcome.resource, lang=self.lang, zone=zone).causes:
+        before_trigger = explain_resource(cib, now, outcome.resource, lang=self.lang, zone=zone)
+        for cause in before_trigger.causes:
             if outcome.node in cause.nodes and cause.key in (*categories.FAILURE_BAN, "cli-ban"):
                 obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,)))
                 return Clause(self._say("former_obstacle", obstacle=obstacle.text), obstacle.setting)
@@ -493,7 +545,7 @@ class ReactionExplainer:
         if not (failures and counts and leaves):
             return None
         fail_count = counts[-1].value
-        threshold = leaves[0].migration_threshold or INFINITY
+        threshold = leaves[0].migration_threshold or INFINITY  # 0 means no limit.
         if fail_count >= threshold:
             return None
         key = "recovered" if threshold < INFINITY else "recovered.no_threshold"
@@ -501,11 +553,12 @@ class ReactionExplainer:
         return Clause(text, "migration-threshold")
 
     def _describe_takeover(self, episode: Episode, fencing: Fencing) -> Clause:
-        """Say how the previous node of a resource was fenced."""
+        """Say how the previous node of a resource was fenced: in a race, by its watchdog, or by a plain request."""
         if race := self._describe_race(episode, fencing):
             return race
         if any(reset.node == fencing.node for reset in episode.select(records.WatchdogRecord)):
             return Clause(self._say("takeover.watchdog", node=fencing.node))
+        # The scheduler's reason is only given if no user asked for the fencing.
         reason = describe_fencing_reason(fencing, self.world, self.lang)
         is_requested = any(trigger.kind == "fence_requested" for trigger in episode.triggers)
         key = "takeover.fenced" if reason and not is_requested else "takeover.confirmed"
@@ -518,37 +571,48 @@ class ReactionExplainer:
         return "on-fail" if is_policy else "stonith-enabled"
 
     def _describe_race(self, episode: Episode, fencing: Fencing) -> Clause | None:
-        """Say who won, if two nodes tried to fence each other."""
-        won, lost = fencing.request, fencing.rival
-        if won is None or won.asker == fencing.node:
-            return None
-        names = {"node": fencing.node, "other": won.asker}
+        """Say who won, if two nodes tried to fence each other.
+
+        Either both requests succeeded, or a delay held the loser back, or the winner was merely first.
+        """
+        winner, loser = fencing.request, fencing.rival
+        if winner is None or winner.asker == fencing.node:
+            return None  # No other node asked for this fencing.
+        names = {"node": fencing.node, "other": winner.asker}
         completed = [(each.request.asker, each.node) for each in episode.fencings if each.request]
-        if (fencing.node, won.asker) in completed:
+        has_fenced_back = (fencing.node, winner.asker) in completed
+        if has_fenced_back:
             return Clause(self._say("fenced.both", **names), "no-quorum-policy")
-        if lost is None:
-            return None
-        winner_delays, loser_delays = Counter(dict(won.delays)), Counter(dict(lost.delays))
+        if loser is None:
+            return None  # The fenced node made no request, so there was no race.
+        # The milliseconds that each option added to a request.
+        winner_delays, loser_delays = Counter(dict(winner.delays)), Counter(dict(loser.delays))
         waited_longer = loser_delays.total() > winner_delays.total()
         # A delay that ended before the winner's did not hold the loser back.
-        ended_later = lost.time + loser_delays.total() > won.time + winner_delays.total()
+        ended_later = loser.time + loser_delays.total() > winner.time + winner_delays.total()
         if waited_longer and ended_later:
-            option, delay_ms = (loser_delays - winner_delays).most_common(1)[0]
-            return Clause(self._say("fenced.delayed", **names, option=option, seconds=f"{delay_ms / 1000:g}"), option)
-        if not won.delays and not lost.delays:
+            extra_delays = loser_delays - winner_delays
+            option, delay_ms = extra_delays.most_common(1)[0]
+            text = self._say("fenced.delayed", **names, option=option, seconds=f"{delay_ms / 1000:g}")
+            return Clause(text, option)
+        if not winner.delays and not loser.delays:
             return Clause(self._say("fenced.race.no_delay", **names))
         return Clause(self._say("fenced.race", **names))
 
     def _list_takeover_deciders(self, outcome: Outcome, lost: str, choice: list[Clause]) -> list[Clause]:
-        """Say what allowed a takeover from a node that was not fenced."""
+        """Say what allowed a takeover from the node `lost`, which was not fenced.
+
+        The clauses are about quorum, and then either `choice`, the reason for the new node, or disabled fencing.
+        """
         options = self._unpack(outcome.decision).options
         clauses = []
         ring = self.world.stacks[outcome.node].corosync
         if ring is not None and lost not in ring.members:
+            # Quorum needs explaining if the lost node lives on, or if the rest has no plain majority.
             is_partitioned = self.world.machines[lost].on and self.world.stacks[lost].corosync is not None
             has_majority = 2 * ring.total > ring.expected and not ring.has_device_vote
-            is_irrelevant = ring.quorate and options.no_quorum_policy == "ignore"
-            if (is_partitioned or not has_majority) and not is_irrelevant:
+            is_quorum_irrelevant = ring.quorate and options.no_quorum_policy == "ignore"
+            if (is_partitioned or not has_majority) and not is_quorum_irrelevant:
                 clauses += self.describe_quorum(outcome.node)
         if not choice and not options.fencing_enabled:
             text = self._say("takeover.unfenced", resource=outcome.resource, node=lost)
@@ -557,21 +621,23 @@ class ReactionExplainer:
 
     def _explain_duplicate(self, episode: Episode, outcome: Outcome, running: Sequence[str]) -> Reaction | None:
         """Explain a split brain: why the old node has kept its copy, and why nothing has stopped it."""
-        old = next(node for node in running if node != outcome.node)
+        old_node = next(node for node in running if node != outcome.node)
         options = self._unpack(outcome.decision).options
-        ring = self.world.stacks[old].corosync
+        ring = self.world.stacks[old_node].corosync
         nodes = format_names(running, self.lang)
-        if any(fencing.node == old and fencing.request is None for fencing in episode.fencings):
-            text = self._say("split_brain.confirmed", node=old, resource=outcome.resource, nodes=nodes)
+        was_declared_off = any(fencing.node == old_node and fencing.request is None for fencing in episode.fencings)
+        if was_declared_off:
+            text = self._say("split_brain.confirmed", node=old_node, resource=outcome.resource, nodes=nodes)
             return self._tell_outcome(episode, outcome, [Clause(text)])
-        is_frozen = "corosync" in self.world.stacks[old].frozen  # It still has the members and votes of the past.
+        is_frozen = "corosync" in self.world.stacks[old_node].frozen  # It still has the members and votes of the past.
+        # The only other case to explain is a node that is cut off while fencing is disabled.
         if options.fencing_enabled or ring is None or (outcome.node in ring.members and not is_frozen):
             return None
-        text = self._say("split_brain", node=old, resource=outcome.resource, nodes=nodes)
+        text = self._say("split_brain", node=old_node, resource=outcome.resource, nodes=nodes)
         clauses = [Clause(text, "stonith-enabled")]
         if is_frozen or (ring.quorate and options.no_quorum_policy == "ignore"):
             return self._tell_outcome(episode, outcome, clauses)  # Quorum would not have stopped it either way.
-        return self._tell_outcome(episode, outcome, [*clauses, *self.describe_quorum(old)])
+        return self._tell_outcome(episode, outcome, [*clauses, *self.describe_quorum(old_node)])
 
     def describe_quorum(self, node: str) -> list[Clause]:
         """Count the present votes of a node's partition, and name the rule that decides its quorum (votequorum(5))."""

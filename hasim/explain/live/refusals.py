@@ -92,9 +92,10 @@ def explain_refusals(
     for command in refused[-MAX_REFUSALS:]:
         if _is_in_place(command, world) or _is_redundant_test(command, world):
             continue
-        working_line, after = _find_working_line(command, world)
-        if after is not None and _edits_cib(command) and _read_cib(after) == _read_cib(world):
+        working_line, world_after = _find_working_line(command, world)
+        if world_after is not None and _edits_cib(command) and _read_cib(world_after) == _read_cib(world):
             continue  # It would succeed now, but change nothing.
+        # Only a command that still fails as typed can have an obstacle.
         obstacle = None
         if working_line != command.line:
             obstacle = next(_find_obstacles(command, world), None)
@@ -112,9 +113,10 @@ def _classify_commands(commands: Sequence[PastCommand], world: World) -> tuple[l
         if not is_changing_command(command.line):
             continue
         if not _was_refused(command):
+            # A success settles the refusals that it makes up for.
             pending = {key: past for key, past in pending.items() if not _supersedes(command, past, succeeded, world)}
             succeeded.append(command)
-        elif not _is_repetition(command, succeeded):
+        elif not _is_repetition(command, succeeded):  # Repeating a success misses nothing.
             pending[command.node, command.line] = command
     return list(pending.values()), succeeded
 
@@ -150,8 +152,10 @@ def _split_command(whole: PastCommand) -> Iterator[PastCommand]:
     if cannot_split or (is_success and is_changing_command(whole.line)):
         yield whole
     elif is_success:
+        # Nothing failed, so all commands can share the result.
         yield from (replace(whole, line=line) for line in lines)
     elif any(map(is_changing_command, lines)):
+        # Something may have failed, and only a replay shows which command.
         yield from _replay_chains(whole, chains)
 
 
@@ -184,7 +188,9 @@ def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
     change = _parse_line(command.line)[0]
     if change.topic in ("unit", "cluster-services") and CLUSTER_SERVICES.search(command.line):
         if _START_FAILURE.search(command.result.stderr) or change.topic == "cluster-services":
-            yield from (cause for cause in diagnose_node(world, command.node) if cause.key not in categories.OFFLINE)
+            # That the node is offline is the result of the refusal, not its cause.
+            causes = diagnose_node(world, command.node)
+            yield from (cause for cause in causes if cause.key not in categories.OFFLINE)
     elif change.topic == "authentication" or "scp" in change.verbs:
         yield from diagnose_hosts(world, command.node, _list_nodes_to_resolve(command, world))
         for peer in world.nodes:
@@ -263,6 +269,7 @@ def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], w
     """Name a command that one node lacks, if the refused command succeeds after it on a copy of the world."""
     done = {(past.node, past.line) for past in succeeded}
     preparations = [past for past in succeeded if _parse_line(past.line)[0].topic in PREPARATIONS]
+    # The preparations that succeeded on one node, paired with each node on which they did not.
     omitted = [(past, node) for past, node in product(preparations, world.nodes) if (node, past.line) not in done]
     for past, node in omitted[-MAX_TRIALS:]:
         sim = Simulation(world)
@@ -345,10 +352,11 @@ def _is_local(change: _Change) -> bool:
 def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[PastCommand], world: World) -> bool:
     """Return whether a successful command corrects, replaces, or reverses a refused one."""
     names = _list_names(world)
+    # Whether no other change has succeeded between the two commands.
     is_next_success = not succeeded or succeeded[-1].before.time <= refused.before.time
     for new, old in product(_parse_line(command.line), _parse_line(refused.line)):
         if _is_local(old) and command.node != refused.node:
-            continue
+            continue  # A local change can only be made up for on its own node.
         if _deletes_subject(new, old):
             return True
         if (new.topic, new.edits_file) != (old.topic, old.edits_file):
@@ -383,7 +391,10 @@ def _read_arguments(line: str) -> set[str]:
 
 
 def _has_same_target(new: _Change, old: _Change, names: Collection[str]) -> bool:
-    """Return whether a change repeats enough operands of an earlier one to be about the same thing."""
+    """Return whether a change repeats enough operands of an earlier one to be about the same thing.
+
+    Usually the first operand must recur. Resources, new elements, and units have their own rules.
+    """
     repeated = [word for word in old.operands if _is_among(word, new.operands, names)]
     has_same_subject = not old.operands or old.operands[0] in repeated
     if old.topic == "resource":
@@ -394,7 +405,7 @@ def _has_same_target(new: _Change, old: _Change, names: Collection[str]) -> bool
         return has_same_subject and not set(settings).isdisjoint(repeated)
     if old.has_flag("creates"):  # The first operand may be a new name, so most of the operands decide.
         return len(repeated) > len(old.operands) * 2 / 3
-    if old.topic == "unit":
+    if old.topic == "unit":  # Every unit must be named again.
         return len(repeated) == len(old.operands)
     return has_same_subject
 
@@ -410,8 +421,8 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
     """Return whether the machine or the cluster is already in the state that a command asked for."""
     change = _parse_line(command.line)[0]
     if change.topic == "unit" and change.verbs[-1] in ("start", "stop") and change.operands:
-        is_unknown = "not " in command.result.stderr
-        if not is_unknown:  # An unknown unit is inactive too.
+        is_unknown_unit = "not " in command.result.stderr
+        if not is_unknown_unit:  # An unknown unit is inactive too.
             machine = world.machines[command.node]
             should_be_active = change.verbs[-1] == "start"
             units = (name if "." in name else f"{name}.service" for name in change.operands)
@@ -426,15 +437,18 @@ def _is_in_cluster(command: PastCommand, change: _Change, world: World) -> bool:
     viewpoint = find_viewpoint(world)
     if viewpoint is None or change.edits_file:
         return False
+    # crmsh created the group, but without a member that it did not know.
     if change.topic == "group" and not command.result.exit and _MISSING_MEMBER.search(command.result.stderr):
         return not _find_incomplete_group(command, world)
     starts_cluster = change.topic == "cluster-services" and change.verbs[-1] == "start"
     if starts_cluster or change.topic in ("setup", "authentication"):
         return set(world.nodes) <= set(viewpoint.members)
+    # A deletion is in place if none of its operands exists.
     if change.topic == "deletion":
         return not mentions_any(command.line, _list_names(world))
     if change.has_flag("creates") and change.operands and _matches_element(command.line, change, viewpoint.cib):
         return True
+    # Otherwise, rely on the error message. An existing resource may have another definition.
     return change.topic != "resource" and bool(re.search(r"already|[Dd]uplicate", command.result.stderr))
 
 
@@ -444,25 +458,30 @@ def _matches_element(line: str, change: _Change, cib: Cib) -> bool:
     element = cib.by_id(name)
     if element is None or not re.search(r"\b(create|configure)\b", line):
         return False
+    # The definition is the text between the name and the first long option.
     _, _, after_name = line.partition(f" {name} ")
     definition, _, _ = after_name.partition(" --")
+    # Compare the words, except for those of the command syntax that the XML spells differently.
     wanted = set(re.findall(r"[\w./-]+", definition.lower())) - {"params", "op", "meta", "inf", "-inf"}
     present = set(re.findall(r"[\w./-]+", write_xml_line(element).lower()))
     return bool(definition) and wanted <= present
 
 
 def _find_working_line(command: PastCommand, world: World) -> tuple[str, World | None]:
-    """Try a command on a copy of the world, as typed and then with one word corrected. Return what succeeds."""
+    """Try a command on a copy of the world, as typed and then with one word corrected.
+
+    Return the first line that succeeds and the world after it, or ``("", None)``.
+    """
     vocabulary = _list_names(world) | _list_pattern_words()
-    lines = [command.line]
+    candidates = [command.line]
     for match in re.finditer(r"[A-Za-z][\w-]+", command.line):
         typed = match.group()
         if typed in vocabulary:
             continue
         similar = [word for word in vocabulary if _is_typo(typed, word)]
-        if len(similar) == 1:
-            lines.append(command.line[: match.start()] + similar[0] + command.line[match.end() :])
-    for line in lines[:MAX_TRIALS]:
+        if len(similar) == 1:  # The correction is unambiguous.
+            candidates.append(command.line[: match.start()] + similar[0] + command.line[match.end() :])
+    for line in candidates[:MAX_TRIALS]:
         sim = Simulation(world)
         if _succeeds(sim, command.node, line):
             return line, sim.freeze()
@@ -528,12 +547,14 @@ def _parse_line(line: str) -> tuple[_Change, ...]:
 def _parse_command(words: Sequence[str]) -> _Change | None:
     """Return the change that a simple command is meant to make, or None if it matches no pattern."""
     edits_file = words[0].startswith("CIB_file=") or list(words[:2]) == ["pcs", "-f"]
+    # Skip sudo and the assignments of environment variables.
     while words and (words[0] == "sudo" or "=" in words[0]):
         words = words[1:]
     if "--help" in words:
         return None
     redirect = next((index for index, word in enumerate(words) if word in (">", ">>")), None)
     if redirect is not None:
+        # A command that changes something by itself does so wherever its output goes.
         if redirect > 0 and (change := _parse_command(words[:redirect])):
             return change
         words = [words[0], *words[redirect:]]  # Only the redirection can change something, as in "echo > FILE".
@@ -547,7 +568,7 @@ def _drop_options(words: Sequence[str]) -> list[str]:
     for word in words:
         name, _, value = word.partition("=")
         if not word.startswith("-"):
-            if previous not in _OPTIONS_WITH_VALUE:
+            if previous not in _OPTIONS_WITH_VALUE:  # Otherwise, it is the value of that option.
                 kept.append(name)
         elif name in _list_pattern_words():  # It acts as a verb, and its value as an operand.
             kept.append(name)
@@ -559,21 +580,24 @@ def _drop_options(words: Sequence[str]) -> list[str]:
 
 def _match_patterns(words: Sequence[str], *, edits_file: bool) -> _Change | None:
     """Return the change of the longest pattern that the words start with, exactly or else with one typo."""
-    for allowed_typos, (topic, pattern) in product((0, 1), _list_patterns()):
-        if len(words) < len(pattern):
-            continue
-        verbs, operands, typos = [], [], 0
-        for word, choices in zip(words, pattern, strict=False):
-            if choices == ["*"]:
-                verbs.append("*")
-                operands.append(word)
-            elif word in choices:
-                verbs.append(word)
-            elif intended := next((choice for choice in choices if _is_typo(word, choice)), None):
-                verbs.append(intended)
-                typos += 1
-            else:
-                break
-        if len(verbs) == len(pattern) and typos == allowed_typos:
-            return _Change(topic, tuple(verbs), (*operands, *words[len(pattern) :]), edits_file)
+    for allowed_typos in (0, 1):
+        for topic, pattern in _list_patterns():
+            if len(words) < len(pattern):
+                continue
+            verbs, operands, typos = [], [], 0
+            for word, choices in zip(words, pattern, strict=False):
+                if choices == ["*"]:  # A wildcard stands for an operand between the verbs.
+                    verbs.append("*")
+                    operands.append(word)
+                elif word in choices:
+                    verbs.append(word)
+                elif intended := next((choice for choice in choices if _is_typo(word, choice)), None):
+                    verbs.append(intended)
+                    typos += 1
+                else:
+                    break
+            has_matched = len(verbs) == len(pattern)
+            if has_matched and typos == allowed_typos:
+                operands += words[len(pattern) :]
+                return _Change(topic, tuple(verbs), tuple(operands), edits_file)
     return None

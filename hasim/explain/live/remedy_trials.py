@@ -87,6 +87,7 @@ class Verifier:
         def is_placed(_: Remedy, trial: Trial) -> bool:
             leaves = _list_leaves(trial.world, resource)
             is_reported = any(host.name == node for leaf in leaves for host in leaf.active_on)
+            # For bundles and fence devices, the cluster's report is enough. Others must really run there.
             if any(leaf.bundle is not None or leaf.is_fence_device for leaf in leaves):
                 return is_reported
             running = find_running(trial.world)
@@ -116,11 +117,13 @@ class Verifier:
         """Replace the error of a past failure with the one that occurs now, and name the nodes that work again."""
         causes = [cause for cause in explanation.causes if cause.key != "missing-constraint"]
         cannot_start = any(cause.key in categories.CANNOT_START for cause in causes)
-        if explanation.mistake or not (explanation.is_problem or explanation.agent_error or cannot_start):
+        may_have_fault = explanation.is_problem or explanation.agent_error or cannot_start
+        if explanation.mistake or not may_have_fault:
             return explanation
         cleanups = [change for cause in causes for change in _list_cleanups(cause)]
         errors = self._state_current_errors(explanation, cleanups)
         recoveries = self._state_recoveries(cleanups)
+        # If a cleanup makes the resource work, point out the first cause that no cleanup removes.
         lasting = None
         if recoveries and explanation.is_problem and not explanation.actual_state:
             lasting = next((cause for cause in causes if not _list_cleanups(cause)), None)
@@ -128,7 +131,7 @@ class Verifier:
 
     def _state_current_errors(self, explanation: Explanation, cleanups: Sequence[RemedyChange]) -> list[Statement]:
         """State the first error that a retest shows. Without one, the recorded errors stay unless all were tested."""
-        tested = 0
+        tested_count = 0
         for cleanup in cleanups[:MAX_RETESTS]:
             if (retest := self._retest(cleanup)) is None:
                 continue
@@ -137,9 +140,9 @@ class Verifier:
                 return [
                     Statement(AGENT_ERROR, f"hidden_cause.{retest.error.kind}", names | {"text": retest.error.text})
                 ]
-            tested += 1
-        if cleanups and tested == len(cleanups):
-            return []
+            tested_count += 1
+        if cleanups and tested_count == len(cleanups):
+            return []  # No retest shows an error, so the recorded ones are out of date.
         return select_statements(explanation, AGENT_ERROR)
 
     def _state_recoveries(self, cleanups: Sequence[RemedyChange]) -> list[Statement]:
@@ -160,7 +163,8 @@ class Verifier:
         name = explanation.primitive
         if explanation.situation != "stopped" or not explanation.is_requested or self._viewpoint is None:
             return explanation
-        for node in sorted(node for resource, node in self._witnessed if resource == name)[:MAX_RETESTS]:
+        failed_nodes = sorted(node for resource, node in self._witnessed if resource == name)
+        for node in failed_nodes[:MAX_RETESTS]:
             retest = self._retest(changes.clean_up(name, node, {}, ()))
             if retest and retest.error and retest.error.kind == "error":
                 fields = {"resource": name, "node": node, "text": retest.error.text}
@@ -170,22 +174,27 @@ class Verifier:
     # -- candidates --
 
     def _prepare(self, remedies: Iterable[Remedy]) -> list[Remedy]:
-        """Decide between a cleanup and a repair, and join the steps that several nodes need alike."""
-        prepared: dict[Hashable, Remedy] = {}
-        key: Hashable
+        """Decide between a cleanup and a repair, and join the steps that several nodes need alike.
+
+        Remedies are merged if they have the same manual repair, the same single step on different nodes, or equal
+        steps.
+        """
+        prepared: dict[Hashable, Remedy] = {}  # The key is whatever the merged remedies have in common.
         for remedy in remedies:
             converted = chain.from_iterable(map(self._convert, remedy.changes))
             steps = tuple(dict.fromkeys(converted))
             if not steps:
                 continue
-            repairs = [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]
-            if repairs:
-                key = _identify_repair(repairs[0])
-                repair = self._join_repairs(repairs, prepared.get(key))
+            manual_repairs = [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]
+            if manual_repairs:
+                # One step names all nodes that need the repair, and replaces the cleanups.
+                repair_key = _identify_repair(manual_repairs[0])
+                repair = self._join_repairs(manual_repairs, prepared.get(repair_key))
                 others = [step for step in steps if not step.key.startswith(_CLEANUPS)]
-                prepared[key] = replace(remedy, changes=(repair, *others))
-            elif len(steps) == 1 and (key := self._identify_shared_step(steps[0])):
-                prepared[key] = replace(remedy, changes=_append_step(prepared.get(key), steps[0]))
+                prepared[repair_key] = replace(remedy, changes=(repair, *others))
+            elif len(steps) == 1 and (step_key := self._identify_shared_step(steps[0])):
+                # One remedy collects the step of each node.
+                prepared[step_key] = replace(remedy, changes=_append_step(prepared.get(step_key), steps[0]))
             else:
                 prepared.setdefault(steps, replace(remedy, changes=steps))
         # Mere cleanups come first.
@@ -195,7 +204,7 @@ class Verifier:
         """Return the first manual repair, worded for all nodes that need it, including those of a known remedy."""
         first = repairs[0]
         nodes = {step.fields["node"] for step in repairs if _identify_repair(step) == _identify_repair(first)}
-        if known:
+        if known:  # The field "all" keeps the plain node names for this purpose.
             nodes.update(known.changes[0].fields["all"].split())
         names = sorted(nodes)
         return replace(first, fields={**first.fields, "all": " ".join(names), "nodes": format_names(names, self._lang)})
@@ -210,6 +219,7 @@ class Verifier:
 
     def _convert(self, change: RemedyChange) -> tuple[RemedyChange, ...]:
         """Return the steps that a change stands for, given what only the machines show."""
+        # A recorded failure needs a cleanup or a repair, depending on whether it recurs.
         if retest := self._retest(change):
             return convert_cleanup(change, retest)
         if change.key == "start-node" and change.node in self._world.nodes:
@@ -218,6 +228,7 @@ class Verifier:
             launcher = self._world.stacks[change.node].launcher
             if launcher is not None and not launcher.stopping:
                 return ()  # Pacemaker has already been started.
+        # Reconnecting does not help if a host does not exist, or if the firewall blocks it.
         if change.key == "reconnect" and (unknown := self._list_unknown_hosts(change.fields["hosts"])):
             return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
         if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
@@ -244,13 +255,16 @@ class Verifier:
         candidates, name = self._prepare(explanation.remedies), explanation.primitive
         if explanation.symptom and self._viewpoint:
             found = self._filter(candidates, _is_served, name)
-            if all(item.is_manual or item.changes[0].key == "confirm-off" for item in found):
+            # Manual steps and declaring a node to be off are last resorts, so look for a better remedy.
+            lacks_good_remedy = all(item.is_manual or item.changes[0].key == "confirm-off" for item in found)
+            if lacks_good_remedy:
                 borrowed = self._borrow(explanation, others, self._viewpoint.cib)
                 found = [*self._filter(borrowed, _is_served, name), *found]
             if not found:
                 found = self._extend(explanation, candidates, _is_served)
             if found or not explanation.is_problem:
                 return found
+        # There is no outage, or nothing ends it.
         is_solved = partial(self._is_solved, explanation)
         return self._filter(candidates, is_solved, name) or self._extend(explanation, candidates, is_solved)
 
@@ -269,16 +283,21 @@ class Verifier:
                 continue
             tried, trial = attempt
             after = self._explain_again(explanation, trial, is_outage=goal is _is_served)
-            if after is None or _list_causes(explanation) <= _list_causes(after) or self._does_harm(trial):
+            if after is None:
                 continue
+            has_removed_cause = not _list_causes(explanation) <= _list_causes(after)
+            if not has_removed_cause or self._does_harm(trial):
+                continue
+            # Find a remedy for the uncovered problem in the world after the trial, and then try both together.
             records = [*self._records, *trial.world.records]
             verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
             follow_ups = verifier.verify(after).remedies
             if not follow_ups:
                 continue
-            rest = follow_ups[0]
-            whole = replace(tried, changes=(*tried.changes, *rest.changes), risk=tried.risk or rest.risk)
-            if found := self._filter([whole], goal, explanation.primitive):
+            follow_up = follow_ups[0]
+            steps = (*tried.changes, *follow_up.changes)
+            combined = replace(tried, changes=steps, risk=tried.risk or follow_up.risk)
+            if found := self._filter([combined], goal, explanation.primitive):
                 return found
         return []
 
@@ -298,9 +317,10 @@ class Verifier:
                 kept.append(self._try_until_manual(remedy))
             elif attempt := self._try_tools(remedy, is_safe_success):
                 tried, trial = attempt
+                # A side effect is a difference from doing nothing, for a resource other than the explained one.
                 before, after = _read_placement(self._baseline), _read_placement(trial.world)
-                own = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
-                kept.append(replace(tried, effects=tuple(find_side_effects(before, after, own))))
+                own_primitives = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
+                kept.append(replace(tried, effects=tuple(find_side_effects(before, after, own_primitives))))
         return kept
 
     def _try_until_manual(self, remedy: Remedy) -> Remedy:
@@ -314,7 +334,10 @@ class Verifier:
         return replace(remedy, changes=(*verified, *rest), effects=())
 
     def _try_tools(self, remedy: Remedy, goal: Goal) -> tuple[Remedy, Trial] | None:
-        """Return a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another."""
+        """Return a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another.
+
+        crmsh is preferred to pcs, and the low-level tools are only tried if both fail. Return None if all fail.
+        """
         if remedy.is_manual:
             return None
         with_crm = self._try_tool(remedy, "crm", goal)
@@ -353,8 +376,9 @@ class Verifier:
         view, world = self._viewpoint, self._world
         if change.node or not change.crm or view is None:
             return change.node
-        is_idle = any(world.machines[node].on and world.stacks[node].launcher is None for node in world.nodes)
-        return view.node if view.is_partitioned or is_idle else ""
+        # The node matters if the cluster is split, or if a running machine has no Pacemaker.
+        has_idle_node = any(world.machines[node].on and world.stacks[node].launcher is None for node in world.nodes)
+        return view.node if view.is_partitioned or has_idle_node else ""
 
     def _list_steps(self, change: RemedyChange, line: str) -> list[TrialStep]:
         if change.key == "power-on":
@@ -379,8 +403,8 @@ class Verifier:
             if nodes and not after.get(name) and self._is_meant_to_run(name):
                 return True
         for name, nodes in after.items():
-            has_spread = len(nodes) > max(1, len(before.get(name, ())))
-            if has_spread and _must_run_once(trial.world, name):
+            has_more_copies = len(nodes) > max(1, len(before.get(name, ())))
+            if has_more_copies and _must_run_once(trial.world, name):
                 return True
         return _has_website(self._baseline) and not _has_website(trial.world)
 
@@ -415,12 +439,15 @@ class Verifier:
         addressed = _list_addressed_causes(explanation, remedy)
         after = self._explain_again(explanation, trial)
         remaining = _list_causes(after) if after else set()
+        # A node must have joined.
         if explanation.situation.startswith(_NODE_SITUATIONS):
             return _have_nodes_joined(remedy, trial.world) and remaining.isdisjoint(addressed)
+        # A resource with a problem must have recovered.
         if explanation.primitive and explanation.is_problem:
             if any(key == "ordering-cycle" for key, _ in addressed):  # The goal may be a stop.
                 return all(key != "ordering-cycle" for key, _ in remaining)
             return after is not None and _has_recovered(explanation, after, trial)
+        # For other findings, such as mistakes, the remedy's correction must no longer be needed.
         needed_fixes = _list_fixes(trial.world)
         if any((change.key, change.fields) in needed_fixes for change in remedy.changes):
             return False

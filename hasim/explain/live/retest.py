@@ -44,7 +44,10 @@ class Retest:
 
 
 def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str) -> Retest | None:
-    """Clean up a primitive on a copy of the world and send it to a node. Return None if it does not get to run."""
+    """Clean up a primitive on a copy of the world and send it to a node. Return None if it does not get to run.
+
+    If it has failed to stop on that node, the stop is tested instead of the start.
+    """
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     leaf = next((leaf for leaf in cluster.leaves() if leaf.configured_id == resource), None)
     host = cluster.node(node)
@@ -54,6 +57,7 @@ def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str)
     steps = _list_retest_steps(leaf, host, viewpoint.node, must_stop=must_stop)
     trial = run_trial(world, steps)
     result = _judge_trial(trial, leaf, node, must_stop=must_stop)
+    # A timeout without an error from the agent may only mean that the operation needs more time.
     failures = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
     is_unexplained = result is not None and result.error is None
     if is_unexplained and failures and failures[0].status == TIMED_OUT:
@@ -76,13 +80,14 @@ def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_sto
         lines.append(f"crm_standby --node {host.name} --delete")
     if not must_stop:
         lines += _list_enabling_commands(leaf, host)
+    # A single resource is forced onto the node by banning it from the others.
     if leaf.in_clone is None and leaf.bundle is None:
         lines.append(f"crm_resource --clear --resource {leaf.top.id}")
         for other in leaf.cluster.nodes:
             if other is not host and other.online:
                 lines.append(f"crm_resource --ban --resource {leaf.top.id} --node {other.name}")
     steps = [TrialStep(admin_node, "; ".join(lines))]
-    if must_stop:
+    if must_stop:  # Standby makes the cluster stop it.
         steps.append(TrialStep(admin_node, f"crm_standby --node {host.name} --update on"))
     return steps
 
@@ -106,9 +111,11 @@ def _retest_with_more_time(
     was_probe = failed.operation == "monitor" and failed.interval == 0
     remaining = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
     has_passed_probe = was_probe and trial.list_results(resource, node) and not remaining
-    if has_passed_probe or _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest():
-        return Retest(repair, Observation("timeout", setting) if setting else None)
-    return None
+    has_worked = has_passed_probe or _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest()
+    if not has_worked:
+        return None
+    error = Observation("timeout", setting) if setting else None
+    return Retest(repair, error)
 
 
 def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[RemedyChange, str] | None:
@@ -116,10 +123,11 @@ def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[Rem
     operation = _find_operation(leaf, failed)
     default = _find_default_timeout(leaf.cluster.cib)
     if operation is not None:
-        own = operation.get("timeout")
-        setting = f"op {failed.operation} timeout={own}" if own else ""
-        return changes.extend_timeout(leaf.configured_id, operation, _choose_timeout_s(own or default)), setting
-    if default:
+        own_timeout = operation.get("timeout")
+        setting = f"op {failed.operation} timeout={own_timeout}" if own_timeout else ""
+        timeout_s = _choose_timeout_s(own_timeout or default)
+        return changes.extend_timeout(leaf.configured_id, operation, timeout_s), setting
+    if default:  # There is no op element to change, so the default is raised.
         return changes.extend_default_timeout(_choose_timeout_s(default)), f"op_defaults timeout={default}"
     return None
 
@@ -186,25 +194,31 @@ def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -
     for result in trial.list_results(leaf.configured_id, node):
         is_probe = result.operation == "monitor" and not result.interval
         if result.operation in expected and not is_probe:
-            return Retest()
+            return Retest()  # It worked, so no repair is needed.
     return None
 
 
 def _suggest_repair(world: World, leaf: Primitive, node: str, failed: OperationResultRecord) -> Retest:
-    """Return the repair for an operation that has failed again, and the error that its agent saw."""
+    """Return the repair for an operation that has failed again, and the error that its agent saw.
+
+    Known kinds of errors get specific advice, and the others a manual repair.
+    """
 
     def advise(key: str, text: str, command: str = "") -> RemedyChange:
         fields = {"node": node, "resource": leaf.configured_id, "text": text}
         return changes.advise(key, fields, lambda cib: cib, command)
 
+    # Prefer what the agent saw, then the service's log, and then the bare result of the operation.
     error = failed.observation
     if error is None and (logged := read_logged_error(world, leaf, node, failed.operation, failed.reason)):
         error = Observation("error", logged)
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         return Retest(advise("install.agent", f"ocf:{leaf.provider}:{leaf.type}"), error)
+    # The service started before the floating address to which it binds.
     if "Cannot assign requested address" in text and (address := _find_address_resource(leaf, text)):
         return Retest(advise("repair.order", address), Observation("bind", address))
+    # The service is ordered before the storage that it needs.
     if failed.operation == "start" and (storage := find_later_storage(leaf, failed.rc)):
         return Retest(advise("repair.order", storage), Observation("storage-order", storage))
     if error and error.kind == "directory":

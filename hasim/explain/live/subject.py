@@ -55,6 +55,7 @@ def explain_in_context(context: Context, name: str) -> Explanation:
     if is_starting(world, view):  # The status means nothing yet.
         explanation = Explanation(name, "electing.blocked" if obstacles else "electing", lang=context.lang)
         return add_fencing_loop(_add_obstacles(explanation, obstacles), context)
+    # If a node and a resource share a name, the resource is explained.
     is_node = name in world.nodes and context.cib.by_id(name) is None
     explanation = _explain_node(context, name) if is_node else _explain_resource(context, name)
     explanation = _add_obstacles(explanation, obstacles)
@@ -66,6 +67,7 @@ def explain_in_context(context: Context, name: str) -> Explanation:
         explanation = add_statements(explanation, *note_omitted(explanation, merge_causes(diagnose_pcsd(world))))
     if not view.is_partitioned:
         return explanation
+    # Each partition has its own view, so say whose this is.
     key = "viewpoint.quorate" if view.is_quorate else "viewpoint.inquorate"
     note = Statement(NOTE, key, {"node": view.node, "members": list(view.members)})
     return add_statements(explanation, note, first=True)
@@ -97,6 +99,7 @@ def _explain_resource(context: Context, name: str) -> Explanation:
         return history.add_restart(explanation, context)
     if explanation.situation != "running":
         return _add_writer(explanation, context)
+    # The cluster reports it as running. Look for what the cluster does not know.
     if failure := unnoticed.find_unnoticed_failure(context.world, context.cib, name, context.lang):
         return failure
     hidden = unnoticed.find_hidden_cause(context, name) or _find_stray_copy(explanation, context)
@@ -109,19 +112,21 @@ def _explain_resource(context: Context, name: str) -> Explanation:
 def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation:
     """Say where a resource actually runs, if the cluster reports otherwise."""
     situation = explanation.situation
-    nodes = list(context.facts.running.get(explanation.primitive, explanation.nodes))
-    if set(nodes) == set(explanation.nodes) or situation not in ("running", "unmanaged", "stopped"):
+    actual_nodes = list(context.facts.running.get(explanation.primitive, explanation.nodes))
+    if set(actual_nodes) == set(explanation.nodes) or situation not in ("running", "unmanaged", "stopped"):
         return explanation
-    key = "actual_state.elsewhere" if nodes else "actual_state.not_running"
-    state = Statement(ACTUAL_STATE, key, {"subject": explanation.subject, "nodes": nodes})
-    if situation == "unmanaged" and set(nodes).isdisjoint(explanation.nodes):
-        return add_statements(replace(explanation, situation="unmanaged.down"), state if nodes else None)
-    if _would_be_fenced(context, nodes):
-        state = replace(state, key="actual_state.unfenced")
+    key = "actual_state.elsewhere" if actual_nodes else "actual_state.not_running"
+    statement = Statement(ACTUAL_STATE, key, {"subject": explanation.subject, "nodes": actual_nodes})
+    if situation == "unmanaged" and set(actual_nodes).isdisjoint(explanation.nodes):
+        # It is down where the cluster reports it, which the new situation says by itself.
+        down = replace(explanation, situation="unmanaged.down")
+        return add_statements(down, statement if actual_nodes else None)
+    if _would_be_fenced(context, actual_nodes):
+        statement = replace(statement, key="actual_state.unfenced")
         explanation = replace(explanation, event_settings=(Setting("stonith-enabled"),))
     if situation == "stopped":
         explanation = replace(explanation, situation="stopped.reported")
-    return add_statements(explanation, state)
+    return add_statements(explanation, statement)
 
 
 def _would_be_fenced(context: Context, nodes: Sequence[str]) -> bool:
@@ -137,7 +142,10 @@ def _add_operation_facts(explanation: Explanation, context: Context) -> Explanat
     if explanation.situation == "blocked" and "multiple-active" in explanation.cause_keys:
         leaf = resolve_primitives(context.cluster, explanation.primitive)[0]
         explanation = add_statements(explanation, unnoticed.find_enabled_unit(context.world, leaf, context.lang))
-    blamed = {(id_, node) for cause in explanation.causes for id_ in cause.elements for node in cause.nodes}
+    # Only a failure that one of the causes cites, by its element ID and node, is relevant.
+    blamed: set[tuple[str, str]] = set()
+    for cause in explanation.causes:
+        blamed.update((element_id, node) for element_id in cause.elements for node in cause.nodes)
     for failure in context.cluster.failures:
         if (failure.operation.id, failure.node.name) in blamed and (error := state_agent_error(context, failure)):
             return add_statements(explanation, error)
@@ -145,20 +153,29 @@ def _add_operation_facts(explanation: Explanation, context: Context) -> Explanat
 
 
 def _find_stray_copy(explanation: Explanation, context: Context) -> Statement | None:
-    """Name a copy of a running resource that the cluster does not control."""
-    actual = context.facts.running.get(explanation.primitive, ())
-    unknown = [node for node in actual if node not in explanation.nodes and node in context.viewpoint.members]
-    if unknown and explanation.mistake:  # The mistake already accounts for the copy.
+    """Name a copy of a running resource that the cluster does not control.
+
+    A copy on a node whose cluster services are down comes before one on a member.
+    """
+    actual_nodes = context.facts.running.get(explanation.primitive, ())
+    unreported = [node for node in actual_nodes if node not in explanation.nodes and node in context.viewpoint.members]
+    if unreported and explanation.mistake:  # The mistake already accounts for the copy.
         return None
-    left = [node for node in actual if context.facts.missing_nodes.get(node) == "software"]
-    left = [node for node in left if context.world.stacks[node].remoted is None]  # A remote node runs no cluster stack.
-    if left and not context.cluster.options.fencing_enabled:
-        return Statement(HIDDEN_CAUSE, "hidden_cause.stray", {"resource": explanation.subject, "node": left[0]})
-    return unnoticed.state_extra_copy(context, explanation.primitive, unknown[0]) if unknown else None
+    without_stack = [node for node in actual_nodes if context.facts.missing_nodes.get(node) == "software"]
+    # A remote node never runs the cluster stack.
+    abandoned = [node for node in without_stack if context.world.stacks[node].remoted is None]
+    if abandoned and not context.cluster.options.fencing_enabled:
+        return Statement(HIDDEN_CAUSE, "hidden_cause.stray", {"resource": explanation.subject, "node": abandoned[0]})
+    if unreported:
+        return unnoticed.state_extra_copy(context, explanation.primitive, unreported[0])
+    return None
 
 
 def _add_writer(explanation: Explanation, context: Context) -> Explanation:
-    """Start an explanation with the problem of the ping resource whose attribute a rule misses."""
+    """Start an explanation with the problem of the ping resource whose attribute a rule misses.
+
+    That resource is the writer of the attribute. Its remedies come first.
+    """
     unwritten = [cause for cause in explanation.causes if cause.key == "attribute-unwritten"]
     writer = unwritten[0].fields["writer"] if unwritten else ""
     if not explanation.is_problem or writer in ("", explanation.primitive):
@@ -170,7 +187,9 @@ def _add_writer(explanation: Explanation, context: Context) -> Explanation:
         leaf = resolve_primitives(search.cluster, writer)[0]
         return add_statements(explanation, find_missing_instance(search, leaf, nodes, context.lang))
     result = replace(explanation, find_remedies=lambda: [*root.remedies, *explanation.remedies])
-    return result if root.cause_keys <= explanation.cause_keys else add_root_cause(result, root)
+    if root.cause_keys <= explanation.cause_keys:  # The writer has no cause that would be news.
+        return result
+    return add_root_cause(result, root)
 
 
 def add_root_cause(explanation: Explanation, root: Explanation) -> Explanation:
@@ -195,9 +214,12 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
     """Explain why no node runs the cluster. If `name` is a node, its own problem comes first."""
     nodes = sorted(world.nodes, key=lambda node: node != name)
     causes = [*diagnose_pcsd(world), *diagnose_packaged(world)]
-    causes = merge_causes([*causes, *(cause for node in nodes for cause in diagnose_node(world, node))])
+    for node in nodes:
+        causes += diagnose_node(world, node)
+    causes = merge_causes(causes)
     explanation = Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang)
     explanation = _add_obstacles(explanation, causes)
+    # The last transition shows whether the node that computed it had to fence itself.
     last = next((record for record in reversed(records) if isinstance(record, TransitionRecord)), None)
     if last is not None:
         decided, zone = history.to_epoch(world, last.time), get_timezone(world.timezone)
@@ -257,9 +279,11 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
     if explanation.is_problem and (lacks_node or not explanation.cause_keys):
         result = _blame_obstacles(explanation, obstacles, fixes)
     else:
+        # The obstacles are not the cause of a problem here, so only the first is mentioned beside the causes.
         role = HIDDEN_CAUSE if lacks_node else ACTUAL_STATE
         result = add_statements(explanation, Statement(role, "actual_state.separate", {"cause": obstacles[0]}))
         result = replace(result, find_remedies=lambda: [*explanation.remedies, *fixes])
+    # Whatever the text has not described yet becomes a note.
     relevant = list(obstacles)
     if result.is_problem:
         relevant += result.causes

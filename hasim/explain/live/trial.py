@@ -58,11 +58,13 @@ class _LimitedSimulation(Simulation):
         self._failures: Counter[tuple[str, str]] = Counter()
 
     def step(self) -> bool:
-        new = self.records[self._examined :]
+        """Count the failures since the last step, and then advance. Raises BudgetExceeded at the limit."""
+        new_records = self.records[self._examined :]
         self._examined = len(self.records)
-        for record in new:
+        for record in new_records:
             if isinstance(record, OperationResultRecord) and is_failure(record):
                 self._failures[record.resource, record.node] += 1
+                # The count is never reset, so each further series of failures interrupts again.
                 if self._failures[record.resource, record.node] % MAX_FAILURES == 0:
                     raise BudgetExceeded
         return super().step()
@@ -76,8 +78,10 @@ def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
             _wait_for_boot(sim, node)
         if not line:
             apply_fault(sim, "power-on", {"node": node})
-        elif run_line(sim, node or _choose_node(sim), line).exit:
-            return Trial(sim.freeze(), has_succeeded=False)
+        else:
+            result = run_line(sim, node or _choose_node(sim), line)
+            if result.exit:
+                return Trial(sim.freeze(), has_succeeded=False)
         _settle(sim)
     if not steps:
         _settle(sim)

@@ -59,6 +59,7 @@ def add_mistakes(
     A mistake comes first only if its correction changes the scheduler's decision or the primitive shows its symptom.
     """
     errors = find_config_errors(decision)
+    # A mistake elsewhere can decide too, but only those that concern this resource become warnings.
     own = [error for error in errors if leaf.top.id in error.related]
     others = [error for error in errors if leaf.top.id not in error.related]
     symptoms = _list_symptoms(explanation, decision, leaf)
@@ -73,6 +74,7 @@ def add_mistakes(
     last_fixes = _list_fixes(shown, decision.cluster.cib, explanation.lang)
 
     def list_remedies() -> list[Remedy]:
+        # The fixes of the deciding mistakes come first and those of the warnings last, without repetitions.
         leading = {remedy.changes: remedy for remedy in (*first_fixes, *explanation.remedies)}
         trailing = dict.fromkeys(remedy for remedy in last_fixes if remedy.changes not in leading)
         return [*leading.values(), *trailing]

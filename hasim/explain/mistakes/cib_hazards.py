@@ -66,7 +66,10 @@ def list_monitors(leaf: Primitive) -> list[int]:
 
 
 def read_fence_delays(cluster: WorkingSet) -> dict[str, tuple[int, int]]:
-    """Return the shortest and the longest delay in ms before each member that has a device is fenced."""
+    """Return the shortest and the longest delay in ms before each member that has a device is fenced.
+
+    Of the devices that can fence a member, the one with the highest priority counts.
+    """
     devices = sorted(read_devices(cluster.cib, cluster.now), key=lambda each: -each.priority)
     delays = {}
     for device, node in product(devices, _list_members(cluster)):
@@ -109,11 +112,12 @@ def find_cib_hazards(cluster: WorkingSet) -> Iterator[Mistake]:
 
 
 def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterator[Mistake]:
+    """Yield the cluster properties that turn off a protection, and then those outside their limits."""
     options = cluster.options
     # Two nodes without fencing both keep their quorum anyway.
     needs_quorum = options.fencing_enabled or len(_list_members(cluster)) > 2
     retries_forever = any(leaf.migration_threshold % INFINITY == 0 for leaf in services)  # 0 or INFINITY
-    settings = {
+    unsafe = {
         "no-quorum-policy": options.no_quorum_policy == "ignore" and needs_quorum,
         "startup-fencing": options.fencing_enabled and not options.startup_fencing,
         "enable-startup-probes": not options.enable_startup_probes,
@@ -122,10 +126,11 @@ def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterato
         "stop-orphan-actions": not get_flag(options.values, "stop-orphan-actions"),
         "stop-orphan-resources": not options.stop_removed_resources,
     }
-    yield from (build_hazard(name) for name, is_unsafe in settings.items() if is_unsafe)
+    yield from (build_hazard(name) for name, is_unsafe in unsafe.items() if is_unsafe)
     for name, (lowest, highest) in load_toml("hazards")["limits"].items():
         if not (text := options.values.get(name)):
             continue
+        # The limits are in seconds for a duration, and plain numbers otherwise.
         milliseconds = read_duration(text)
         value = parse_score(text) if milliseconds is None else milliseconds / 1000
         if not lowest <= value <= highest:
@@ -144,6 +149,7 @@ def _check_on_fail(leaf: Primitive) -> Iterator[tuple[str, str]]:
         text = read_op_options(leaf, task, interval).get("on-fail")
         if text is None or text == USUAL_ON_FAIL.get(task) or (task == "stop" and leaf.is_fence_device):
             continue
+        # The reaction is what the scheduler makes of the text, which may differ from it.
         reaction = get_on_fail(leaf, task, interval)
         if _is_usual_reaction(leaf, task, reaction):
             continue

@@ -32,6 +32,7 @@ def _find_components(cluster: WorkingSet, links: Iterable[Iterable[Resource]]) -
     """Map each top-level resource to those that a chain of links connects it to, including itself."""
     components = {item.top: {item.top} for top in cluster.resources for item in top.walk()}
     for link in links:
+        # All resources that a link joins share one set from now on.
         merged = {member for item in link for member in components[item.top]}
         components.update(dict.fromkeys(merged, merged))
     return components
@@ -110,17 +111,18 @@ def _find_separation(first: Resource, second: Resource) -> Symptom | None:
 
 def check_shared_devices(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each pair of resources that can mount a single-node file system on different nodes."""
-    mounts: dict[str, list[Primitive]] = defaultdict(list)
+    mounts_by_device: dict[str, list[Primitive]] = defaultdict(list)
     for leaf in list_enabled(cluster):
         if leaf.type == "Filesystem" and is_exclusive_mount(values := get_parameters(leaf)):
-            mounts[values.get("device", "")].append(leaf)
+            mounts_by_device[values.get("device", "")].append(leaf)
+    # A mandatory colocation keeps two mounts together, unless its primary can run on several nodes.
     links = (
         (item.dependent, item.primary)
         for item in cluster.colocations
         if item.score >= INFINITY and (not _is_replicated(item.primary) or item.primary_role is Role.PROMOTED)
     )
     together = _find_components(cluster, links)
-    for device, leaves in mounts.items():
+    for device, leaves in mounts_by_device.items():
         for other, leaf in combinations(leaves, 2):
             if device and leaf.top not in together[other.top] and not _is_placement_fixed(leaf, other):
                 yield Mistake(
@@ -158,9 +160,10 @@ def check_clone_colocations(cluster: WorkingSet) -> Iterator[Mistake]:
     for item in cluster.colocations:
         clone, constraint = item.dependent, cluster.cib.by_id(item.id)
         if not isinstance(clone, Clone) or clone.clone_max <= clone.clone_node_max or constraint is None:
-            continue
+            continue  # Only a clone that needs several nodes can be confined.
         if item.score < INFINITY or constraint.get("rsc-role") or _is_replicated(item.primary):
-            continue
+            continue  # The colocation is optional, limited to a role, or with something on several nodes.
+        # The fix is to colocate the single resource with the clone instead.
         reversal = None
         if constraint.get("with-rsc") and not clone.promotable:
             reversal = changes.replace_colocation(cluster.cib, constraint, item.primary.id, clone.id)
@@ -193,10 +196,11 @@ def _check_orders(cluster: WorkingSet) -> Iterator[Mistake]:
     for constraint in cluster.cib.constraints.all("rsc_order"):
         for first, then in _iter_ordered_pairs(cluster, constraint):
             if then.top in linked[first.top] or _is_placement_fixed(first, then):
-                continue
-            provided, using = _list_kinds(linked[first.top]), _list_kinds(linked[then.top])
-            if not _list_kinds([first]) or not _list_kinds([then]) or provided | using == {"address"}:
-                continue
+                continue  # Other constraints already relate their placements.
+            # What each side consists of, including everything that is colocated with it.
+            first_kinds, then_kinds = _list_kinds(linked[first.top]), _list_kinds(linked[then.top])
+            if not _list_kinds([first]) or not _list_kinds([then]) or first_kinds | then_kinds == {"address"}:
+                continue  # One of them provides nothing, such as a fence device, or all are addresses.
             error = Mistake(
                 key=f"constraint:{constraint.id} {then.id}=not-colocated",
                 subject=constraint.id,
@@ -204,12 +208,14 @@ def _check_orders(cluster: WorkingSet) -> Iterator[Mistake]:
                 message="check.error.order",
                 fields={"first": first.id, "then": then.id},
             )
-            is_local = "address" not in provided
+            is_local = "address" not in first_kinds
             is_local_storage = is_local and _list_kinds([first]) == {"storage"}
             separation = _find_separation(first, then)
-            if "program" not in provided or using == {"address"} or is_local_storage:
+            # Storage or an address without a program is of no use to another node, nor is a lone address.
+            must_share_node = "program" not in first_kinds or then_kinds == {"address"} or is_local_storage
+            if must_share_node:
                 yield replace(error, symptom=separation, fix=_colocate(cluster, then, first))
-            elif is_local and separation:
+            elif is_local and separation:  # A program without a floating address may still be reachable.
                 yield replace(error, message="check.error.order.possible", is_certain=False)
 
 
@@ -221,6 +227,7 @@ def _iter_ordered_pairs(cluster: WorkingSet, constraint: Element) -> Iterator[tu
         if then_action not in (None, "start"):
             continue
         for first, then in product(firsts, thens):
+            # Of a clone, only the promoted instance is on one node. An omitted action means start.
             expected = ("promote",) if _is_replicated(first) else ("start", None)
             if first_action in expected and not _is_replicated(then):
                 yield first, then
@@ -243,15 +250,16 @@ def _list_stages(cluster: WorkingSet, constraint: Element) -> list[tuple[list[Re
 def find_later_storage(leaf: Primitive, rc: int) -> str:
     """Return the storage that a primitive needs but is ordered before, if its absence gives this exit status, or ""."""
     cluster, group = leaf.cluster, leaf.parent
+    # Each pair is (first, then), from an ordering or from the order within a group.
     pairs: list[tuple[Resource, Resource]] = []
     for constraint in cluster.cib.constraints.all("rsc_order"):
         pairs += _iter_ordered_pairs(cluster, constraint)
     if isinstance(group, Group) and group.ordered:
         pairs += combinations(group.children, 2)
     successors = [then for first, then in pairs if leaf in first.leaves()]
-    later = {other.configured_id for successor in successors for other in successor.leaves()}
+    later_ids = {other.configured_id for successor in successors for other in successor.leaves()}
     for prerequisite in read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ()):
-        if prerequisite.missing.rc == rc and all(storage.id in later for storage in prerequisite.on):
+        if prerequisite.missing.rc == rc and all(storage.id in later_ids for storage in prerequisite.on):
             return prerequisite.on[0].id
     return ""
 
@@ -266,10 +274,13 @@ def find_stranded_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     programs = [top for top in cluster.resources if "program" in _list_kinds([top]) and not top.removed]
     for top in cluster.resources:
         if "address" not in _list_kinds([top]) or top in programs or _is_replicated(top):
-            continue
+            continue  # Only a single address without a program of its own can be stranded.
         intended = _list_intended_programs(top, programs, together)
         server = next(filter(_contains_server, intended), None)
-        if server and all(_find_separation(top, other) and not isinstance(other, Bundle) for other in intended):
+        if not server:
+            continue
+        runs_apart = all(_find_separation(top, other) and not isinstance(other, Bundle) for other in intended)
+        if runs_apart:
             yield _build_stranded_error(cluster, top, server, together)
 
 
@@ -291,14 +302,25 @@ def _build_stranded_error(cluster: WorkingSet, address: Resource, server: Resour
         message = "check.error.stranded.apart"
         fields["constraint"] = apart.id
     elif isinstance(address, Group) and isinstance(server, Primitive) and len(together[server]) == 1:
+        # Nothing is colocated with the server, so it can simply join the group of the address.
         message = "check.error.stranded.group"
         fix = changes.add_to_group(server.id, address.id)
-    related = frozenset({address.id, server.id})
-    return Mistake(f"resource:{address.id} stranded", address.id, related, message, fields, Symptom.PLACEMENT, fix=fix)
+    return Mistake(
+        key=f"resource:{address.id} stranded",
+        subject=address.id,
+        related=frozenset({address.id, server.id}),
+        message=message,
+        fields=fields,
+        symptom=Symptom.PLACEMENT,
+        fix=fix,
+    )
 
 
 def check_storage(cluster: WorkingSet) -> Iterator[Mistake]:
-    """Yield a possible error for each resource that no chain of constraints connects to the storage that it needs."""
+    """Yield a possible error for each resource that no chain of constraints connects to the storage that it needs.
+
+    Orderings and colocations are checked separately, because a resource needs both.
+    """
     tops = {leaf.configured_id: leaf.top for leaf in cluster.leaves()}
     for kind in ("order", "colocation"):
         linked = _find_linked(cluster, f"rsc_{kind}")
@@ -309,7 +331,8 @@ def check_storage(cluster: WorkingSet) -> Iterator[Mistake]:
                 providers = [tops[element.id] for element in prerequisite.on if element.id in tops]
                 if kind == "colocation" and not prerequisite.promoted and any(map(_is_replicated, providers)):
                     continue  # A clone may run on every node.
-                if providers and linked[tops[name]].isdisjoint(providers):
+                is_unconnected = providers and linked[tops[name]].isdisjoint(providers)
+                if is_unconnected:
                     yield Mistake(
                         key=f"resource:{name} no-{kind}",
                         subject=name,

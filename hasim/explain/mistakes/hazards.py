@@ -47,11 +47,13 @@ def merge_hazards(hazards: Iterable[Mistake], lang: str) -> list[Mistake]:
     groups: dict[tuple[str, ...], list[Mistake]] = {}
     for hazard in hazards:
         if hazard.is_default:
+            # One hazard about rsc_defaults stands for all resources that inherit the setting.
             fields = {**hazard.fields, "name": translate("hazard.heirs", lang)}
             groups[hazard.message, hazard.fields["other"]] = [replace(hazard, subject="rsc_defaults", fields=fields)]
         elif "nodes" in hazard.fields:
-            groups.setdefault((hazard.message, hazard.subject, hazard.fields["other"]), []).append(hazard)
-        else:
+            key_without_node = hazard.message, hazard.subject, hazard.fields["other"]
+            groups.setdefault(key_without_node, []).append(hazard)
+        else:  # It stays on its own.
             groups.setdefault((hazard.key,), []).append(hazard)
     return [_merge_nodes(group, lang) for group in groups.values()]
 

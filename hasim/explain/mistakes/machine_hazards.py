@@ -109,7 +109,8 @@ def find_corosync_hazards(confs: Sequence[CorosyncConf]) -> Iterator[Mistake]:
             yield build_hazard("downscale", "allow_downscale")
         elif conf.last_man_standing and not conf.wait_for_all:
             yield build_hazard("downscale", "last_man_standing")
-    if len({(each.token, each.two_node, each.wait_for_all, each.votes) for each in confs}) > 1:
+    variants = {(conf.token, conf.two_node, conf.wait_for_all, conf.votes) for conf in confs}
+    if len(variants) > 1:
         yield build_hazard("corosync_differs")
 
 
@@ -124,13 +125,14 @@ def _find_masked_units(machine: Machine, services: Sequence[Primitive]) -> Itera
 def _find_second_managers(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
     """Find the cluster's services that systemd also starts or restarts."""
     files = machine.files
+    # A masked unit, which is a link to /dev/null, does not start even if it is enabled.
     enabled = [unit for unit in list_boot_units(files) if files.resolve(f"{LOCAL}/{unit}") != "/dev/null"]
     for leaf in services:
         if leaf.agent_class in ("systemd", "service"):
             if normalize_unit_name(leaf.type) in enabled:
                 yield build_hazard("enabled", leaf.type, machine.name)
             yield from _find_restart_settings(machine, leaf.type)
-        else:
+        else:  # A resource agent runs the service, but a unit may start the same one.
             for unit in AGENT_UNITS.get(leaf.type, ()):
                 if normalize_unit_name(unit) in enabled:
                     yield build_hazard("enabled", unit, machine.name)

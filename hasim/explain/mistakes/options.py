@@ -52,13 +52,18 @@ def check_options(cluster: WorkingSet) -> Iterator[Mistake]:
         clone = option.owner.in_clone if option.owner else None
         setting = SettingUse(scope, option.name, option.value).find_setting() if scope else None
         if setting is None or (setting.support is SettingSupport.IGNORED and not is_legacy):
+            # Pacemaker does not read this name in this place.
             yield from _check_name(cluster, option)
         elif clone and option.name in _RULES["clone"] and option.name not in clone.meta:
-            yield _build_error(cluster, option, _Option("meta", clone, option.name, option.value), is_certain=False)
+            # An option of a clone is set on a resource inside it.
+            intended = _Option("meta", clone, option.name, option.value)
+            yield _build_error(cluster, option, intended, is_certain=False)
         elif choices := _list_choices(option):
+            # The value is not one of the valid choices.
             (closest,) = get_close_matches(option.value.lower(), choices, n=1, cutoff=0)
             yield _build_error(cluster, option, replace(option, value=closest), choices=", ".join(choices))
         elif kind := _find_wrong_type(option):
+            # The value is not a duration or a score, and the intended one cannot be guessed.
             error = _build_error(cluster, option, option)
             yield replace(error, message=f"check.error.{kind}", correction=None, fix=None)
 
@@ -74,7 +79,8 @@ def find_unknown_parameters(cluster: WorkingSet) -> Iterator[Mistake]:
             continue
         known = _list_parameters(leaf)
         is_generic = option.name.startswith(("trace_", "OCF_", "CRM_"))
-        if known and option.name not in known and not is_generic and not any(_check_name(cluster, option)):
+        is_undeclared = known and option.name not in known and not is_generic
+        if is_undeclared and not any(_check_name(cluster, option)):
             yield Mistake(
                 key=f"resource:{leaf.configured_id} {option.name}",
                 subject=leaf.configured_id,
@@ -154,13 +160,15 @@ def _check_name(cluster: WorkingSet, option: _Option) -> Iterator[Mistake]:
         return
     # Another release of the agent may have more parameters, but their names do not contain hyphens.
     is_certain = option.place != "parameter" or "-" in option.name
-    known = {"parameter": parameters}
+    names_by_place = {"parameter": parameters}
+    # If the agent's parameters are unknown, any name without a hyphen may be one of them.
     if is_certain or parameters:
-        known |= _list_settings_by_place(option)
-    if match := _find_intended_name(option, known):
+        names_by_place |= _list_settings_by_place(option)
+    if match := _find_intended_name(option, names_by_place):
         place, name = match
         owner = None if place == "property" else option.owner
-        yield _build_error(cluster, option, _Option(place, owner, name, option.value), is_certain=is_certain)
+        intended = _Option(place, owner, name, option.value)
+        yield _build_error(cluster, option, intended, is_certain=is_certain)
 
 
 def _list_settings_by_place(option: _Option) -> dict[str, set[str]]:
@@ -214,6 +222,7 @@ def _build_error(
         kind = "misspelled"
     else:
         kind = "misplaced"
+    # The scheduler can test the correction of its own options. A wrong parameter only shows as a failure.
     symptom, correction = None, None
     existing = _find_existing_values(cluster, intended, kind)
     if existing:  # An option that is also set correctly explains no failure and needs no correction.
@@ -270,13 +279,13 @@ def _build_fix(cib: Cib, option: _Option, intended: _Option, key: str) -> Remedy
     """Return the change that deletes an option and sets the intended one. Operations and passwords get no command."""
     steps = []
     if "operation" not in (option.place, intended.place) and not is_secret(intended.name):
-        if key != "option.value":
+        if key != "option.value":  # A wrong value is simply overwritten.
             steps.append(_format_commands(f"remedy.delete-{option.place}", option))
-        if key not in ("option.remove", "option.conflict"):
+        if key not in ("option.remove", "option.conflict"):  # In these cases, the intended option is already set.
             steps.append(_format_commands(f"remedy.{intended.place}", intended))
     lines = {tools: " && ".join(step[tools] for step in steps) for tools in (CRM, LOW, PCS)}
     fields = {"wrong": option.name, "name": intended.name, "value": intended.value if key == "option.value" else ""}
-    change = RemedyChange(key, lines[CRM], lines[LOW], lambda cib: cib, fields, pcs=lines[PCS])
+    change = RemedyChange(key, crm=lines[CRM], low=lines[LOW], pcs=lines[PCS], edit=lambda cib: cib, fields=fields)
     return changes.adapt_changes([change], cib)[0]
 
 

@@ -93,12 +93,14 @@ def _find_monitoring_gap(leaf: Primitive) -> str:
 def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield the location constraints that a move left behind, or that name an unknown node or node attribute."""
     cib = cluster.cib
+    # The attributes that an agent publishes or the configuration sets, and the others that no node has.
     defined = {attribute.name for attribute in iter_published_attributes(cib)}
     defined |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
     unset = find_external_attributes(cib).difference(*(node.attributes for node in cluster.nodes))
     for constraint in cib.constraints.all("rsc_location"):
         name, node, resource = constraint.id, constraint.get("node"), constraint.get("rsc") or ""
         related = frozenset(item.top.id for item in resolve(cluster, resource))
+        # A move's constraint that never expires.
         if is_clearable(constraint) and not any(item.tag == "date_expression" for item in constraint.walk()):
             fields = {"resource": resource, "element": name}
             fix = changes.unmove(constraint, cib)
@@ -106,6 +108,7 @@ def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
         if node and cluster.node(node) is None:
             fields = {"node": node}
             yield Mistake(f"constraint:{name} node", name, related, "check.error.node", fields, is_certain=False)
+        # A rule tests an attribute that no node has, but whose name resembles a defined one.
         for attribute in sorted(unset.intersection(iter_tested_attributes(constraint))):
             for similar in get_close_matches(attribute, defined, 1, cutoff=0.8):
                 key, fields = f"constraint:{name} attribute", {"name": attribute, "similar": similar}
@@ -121,11 +124,12 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
         values = get_parameters(leaf)
         if not values.get("ip") or is_true(values.get("lvs_support")):
             continue
+        # The first resource with an address owns it, and the later ones are reported.
         owner = owners.setdefault(values["ip"], leaf)
         if owner is leaf:
             continue
         if set(owner.active_on) == set(leaf.active_on) and _use_different_interfaces(owner, leaf):
-            continue
+            continue  # One node may have the same address on two interfaces.
         yield Mistake(
             key=f"resource:{leaf.configured_id} duplicate",
             subject=leaf.configured_id,
@@ -146,7 +150,7 @@ def _use_different_interfaces(first: Primitive, second: Primitive) -> bool:
 def check_node_addresses(cluster: WorkingSet, addresses: Mapping[str, str], hosts: Iterable[str]) -> Iterator[Mistake]:
     """Yield an error for each floating address that is the permanent address of a node or of other `hosts`."""
     owners = list(addresses.items())
-    owners += [("", address) for address in sorted(hosts)]
+    owners += [("", address) for address in sorted(hosts)]  # Other hosts have no node name.
     for leaf, (node, address) in product(list_enabled(cluster), owners):
         if leaf.type in ADDRESS_TYPES and get_parameters(leaf).get("ip") == address:
             name, fields = leaf.configured_id, {"node": node, "address": address}
@@ -182,7 +186,7 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
 
 def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each node whose power device would switch off another node."""
-    owners: dict[Hashable, str] = {}
+    owners: dict[Hashable, str] = {}  # The first node that was seen with each outlet.
     nodes = {node.name for node in cluster.nodes if not node.is_remote}  # A remote node may share a member's machine.
     for device in read_devices(cluster.cib, cluster.now):
         agent_class = AGENT_CLASSES.get(device.type)
@@ -192,10 +196,12 @@ def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
         for node in targets:
             plug = device.aliases.get(node, "")
             if plug in nodes:  # The plug has the name of a node.
-                victim, message = plug, "check.error.target.mapped"
-            else:
+                victim = plug
+                message = "check.error.target.mapped"
+            else:  # An outlet that an earlier node already has switches off that node.
                 outlet = _identify_outlet(device, node, agent_class.dependency)
-                victim, message = owners.setdefault(outlet, node), "check.error.target"
+                victim = owners.setdefault(outlet, node)
+                message = "check.error.target"
             if victim != node:
                 fields = {"node": node, "other": victim}
                 yield Mistake(f"resource:{device.id} target={node}", device.id, frozenset({device.id}), message, fields)
@@ -276,16 +282,27 @@ def check_ping_hosts(cluster: WorkingSet) -> Iterator[Mistake]:
     pings = [leaf for leaf in list_enabled(cluster) if leaf.type in ("ping", "pingd")]
     for leaf in pings:
         if not any(get_parameters(leaf, node).get("host_list", "").split() for node in cluster.nodes):
-            name, fields = leaf.configured_id, {"name": get_parameters(leaf).get("name", "pingd")}
-            key, message = f"resource:{name} hosts", "check.error.hosts"
-            yield Mistake(key, name, frozenset({leaf.top.id}), message, fields, is_certain=False)
+            yield Mistake(
+                key=f"resource:{leaf.configured_id} hosts",
+                subject=leaf.configured_id,
+                related=frozenset({leaf.top.id}),
+                message="check.error.hosts",
+                fields={"name": get_parameters(leaf).get("name", "pingd")},
+                is_certain=False,
+            )
 
 
 def check_connectivity(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield a possible error for each node that is disconnected according to an attribute that no rule reads."""
     tested = set(iter_tested_attributes(cluster.cib.configuration))
-    for item, node in product(iter_published_attributes(cluster.cib), cluster.nodes):
-        if item.name not in tested and node.attributes.get(item.name, "") == item.disconnected:
-            related, fields = frozenset(leaf.top.id for leaf in node.running), {"name": item.name}
-            key = f"node:{node.name} {item.name}=unread"
-            yield Mistake(key, node.name, related, "check.error.unread", fields, Symptom.PLACEMENT, is_certain=False)
+    for attribute, node in product(iter_published_attributes(cluster.cib), cluster.nodes):
+        if attribute.name not in tested and node.attributes.get(attribute.name, "") == attribute.disconnected:
+            yield Mistake(
+                key=f"node:{node.name} {attribute.name}=unread",
+                subject=node.name,
+                related=frozenset(leaf.top.id for leaf in node.running),
+                message="check.error.unread",
+                fields={"name": attribute.name},
+                symptom=Symptom.PLACEMENT,
+                is_certain=False,
+            )

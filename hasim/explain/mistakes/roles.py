@@ -23,7 +23,8 @@ def check_roles(cluster: WorkingSet) -> Iterator[Mistake]:
         related = frozenset(resource.top.id for resources, _, _ in references for resource in resources)
         for resources, name, value in references:
             role = Role.parse(value)
-            if role < Role.UNPROMOTED and value not in _PROMOTION_ACTIONS:
+            needs_promotable = role >= Role.UNPROMOTED or value in _PROMOTION_ACTIONS
+            if not needs_promotable:
                 continue
             mistaken = [resource for resource in resources if not _is_promotable(resource)]
             if constraint.get("rsc-pattern") and len(mistaken) < len(resources):
@@ -70,6 +71,7 @@ def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple
     if constraint.tag == "rsc_order":
         first_action = constraint.get("first-action")
         yield resolve_side("first"), "first-action", first_action
+        # then-action defaults to first-action.
         yield resolve_side("then"), "then-action", constraint.get("then-action") or first_action
     elif constraint.tag == "rsc_location":
         resources = resolve_side("rsc")
@@ -77,7 +79,7 @@ def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple
             resources = [target.resource for target in match_pattern(cluster, pattern)]
         for element in (constraint, *constraint.all("rule")):
             yield resources, "role", element.get("role")
-    else:
+    else:  # A colocation or a ticket constraint.
         for side in ("rsc", "with-rsc"):
             yield resolve_side(side), f"{side}-role", constraint.get(f"{side}-role")
 
@@ -126,10 +128,10 @@ def _check_colocation_roles(cluster: WorkingSet) -> Iterator[Mistake]:
         dependent, clone = item.dependent.top, item.primary.top
         promoted_nodes = {leaf.assigned for leaf in clone.leaves() if leaf.next_role is Role.PROMOTED}
         if item.score <= 0 or not promoted_nodes or not promoted_nodes.isdisjoint(dependent.assigned_nodes):
-            continue
+            continue  # It does not attract, nothing is promoted, or the resource is with a promoted instance.
         own_colocations = (other for other in cluster.colocations if other.dependent.top is dependent)
         if any(other.primary_role >= Role.UNPROMOTED for other in own_colocations):
-            continue
+            continue  # One of its colocations does name a role.
         yield Mistake(
             key=f"constraint:{item.id} role",
             subject=item.id,
