@@ -36,13 +36,17 @@ def describe_placement(view: ClusterView, lang: str) -> str:
     """Describe the nodes, the resources, the network and the client in the language `lang`."""
     separator, end = translate("sentence.join", lang), translate("sentence.end", lang)
     if all(node.state in ("off", "booting", "stopped") for node in view.nodes):
+        # No node runs the cluster software, so only what actually runs can be described.
         names = format_list([node.name for node in view.nodes], lang)
         sentences = [translate("placement.sentence.no_cluster", lang, nodes=names)]
         sentences += [_describe_location(resource, lang) + end for resource in view.resources if resource.running]
         return join_sentences(sentences, lang)
     clauses = [_describe_node(node, lang) for node in view.nodes]
-    clauses += [clause for resource in view.resources for clause in _describe_resource(resource, lang)]
-    return separator.join([*clauses, *_describe_network(view, lang), *_describe_client(view, lang)]) + end
+    for resource in view.resources:
+        clauses += _describe_resource(resource, lang)
+    clauses += _describe_network(view, lang)
+    clauses += _describe_client(view, lang)
+    return separator.join(clauses) + end
 
 
 def _describe_node(node: NodeView, lang: str) -> str:
@@ -55,10 +59,10 @@ def _describe_node(node: NodeView, lang: str) -> str:
 def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
     """Yield a clause for the location of a resource, and one for each notable condition."""
     yield _describe_location(resource, lang)
-    for node, instance in resource.classify_instances().items():
-        if instance == "untracked":
+    for node, state in resource.classify_instances().items():
+        if state == "untracked":
             yield translate("placement.sentence.untracked", lang, resource=resource.id, node=node)
-        elif instance == "running" and resource.roles[node] in ("Promoted", "Master"):
+        elif state == "running" and resource.roles[node] in ("Promoted", "Master"):
             yield translate("placement.sentence.promoted", lang, resource=resource.id, node=node)
     for node in sorted(resource.dead):
         yield translate("placement.sentence.dead", lang, resource=resource.id, node=node)
@@ -110,9 +114,9 @@ def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
     for node in view.nodes:
         if node.fencing:
             yield translate("placement.sentence.fencing", lang, node=node.name)
-    without = [node.name for node in view.nodes if node.quorate is False]
-    if without:
-        yield translate("placement.sentence.no_quorum", lang, nodes=format_list(without, lang))
+    inquorate = [node.name for node in view.nodes if node.quorate is False]
+    if inquorate:
+        yield translate("placement.sentence.no_quorum", lang, nodes=format_list(inquorate, lang))
 
 
 def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
@@ -134,7 +138,8 @@ def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | 
     series = series or build_resource_series(timeline, choose_resource(timeline))
     resource = series.resource
     clauses = []
-    if actions := [_describe_action(action, lang) for action in series.actions]:
+    actions = [_describe_action(action, lang) for action in series.actions]
+    if actions:
         clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
     if resource:
         clauses.append(translate("plot.alt.placement", lang, resource=resource, steps=_describe_roles(series, lang)))
@@ -142,11 +147,15 @@ def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | 
         nodes = sorted(series.nodes, key=lambda node: not any(node.fail_count.values))
         clauses += _truncate([_describe_counts(resource, node, lang) for node in nodes], lang)
         clauses.append(format_threshold(series.threshold.current, lang))
+
     not_always_online = [node for node in series.nodes if node.state.values != ["online"]]
     clauses += _truncate([_describe_states(node, lang) for node in not_always_online], lang)
     clauses += _describe_outages(series.client, timeline.start, lang)
-    if names := [name for name in list_failed(timeline) if name != resource]:
-        clauses.append(translate("plot.other_failures", lang, names=abbreviate_list(names, _MAX_DESCRIBED, lang)))
+
+    other_failed = [name for name in list_failed(timeline) if name != resource]
+    if other_failed:
+        names = abbreviate_list(other_failed, _MAX_DESCRIBED, lang)
+        clauses.append(translate("plot.other_failures", lang, names=names))
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
 
 
@@ -168,18 +177,18 @@ def _describe_counts(resource: str, node: NodeSeries, lang: str) -> str:
 def _describe_roles(series: ResourceSeries, lang: str) -> str:
     """Return the sequence of a resource's placements, as in "node1 → stopped → node2"."""
 
-    def describe(time: float) -> str:
+    def describe_placement_at(time: float) -> str:
         names = []
         for node in series.nodes:
             role = node.role.get(time)
             if role in ("promoted", "overpromoted"):
                 names.append(translate("plot.history.promoted", lang, nodes=node.name))
-            elif role not in ("", "workers"):
+            elif role not in ("", "workers"):  # Leftover child processes do not count as running.
                 names.append(node.name)
         return format_list(names, lang) or translate("plot.history.stopped", lang)
 
     change_times = {time for node in series.nodes for time, _ in node.role.changes[1:]}
-    placements = [describe(time) for time in [-inf, *sorted(change_times)]]
+    placements = [describe_placement_at(time) for time in [-inf, *sorted(change_times)]]
     without_repeats = [text for text, _ in groupby(placements)]
     return _join_steps(without_repeats)
 
@@ -187,10 +196,11 @@ def _describe_roles(series: ResourceSeries, lang: str) -> str:
 def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
     """Yield a clause with the durations of the finished outages, and one with the current status."""
     *finished, current = client.status.list_periods()
-    if durations := [format_outage(period, start, lang) for period in finished if period.value == "down"]:
+    durations = [format_outage(period, start, lang) for period in finished if period.value == "down"]
+    if durations:
         text = translate("list.separator", lang).join(_keep_latest(durations))
         yield translate("plot.alt.outages", lang, durations=text)
-    if current.value:
+    if current.value:  # The status is "" while the service is not offered.
         service = format_service(client.service, lang)
         reason = format_reason(client.reason.current, lang)
         is_conflict = current.value == "down" and client.reason.current in CONFLICTS
@@ -206,7 +216,8 @@ def describe_history(timeline: Timeline, lang: str) -> str:
         placements = [format_list(segment.nodes, lang) or stopped for segment in series.values]
         clauses.append(f"{name}: {_join_steps(placements)}")
     clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
-    clauses += _truncate([_describe_action(action, lang) for action in timeline.actions if action.is_skipped], lang)
+    skipped = [_describe_action(action, lang) for action in timeline.actions if action.is_skipped]
+    clauses += _truncate(skipped, lang)
     clauses += _describe_outages(build_client_series(timeline), timeline.start, lang)
     return _join_clauses(translate("plot.history.title", lang), clauses, lang)
 

@@ -125,7 +125,10 @@ class ResourceView:
         return self.fail_counts.get(node, 0) >= (self.threshold or INFINITY)
 
     def classify_instances(self) -> dict[str, InstanceState]:
-        """Return the state on each node where the resource runs or is believed to run. See `InstanceView`."""
+        """Return the state on each node where the resource runs or is believed to run. See `InstanceView`.
+
+        If several states apply to a node, the first one below wins.
+        """
         states: dict[str, InstanceState] = {}
         tracked = {*self.roles, *self.failed, *self.pending, *self.blocked}
         for node in sorted(tracked.union(self.running)):
@@ -143,8 +146,10 @@ class ResourceView:
                 states[node] = "running"
             elif node in self.running:  # A probe is in progress and has not reported it yet.
                 states[node] = "untracked"
+
         active = [node for node, state in states.items() if state == "running"]
-        if len(active) > 1 and not self.cloned and self.kind != FENCE:
+        may_run_on_several = self.cloned or self.kind == FENCE
+        if len(active) > 1 and not may_run_on_several:
             states.update(dict.fromkeys(active, "duplicate"))
         return states
 

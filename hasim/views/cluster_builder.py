@@ -121,12 +121,12 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
     if isinstance(source, Cib):
         return _collect_cib(source)
     world = get_world(source)
-    for cached, result in tuple(_RECENT):
-        if cached is world:
-            return result
-    result = _collect_world(world)
-    _RECENT.append((world, result))
-    return result
+    for cached_world, cached_view in tuple(_RECENT):
+        if cached_world is world:
+            return cached_view
+    view = _collect_world(world)
+    _RECENT.append((world, view))
+    return view
 
 
 def _collect_cib(cib: Cib) -> ClusterView:
@@ -139,7 +139,8 @@ def _collect_cib(cib: Cib) -> ClusterView:
         is_dc = report.dc == name
         nodes.append(NodeView(name, state, dc=is_dc, quorate=report.quorate if is_dc else None, kind=kinds[name]))
     actual = {name: sorted(roles) for name, roles in report.resources.items()}
-    resources = _collect_resources(cib, current, {"": report}, actual, operations={})
+    # The only report belongs to no node, so it describes all of them.
+    resources = _collect_resources(cib, current, reports={"": report}, actual=actual, operations={})
     return ClusterView(tuple(nodes), tuple(resources), has_network=False, scheduler_input=current)
 
 
@@ -152,13 +153,18 @@ def _collect_world(world: World) -> ClusterView:
     actual = cluster_status.find_running(world)
     nodes = [*_collect_machines(world, reports, kinds), *_collect_remote_nodes(world, reports, kinds)]
     # A guest keeps running its services after the cluster software on its host has stopped.
-    unlisted = {name for names in actual.values() for name in names} - {node.name for node in nodes}
-    nodes += [NodeView(name, "stopped", host=world.network.carriers.get(name, "")) for name in sorted(unlisted)]
+    with_resources = {name for names in actual.values() for name in names}
+    unlisted_guests = with_resources - {node.name for node in nodes}
+    for name in sorted(unlisted_guests):
+        nodes.append(NodeView(name, "stopped", host=world.network.carriers.get(name, "")))
     mechanisms = collect_mechanisms(world, reports)
+    resources: tuple[ResourceView, ...] = ()
+    if cib:
+        resources = tuple(_collect_resources(cib, current, reports, actual, operations=_find_pending(world)))
     return ClusterView(
         nodes=tuple(nodes),
-        resources=tuple(_collect_resources(cib, current, reports, actual, _find_pending(world))) if cib else (),
-        hosts=tuple(_collect_hosts(world, cib if reports else None, mechanisms.quorum_device)),
+        resources=resources,
+        hosts=tuple(_collect_hosts(world, cib if reports else None, arbiter=mechanisms.quorum_device)),
         cut=_find_cut_pairs(world),
         client=_collect_client(world, cib, actual),
         has_status=bool(reports),
@@ -201,25 +207,31 @@ def _collect_machines(
 
 
 def _collect_node(name: str, power: str, reports: Mapping[str, cluster_status.ClusterStatus], kind: str) -> NodeView:
-    """Return the state of a node from its own report or, if it has none, from the first one."""
+    """Return the state of a node from its own report or, if it has none, from the first one.
+
+    `kind` is "remote", "guest", or "" for a full cluster node.
+    """
     if power != "on":
         return NodeView(name, power, kind=kind)
-    if not reports:
+    if not reports:  # No node runs the cluster software.
         return NodeView(name, "stopped", kind=kind)
-    first = next(iter(reports.values()))
-    state = first.nodes.get(name, "offline")
-    if not kind and name in reports:
-        own = reports[name]
-        own_state = own.nodes.get(name, "offline")
-        # Until a starting node has a DC, its own CIB has no status and lists every node as UNCLEAN.
-        if own_state == "unclean" and not own.dc and state != "unclean":
-            own_state = "pending"
-        return NodeView(name, own_state, dc=own.dc == name, quorate=own.quorate)
+
+    first_report = next(iter(reports.values()))
+    reported_state = first_report.nodes.get(name, "offline")
     if kind:
-        return NodeView(name, state, kind=kind)
-    if state in MEMBER_STATES:
-        return NodeView(name, state, dc=first.dc == name)
-    return NodeView(name, "stopped" if state == "offline" else state)
+        return NodeView(name, reported_state, kind=kind)
+    if name in reports:
+        own_report = reports[name]
+        own_state = own_report.nodes.get(name, "offline")
+        # Until a starting node has a DC, its own CIB has no status and lists every node as UNCLEAN.
+        if own_state == "unclean" and not own_report.dc and reported_state != "unclean":
+            own_state = "pending"
+        return NodeView(name, own_state, dc=own_report.dc == name, quorate=own_report.quorate)
+
+    # The machine is on, but has no report of its own.
+    if reported_state in MEMBER_STATES:
+        return NodeView(name, reported_state, dc=first_report.dc == name)
+    return NodeView(name, "stopped" if reported_state == "offline" else reported_state)
 
 
 def _collect_remote_nodes(
@@ -228,12 +240,14 @@ def _collect_remote_nodes(
     """Yield the guest nodes, and the remote nodes that have no simulated machine."""
     if not reports:
         return
-    first = next(iter(reports.values()))
-    for name, state in first.nodes.items():
-        if name not in world.nodes and kinds.get(name):
-            power = str(world.machines[name].power) if name in world.machines else "off"
-            host = world.network.carriers.get(name, "") if power != "off" else ""
-            yield NodeView(name, power if power == "booting" else state, kind=kinds[name], host=host)
+    first_report = next(iter(reports.values()))
+    for name, reported_state in first_report.nodes.items():
+        if name in world.nodes or not kinds.get(name):  # Full cluster nodes have the kind "".
+            continue
+        power = str(world.machines[name].power) if name in world.machines else "off"
+        host = world.network.carriers.get(name, "") if power != "off" else ""
+        state = "booting" if power == "booting" else reported_state
+        yield NodeView(name, state, kind=kinds[name], host=host)
 
 
 def _number_partitions(world: World) -> dict[str, int]:
@@ -266,7 +280,10 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
 def _collect_client(world: World, cib: Cib | None, running: Mapping[str, Sequence[str]]) -> ClientView | None:
     """Simulate a client request now, because the last periodic result may contradict the rest of the view."""
     response = probe_website(Simulation(world))
-    if response is None or cib is None or (website := find_website(cib)) is None:
+    if response is None or cib is None:
+        return None
+    website = find_website(cib)
+    if website is None:
         return None
     client = ClientView(response.address, response.seen, response.servers)
     web_servers = _list_web_servers(cib, website.servers)
@@ -274,9 +291,10 @@ def _collect_client(world: World, cib: Cib | None, running: Mapping[str, Sequenc
     runs_at_address = any(node in response.servers for name in active for node in running[name])
     if not web_servers or runs_at_address:
         return client
-    if response.seen == REFUSED and active:
+    # No web server runs on a node that has the address.
+    if response.seen == REFUSED and active:  # One runs on another node.
         return replace(client, misplaced=active[0])
-    if response.seen == OK and not active:
+    if response.seen == OK and not active:  # None runs at all, but its child processes still answer.
         return replace(client, is_served_by_workers=True)
     return client
 
@@ -296,18 +314,33 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
     devices: dict[str, tuple[str, ...]] = {}
     if cib:
         devices = _find_fence_addresses(cib)
-        for element in cib.configuration.walk():
-            if element.tag == "nvpair":
-                needed.update(_HOST_NAME.findall(element.get("value") or ""))
+        needed |= _find_possible_host_names(cib)
+
     # A host that has several purposes gets the last of these kinds.
     kinds = dict.fromkeys((network.power_switch, network.hypervisor, *devices), "fence")
     kinds |= dict.fromkeys(storage, "sbd")
     kinds |= dict.fromkeys(gateways, "gateway")
     kinds[arbiter] = "quorum"
+
     for name in sorted((needed | gateways) & network.hosts):
-        nodes = sorted(node for node in world.nodes if not network.is_host_reachable(node, name))
-        kind = kinds.get(name, "other")
-        yield HostView(name, kind, name in network.down, tuple(nodes), devices.get(name, ()), is_needed=name in needed)
+        cut_off = sorted(node for node in world.nodes if not network.is_host_reachable(node, name))
+        yield HostView(
+            name=name,
+            kind=kinds.get(name, "other"),
+            down=name in network.down,
+            unreachable_from=tuple(cut_off),
+            devices=devices.get(name, ()),
+            is_needed=name in needed,
+        )
+
+
+def _find_possible_host_names(cib: Cib) -> set[str]:
+    """Return every word in the configured values that could be a host name or an address."""
+    words: set[str] = set()
+    for element in cib.configuration.walk():
+        if element.tag == "nvpair":
+            words.update(_HOST_NAME.findall(element.get("value") or ""))
+    return words
 
 
 def _find_fence_addresses(cib: Cib) -> dict[str, tuple[str, ...]]:
@@ -329,7 +362,11 @@ def _collect_resources(
     actual: Mapping[str, Sequence[str]],
     operations: Mapping[str, Mapping[str, str]],
 ) -> Iterator[ResourceView]:
-    """Yield the configured primitives, followed by orphans and the implicit members of bundles."""
+    """Yield the configured primitives, followed by orphans and the implicit members of bundles.
+
+    `reports` has the status according to each node. `actual` has the nodes on which each primitive really runs, and
+    `operations` its role changes in progress by node.
+    """
     conditions = ClusterConditions()
     thresholds: Mapping[str, int | None] = {}
     bans: Mapping[str, Mapping[str, str]] = {}
@@ -343,13 +380,14 @@ def _collect_resources(
         if primitive := primitives.get(name):
             parents = tuple(parent.id for parent in primitive.parents)
             kind, is_cloned, group = primitive.kind, primitive.cloned, primitive.group
-        else:
+        else:  # An orphan or an implicit member of a bundle has no element in the CIB.
             parents = (flags.bundle,) if flags.bundle else ()
             kind, is_cloned, group = "", False, ""
         banned: dict[str, str] = {}
-        for target in (*parents, name):
+        for target in (*parents, name):  # A ban on a parent applies to its members, too.
             banned.update(bans.get(target, {}))
         roles = _merge_reports({node: report.resources.get(name, {}) for node, report in reports.items()})
+        fail_counts = _merge_reports({node: report.failcounts.get(name, {}) for node, report in reports.items()})
         pending = {**flags.pending, **operations.get(name, {})}
         # A resource whose actual state is unknown is taken to run where it is reported.
         alive = actual.get(name, roles)
@@ -357,7 +395,7 @@ def _collect_resources(
             id=name,
             parents=parents,
             roles=roles,
-            fail_counts=_merge_reports({node: report.failcounts.get(name, {}) for node, report in reports.items()}),
+            fail_counts=fail_counts,
             threshold=thresholds.get(name),
             banned=banned,
             running=tuple(actual.get(name, ())),

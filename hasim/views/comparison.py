@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from hasim.core.cib.score import format_score
@@ -67,7 +67,8 @@ def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuil
     alternative = builder.alternative
     if len(alternative.nodes) <= len(builder.original.nodes):
         return None
-    if read_setting(alternative.world, ENFORCE_QUORUM.name).get("") != "ignore":
+    policy = read_setting(alternative.world, ENFORCE_QUORUM.name).get("")
+    if policy != "ignore":
         return None
     if not reasons.list_inquorate(alternative.replay.timeline()):
         return None
@@ -121,7 +122,11 @@ class ComparisonWriter:
         self.before, self.after = self._summaries[self.resource]
 
     def _choose_preferred(self) -> str:
-        """Return the primitive that the question is most likely about."""
+        """Return the primitive that the question is most likely about.
+
+        The first change that points to one decides: it names a resource, or it is a setting about failures, which
+        points to the last primitive with clients that failed. Otherwise, it is the one that the timeline follows.
+        """
         failures = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
         failed: list[str] = [name for name in failures if name in self._with_clients]
         for change in self._builder.changes:
@@ -147,10 +152,11 @@ class ComparisonWriter:
         if summary.duplicated:
             key = "outcome.still_duplicated" if summary.state == "duplicated" else "outcome.overlap"
             parts.append(self._say(key, time=format_duration(summary.duplicated, lang)))
-        if outages := timeline.select_outages([summary.resource]):
+        outages = timeline.select_outages([summary.resource])
+        if outages:
             key = "outcome.still_down" if outages[-1].end is None else "outcome.down"
             parts.append(self._say(key, time=format_duration(summary.downtime, lang), count=summary.outages))
-        elif summary.is_healthy:  # Otherwise, it would read as a success.
+        elif summary.is_healthy:  # For an unhealthy resource, "no downtime" would read as a success.
             parts.append(self._say("outcome.no_downtime"))
         if summary.fenced:
             parts.append(self._say("outcome.fenced", nodes=format_list(summary.fenced, lang)))
@@ -170,14 +176,24 @@ class ComparisonWriter:
 
     def explain(self) -> list[str]:
         """Return sentences that say what differs most, why, and what else changes. Some may be empty or repeated."""
-        builder, lang = self._builder, self._lang
-        if not builder.commands and builder.original.nodes == builder.alternative.nodes:
+        builder = self._builder
+        is_unchanged = not builder.commands and builder.original.nodes == builder.alternative.nodes
+        if is_unchanged:
             return [self._say("unchanged")]
         kinds = [difference.kind for difference in list_differences(self.before, self.after)]
         fencing, others = self._describe_fencing(), self._list_others()
         if not kinds:
             return self._explain_sameness(fencing, others)
 
+        sentences = self._explain_differences(kinds)
+        sentences += [self._warn_about_duplicates(), *fencing, *self._list_facts(kinds)]
+        if others:
+            others_with_clients = [name for name in others if name in self._with_clients]
+            sentences.append(self._say("others", names=format_names(others_with_clients or others, self._lang)))
+        return sentences
+
+    def _explain_differences(self, kinds: Sequence[str]) -> list[str]:
+        """Describe each kind of difference of `resource`, and say why it ends elsewhere or takes another course."""
         sentences = []
         if "placement" in kinds:
             sentences += [self._describe_difference(self.resource, "placement"), *self._list_facts(kinds)]
@@ -189,10 +205,6 @@ class ComparisonWriter:
             sentences += self._explain_downtime()
         if "placement" not in kinds:
             sentences.append(self._explain_course())
-        sentences += [self._warn_about_duplicates(), *fencing, *self._list_facts(kinds)]
-        if others:
-            named = [name for name in others if name in self._with_clients] or others
-            sentences.append(self._say("others", names=format_names(named, lang)))
         return sentences
 
     def _explain_course(self) -> str:
@@ -207,12 +219,14 @@ class ComparisonWriter:
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
-        lang, timeline = self._lang, trial.alternative.replay.timeline()
+        lang, trial_timeline = self._lang, trial.alternative.replay.timeline()
+        # `self.after` is the result of ignoring the loss of quorum, and `enforced` is that of the trial.
         _, enforced = summarize_resources(trial.original, trial.alternative, self.resource)[self.resource]
         ends_split = self.after.state == "duplicated"
         overlaps_less = ends_split or enforced.duplicated < self.after.duplicated - TOLERANCE_SECONDS
         fences_fewer = len(enforced.fenced) < len(self.after.fenced)
-        if not enforced.is_healthy or not (overlaps_less or fences_fewer):
+        is_trial_safer = enforced.is_healthy and (overlaps_less or fences_fewer)
+        if not is_trial_safer:
             return []
         added_count = len(self._second.nodes) - len(self._first.nodes)
         inquorate = format_list(reasons.list_inquorate(self._second), lang)
@@ -220,23 +234,32 @@ class ComparisonWriter:
         # If both end in a split brain, its duration depends only on when they happen to end.
         both_end_split = ends_split and self.before.state == "duplicated"
         if not both_end_split or not list_differences(self.before, self.after):
+            # Keep only what differs. The reason has been given above.
             sentences += [self.explain()[0], *self._describe_fencing()[:1]]
-        return [*sentences, self._say("why.quorum.enforced", outcome=self._describe_outcome(enforced, timeline))]
+        trial_outcome = self._describe_outcome(enforced, trial_timeline)
+        return [*sentences, self._say("why.quorum.enforced", outcome=trial_outcome)]
 
     def _explain_end(self, primitive: str, before: ResourceSummary, after: ResourceSummary) -> list[str]:
-        """Say why a resource ends as it does in the alternative, and what kept it down in the original."""
+        """Say why a resource ends as it does in the alternative, and what kept it down in the original.
+
+        As in `explain`, a sentence is empty if its reason is unknown.
+        """
         builder, lang = self._builder, self._lang
-        if "absent" in (before.state, after.state):
+        if "absent" in (before.state, after.state):  # Only one session has the resource.
             return []
         if not after.is_healthy:
             return [reasons.explain_problem(builder.alternative, primitive, builder.changes, lang)]
+
         decision = reasons.explain_last_decision(builder, primitive, lang, must_be_final=True)
-        if before.is_healthy:
+        if before.is_healthy:  # It works in both sessions, so only its place needs a reason.
             return [decision or reasons.explain_place(builder.alternative, primitive, lang)]
-        if before.state == "duplicated":
-            return [decision]
-        obstacle = reasons.explain_problem(builder.original, primitive, builder.changes, lang)
-        return [decision, self._say("why.original", text=obstacle) if obstacle else ""]
+
+        # It works only in the alternative. In the original, it either ran twice or was kept down.
+        sentences = [decision]
+        if before.state != "duplicated":
+            obstacle = reasons.explain_problem(builder.original, primitive, builder.changes, lang)
+            sentences.append(self._say("why.original", text=obstacle) if obstacle else "")
+        return sentences
 
     def _explain_shared_problem(self) -> str:
         """Say what keeps the resource down if it ends that way in both sessions."""
@@ -247,19 +270,14 @@ class ComparisonWriter:
     def _explain_downtime(self) -> list[str]:
         """Give the two downtimes, and the one part that makes the difference or the figures of each part that does."""
         parts = compare_phases(self._builder, self.resource)
-        changes = {part: new - old for part, (old, new) in parts.items()}
-        total = self.after.downtime - self.before.downtime
-        min_change = max(TOLERANCE_SECONDS / 2, abs(total) / 10)
-        notable = [part for part in parts if abs(changes[part]) > min_change]
-        if all(change.name not in ("monitor_interval", "node_count", COMMAND) for change in self._builder.changes):
-            # No other change affects detection. The outage has only begun at another moment.
-            notable = [part for part in notable if part != "detection"]
-        # The largest change comes first, and the parts that no setting decides come last.
-        notable.sort(key=lambda part: (part in ("pause", "chance"), -abs(changes[part])))
+        added_seconds = {part: new - old for part, (old, new) in parts.items()}
+        total_added = self.after.downtime - self.before.downtime
+        notable = self._list_notable_parts(added_seconds, total_added)
         is_single_phase = len(notable) == 1 and notable[0] in PHASES
-        if is_single_phase and abs(total - changes[notable[0]]) <= TOLERANCE_SECONDS:
-            direction = "longer" if total > 0 else "shorter"
-            sentences = [self._describe_difference(self.resource, "downtime", f".{notable[0]}.{direction}")]
+        if is_single_phase and abs(total_added - added_seconds[notable[0]]) <= TOLERANCE_SECONDS:
+            # This phase accounts for the whole difference, so one sentence is enough.
+            direction = "longer" if total_added > 0 else "shorter"
+            sentences = [self._describe_difference(self.resource, "downtime", suffix=f".{notable[0]}.{direction}")]
         else:
             sentences = [self._describe_difference(self.resource, "downtime")]
             for part in notable:
@@ -267,37 +285,63 @@ class ComparisonWriter:
                 sentences.append(self._say(f"part.{part}", before=old, after=new))
         added_nodes = len(self._second.nodes) - len(self._first.nodes)
         # The token timeout grows with the number of nodes, which explains a change in the same direction.
-        if "detection" in notable and added_nodes * changes["detection"] > 0:
+        if "detection" in notable and added_nodes * added_seconds["detection"] > 0:
             sentences.append(self._say("why.token"))
         return sentences
 
+    def _list_notable_parts(self, added_seconds: Mapping[str, float], total_added: float) -> list[str]:
+        """Return the parts of the downtime that have changed enough to be mentioned, in the order of mention."""
+        min_seconds = max(TOLERANCE_SECONDS / 2, abs(total_added) / 10)
+        notable = [part for part, seconds in added_seconds.items() if abs(seconds) > min_seconds]
+        changed_settings = {change.name for change in self._builder.changes}
+        if changed_settings.isdisjoint(("monitor_interval", "node_count", COMMAND)):
+            # No other change affects detection. The outage has only begun at another moment.
+            notable = [part for part in notable if part != "detection"]
+        # The largest change comes first, and the parts that no setting decides come last.
+        return sorted(notable, key=lambda part: (part in ("pause", "chance"), -abs(added_seconds[part])))
+
     def _explain_sameness(self, fencing: Sequence[str], others: Sequence[str]) -> list[str]:
-        """Explain a comparison in which no resource with clients differs."""
+        """Explain a comparison in which no resource with clients differs.
+
+        `fencing` has the sentences about differences in fencing, and `others` the other resources that differ.
+        """
         builder, lang = self._builder, self._lang
         sentences = [self._say("same.services" if others or fencing else "same"), *fencing]
         sentences.append(self._explain_shared_problem())
         if others:
-            name = others[0]
-            largest, *_ = list_differences(*self._summaries[name])
-            sentences.append(self._describe_difference(name, largest.kind))
-            if largest.kind == "placement":
-                sentences += self._explain_end(name, *self._summaries[name])
-            if others[1:]:
-                sentences.append(self._say("others", names=format_names(others[1:], lang)))
-            return [*sentences, *self._list_facts([largest.kind])]
-        if not builder.actions and all(change.name != "preferred_node" for change in builder.changes):
+            return [*sentences, *self._explain_others(others)]
+        changes_preference = any(change.name == "preferred_node" for change in builder.changes)
+        if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
             return [*sentences, self._say("no_actions")]
-        if decision := reasons.explain_last_decision(builder, self.primitive, lang):
+        decision = reasons.explain_last_decision(builder, self.primitive, lang)
+        if decision:  # The resource reached the same end by another path.
             return [*sentences, self._say("why.path"), decision, *self._list_facts(["placement"])]
         return [*sentences, *self._list_facts([])]
 
+    def _explain_others(self, others: Sequence[str]) -> list[str]:
+        """Explain the largest difference of the first of the resources, and only name the rest."""
+        name, *rest = others
+        before, after = self._summaries[name]
+        largest, *_ = list_differences(before, after)
+        sentences = [self._describe_difference(name, largest.kind)]
+        if largest.kind == "placement":
+            sentences += self._explain_end(name, before, after)
+        if rest:
+            sentences.append(self._say("others", names=format_names(rest, self._lang)))
+        return [*sentences, *self._list_facts([largest.kind])]
+
     def _list_facts(self, kinds: Sequence[str]) -> list[str]:
-        """Return facts about the changed settings, except those that the reason for a placement names anyway."""
-        named = ["stickiness", "preferred_node", "migration_threshold"] if "placement" in kinds else []
+        """Return facts about the changed settings, except those that the reason for a placement names anyway.
+
+        `kinds` are the kinds of the differences that are being explained.
+        """
+        already_named = []
+        if "placement" in kinds:
+            already_named += ["stickiness", "preferred_node", "migration_threshold"]
         if self.before.is_healthy and not self.after.is_healthy:
-            named += ["no_quorum_policy", "node_count"]
+            already_named += ["no_quorum_policy", "node_count"]
         builder, lang = self._builder, self._lang
-        changes = [change for change in builder.changes if change.name not in named]
+        changes = [change for change in builder.changes if change.name not in already_named]
         return [reasons.describe_setting(builder, each, self.primitive, lang, self._is_on_board) for each in changes]
 
     def _describe_difference(self, name: str, kind: str, suffix: str = "") -> str:
@@ -308,11 +352,12 @@ class ComparisonWriter:
             new = self._describe_state("state", after, self._second)
         elif kind == "outages":
             old, new = str(before.outages), str(after.outages)
-        else:
+        else:  # "downtime" and "duplicated" are also the fields of a summary that hold the seconds.
             old, new = self._format_durations(getattr(before, kind), getattr(after, kind))
         return self._say(f"differs.{kind}{suffix}", resource=name, before=old, after=new, count=after.outages)
 
     def _format_durations(self, *seconds: float) -> list[str]:
+        """Format durations for comparison, in seconds if they would otherwise look the same."""
         texts = [format_duration(number, self._lang) for number in seconds]
         if len(set(texts)) > 1:
             return texts
@@ -322,26 +367,31 @@ class ComparisonWriter:
     def _warn_about_duplicates(self) -> str:
         """Keep the session in which a resource ran twice from looking better because it had less downtime."""
         if self.before.state == "duplicated" and self.after.is_healthy and self.after.duplicated:
+            # The alternative ends the duplication, but does not prevent it.
             return self._say("why.overlap", time=format_duration(self.after.duplicated, self._lang))
         shorter, longer = sorted((self.before, self.after), key=lambda summary: summary.downtime)
-        ends_worse = shorter.state == "duplicated" and longer.state != "duplicated"
-        is_riskier = ends_worse or (shorter.duplicated and not longer.duplicated)
-        return self._say("why.duplicates") if is_riskier and shorter.downtime < longer.downtime else ""
+        only_shorter_ends_duplicated = shorter.state == "duplicated" and longer.state != "duplicated"
+        only_shorter_ran_twice = shorter.duplicated and not longer.duplicated
+        if shorter.downtime < longer.downtime and (only_shorter_ends_duplicated or only_shorter_ran_twice):
+            return self._say("why.duplicates")
+        return ""
 
     def _describe_fencing(self) -> list[str]:
         """Say which nodes are fenced and why, if that differs."""
         lang = self._lang
-        old = Counter(event.node for event in self._first.fencings)
-        new = Counter(event.node for event in self._second.fencings)
-        if old == new:
+        old_counts = Counter(event.node for event in self._first.fencings)
+        new_counts = Counter(event.node for event in self._second.fencings)
+        if old_counts == new_counts:
             return []
-        before, after = _format_counts(old, lang), _format_counts(new, lang)
-        if not new:
+        before, after = _format_counts(old_counts, lang), _format_counts(new_counts, lang)
+        if not new_counts:
             return [self._say("differs.fenced.removed", before=before)]
-        key = "differs.fenced" if old else "differs.fenced.added"
+        key = "differs.fenced" if old_counts else "differs.fenced.added"
         sentences = [self._say(key, before=before, after=after), reasons.explain_added_fencing(self._builder, lang)]
         cib = self._builder.original.cib()
-        if cib and not has_fence_device(cib) and SettingChange("fencing", True) in self._builder.changes:
+        had_no_device = cib and not has_fence_device(cib)
+        if had_no_device and SettingChange("fencing", True) in self._builder.changes:
+            # Enabling fencing has added a device. With two nodes, it has a delay so that they do not fence each other.
             sentences.append(self._say("why.device.delayed" if len(self._second.nodes) == 2 else "why.device"))
         return sentences
 

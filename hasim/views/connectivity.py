@@ -14,7 +14,7 @@ def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> li
     partitions = []
     while remaining:
         partition = [remaining.pop(0)]
-        for member in partition:  # The list grows during the loop.
+        for member in partition:  # A breadth-first search: the list grows during the loop.
             partition += [other for other in remaining if frozenset((member, other)) not in cut]
             remaining = [other for other in remaining if other not in partition]
         partitions.append(sorted(partition, key=names.index))
@@ -27,11 +27,12 @@ def group_nodes(view: ClusterView) -> list[list[str]]:
     groups: list[list[str]] = []
     for connected in find_partitions(list(nodes), view.mechanisms.severed):
         # A machine that is in no Corosync partition joins the first one that it can reach.
-        first = next((nodes[name].partition for name in connected if nodes[name].partition), 0)
-        rings: dict[int, list[str]] = {}
-        for name in connected:
-            rings.setdefault(nodes[name].partition or first, []).append(name)
-        groups += rings.values()
+        numbers = [nodes[name].partition for name in connected]  # 0 stands for no partition.
+        first_number = next((number for number in numbers if number), 0)
+        by_partition: dict[int, list[str]] = {}
+        for name, number in zip(connected, numbers, strict=True):
+            by_partition.setdefault(number or first_number, []).append(name)
+        groups += by_partition.values()
     return groups
 
 
@@ -47,6 +48,8 @@ def find_broken_links(partitions: Sequence[Sequence[str]], cut: Collection[froze
     """Return the cut pairs within a partition, and between partitions that other links still connect."""
     pairs = [pair for partition in partitions for pair in combinations(partition, 2)]
     for one, other in combinations(partitions, 2):
-        if any(frozenset(pair) not in cut for pair in product(one, other)):
-            pairs += product(one, other)
+        crossing = list(product(one, other))
+        has_working_link = any(frozenset(pair) not in cut for pair in crossing)
+        if has_working_link:
+            pairs += crossing
     return [sorted(pair) for pair in pairs if frozenset(pair) in cut]

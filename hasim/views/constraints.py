@@ -74,6 +74,15 @@ def build_constraint_graph(source: SchedulerSource, seen_from: str | None = None
     _add_resources(graph, current.cib.resources, cluster)
     for node in cluster.nodes:
         _add_target(graph, "node", node.name)
+    _add_tickets(graph, cluster)
+
+    for resource, target, options in iter_constraints(current.cib, cluster):
+        _add_constraint(graph, resource, target, options)
+    return graph
+
+
+def _add_tickets(graph: nx.MultiDiGraph[str], cluster: WorkingSet) -> None:
+    """Add each ticket with its state."""
     for name, ticket in cluster.tickets.items():
         if not ticket.granted:
             state = "revoked"
@@ -81,11 +90,8 @@ def build_constraint_graph(source: SchedulerSource, seen_from: str | None = None
             state = "standby"
         else:
             state = "granted"
-        graph.nodes[_add_target(graph, "ticket", name)]["state"] = state
-
-    for resource, target, options in iter_constraints(current.cib, cluster):
-        _add_constraint(graph, resource, target, options)
-    return graph
+        key = _add_target(graph, "ticket", name)
+        graph.nodes[key]["state"] = state
 
 
 def iter_constraints(cib: Cib, cluster: WorkingSet) -> _Edges:
@@ -95,6 +101,7 @@ def iter_constraints(cib: Cib, cluster: WorkingSet) -> _Edges:
         kind = element.tag.removeprefix("rsc_")
         for resource, target, options in readers[kind](element, cluster):
             yield resource, target, {"id": element.id, "kind": kind, "implicit": False, **options}
+    # A group implies constraints between its members.
     groups = (item for top in cluster.resources for item in top.walk() if isinstance(item, Group))
     for group in groups:
         for resource, target, options in _read_group(group):
@@ -144,10 +151,12 @@ def _add_constraint(graph: nx.MultiDiGraph[str], resource: str, target: str | No
         target_key = _add_target(graph, "ticket", target)
     else:
         target_key = _add_resource(graph, target)
+
     edges: Mapping[Any, Any] = graph.get_edge_data(source_key, target_key, default={})
     if data in edges.values():
         return
-    # GraphML stores the key as the edge's id. One constraint can have several rules for a node.
+    # GraphML stores the key as the edge's id, and one constraint can have several rules for a node. The keys are
+    # therefore "ID", "ID#2", and so on.
     siblings = [key for key in edges if str(key).partition("#")[0] == data["id"]]
     edge_key = f"{data['id']}#{len(siblings) + 1}" if siblings else data["id"]
     graph.add_edge(source_key, target_key, edge_key, **data)
@@ -168,7 +177,8 @@ def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
     locations = [item for item in cluster.locations if item.id == element.id and item.kind is CauseKind.LOCATION]
     rules = _resolve_rules(element, cluster)
     defaults = {"score": None, "rule": None, "role": None, "resource_discovery": element.get("resource-discovery")}
-    matched = set()
+
+    matched = set()  # The (resource, rule) pairs that score at least one node.
     for location in locations:
         resource = location.resource.configured_id
         for entry in location.entries:
@@ -176,10 +186,12 @@ def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
             text = _format_rule(rules[entry.rule]) if entry.rule in rules else None
             options = {"score": entry.score, "rule": text, "role": _format_role(location.role)}
             yield resource, entry.node.name, {**defaults, **options}
+
     resources = _list_ids(location.resource for location in locations)
     for resource, rule in product(resources, rules.values()):
         if (resource, rule.id) not in matched:
             yield resource, None, {**defaults, "rule": _format_rule(rule), "role": rule.get("role")}
+
     node = element.get("node")
     if node and not locations:  # Keep a constraint with a misspelled node name visible.
         for resource in _resolve_ids(element, "rsc", cluster):
@@ -200,6 +212,7 @@ def _resolve_ids(element: Element, attribute: str, cluster: WorkingSet) -> list[
 
 
 def _read_colocation(element: Element, cluster: WorkingSet) -> _Edges:
+    """Yield an edge from the dependent to the primary for each colocation that a constraint or its sets create."""
     ids = {element.id, *(child.id for child in iter_sets(cluster, element))}
     for item in cluster.colocations:
         if item.explicit and item.id in ids:
@@ -220,11 +233,13 @@ def _read_ticket(element: Element, cluster: WorkingSet) -> _Edges:
 
 
 def _read_order(element: Element, cluster: WorkingSet) -> _Edges:
+    """Yield an edge from each "first" resource of an order constraint to each "then" resource."""
     if element.all("resource_set"):
         yield from _read_order_sets(element, cluster)
         return
-    action = element.get("first-action") or "start"
-    options = _read_order_options(element, action, element.get("then-action") or action)
+    first_action = element.get("first-action") or "start"
+    then_action = element.get("then-action") or first_action
+    options = _read_order_options(element, first_action, then_action)
     firsts = _resolve_ids(element, "first", cluster)
     thens = _resolve_ids(element, "then", cluster)
     for first, then in product(firsts, thens):
@@ -233,7 +248,8 @@ def _read_order(element: Element, cluster: WorkingSet) -> _Edges:
 
 def _read_order_sets(element: Element, cluster: WorkingSet) -> _Edges:
     """Yield the orderings between consecutive resource sets, and those within each set."""
-    awaited: list[str] = []  # The members of the previous set that the next set waits for.
+    # These three describe the previous set.
+    awaited: list[str] = []  # Its members that the next set waits for.
     previous_action = "start"
     require_all = True
     for resource_set in iter_sets(cluster, element):
@@ -243,17 +259,20 @@ def _read_order_sets(element: Element, cluster: WorkingSet) -> _Edges:
         action = resource_set.get("action") or "start"
         is_sequential = parse_boolean(resource_set.get("sequential")) is not False
 
+        # From the previous set to this one. In a sequential set, the other members follow the first anyway.
         between = {**_read_order_options(element, previous_action, action), "require_all": require_all}
         waiting = members[:1] if is_sequential else members
         for first, then in product(awaited, waiting):
             yield first, then, between
 
+        # Within this set, whose own options override those of the constraint.
         overrides = {name: resource_set.get(name) for name in ("kind", "symmetrical") if resource_set.get(name)}
         within = _read_order_options(element.with_attributes(overrides), action, action)
         if is_sequential or within["order_kind"] == OrderKind.SERIALIZE:
             for first, then in pairwise(members):
                 yield first, then, within
 
+        # For the next set. If it needs all members of a sequential set, waiting for the last one is enough.
         require_all = parse_boolean(resource_set.get("require-all")) is not False or action in ("stop", "demote")
         awaited = members[-1:] if is_sequential and require_all else members
         previous_action = action

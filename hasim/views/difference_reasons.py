@@ -55,17 +55,22 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
 
 
 def explain_problem(session: Replay, resource: str, changes: Sequence[SettingChange], lang: str) -> str:
-    """Say what keeps a resource down, starting with a changed setting, or why it runs twice."""
+    """Say what keeps a resource down, starting with a changed setting, or why it runs twice. "" means unknown."""
     present = _explain_present(session, resource, lang)
     if present is None:
         return ""
     if present.situation == "running":
         return add_reaction(present, session.replay.timeline().episodes, session.world).cause
-    options = {change.name.replace("_", "-") for change in changes}
-    from_changes = [cause for cause in present.causes if any(setting.name in options for setting in cause.settings)]
+    changed_options = {change.name.replace("_", "-") for change in changes}
+    from_changes = [
+        cause for cause in present.causes if any(setting.name in changed_options for setting in cause.settings)
+    ]
     if present.situation != "stopped" or not from_changes:
         return present.cause
-    causes = from_changes + [cause for cause in present.causes if cause not in from_changes]
+
+    # Rebuild the sentence, so that the causes that involve a changed setting come first.
+    other_causes = [cause for cause in present.causes if cause not in from_changes]
+    causes = from_changes + other_causes
     clauses = [cause.describe(lang) for cause in causes]
     clauses += describe_links(causes, lang)
     return translate("situation.stopped", lang, subject=resource, causes=translate("why.separator", lang).join(clauses))
@@ -81,21 +86,23 @@ def explain_place(session: Replay, resource: str, lang: str) -> str:
     if placements:
         episode, outcome = placements[-1]
         # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
-        if _compare_scores(session, outcome, lang):
+        was_moved_by_preference = bool(_compare_scores(session, outcome, lang))
+        if was_moved_by_preference:
             return _explain_outcome(session, episode, outcome, lang)
-    return join_sentences((each.describe(lang) for each in present.headline if each.role is SITUATION), lang)
+    sentences = [statement.describe(lang) for statement in present.headline if statement.role is SITUATION]
+    return join_sentences(sentences, lang)
 
 
 def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
     """Return the scores at the time of a move that a preference decided, or "" for any other outcome."""
     if outcome.kind != "moved":
         return ""
-    now = to_epoch(session.world, outcome.decision.time)
+    decided_at = to_epoch(session.world, outcome.decision.time)
     zone = get_timezone(session.world.timezone)
-    then = explain_resource(outcome.decision.cib, now, outcome.resource, lang=lang, zone=zone)
-    if not then.causes:
+    explanation = explain_resource(outcome.decision.cib, decided_at, outcome.resource, lang=lang, zone=zone)
+    if not explanation.causes:
         return ""
-    cause = then.causes[0]
+    cause = explanation.causes[0]
     if cause.key == "preferred" and outcome.origin in cause.nodes:
         return translate("what_if.why.scores", lang, cause=cause.describe(lang))
     return ""
@@ -103,9 +110,8 @@ def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
 
 def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: str) -> str:
     """Say what happened, followed by the scores or whatever else decided it."""
-    reaction = ReactionExplainer(session.replay.timeline().episodes, session.world, lang).explain_outcome(
-        episode, outcome
-    )
+    explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
+    reaction = explainer.explain_outcome(episode, outcome)
     return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
 
 
@@ -118,7 +124,8 @@ def explain_longest_outage(session: Replay, resource: str, seconds: float, lang:
     longest = max(outages, key=lambda outage: timeline.resolve_end(outage.end) - outage.start)
     length = timeline.resolve_end(longest.end) - longest.start
     trigger = describe_triggers(timeline.split_outage(resource, longest.start, longest.end).triggers, lang)
-    if not trigger or not seconds / 2 < length < 2 * seconds:
+    matches_added_downtime = seconds / 2 < length < 2 * seconds
+    if not trigger or not matches_added_downtime:
         return ""
     return translate("what_if.why.longest", lang, time=format_duration(length, lang), trigger=trigger)
 
@@ -126,17 +133,22 @@ def explain_longest_outage(session: Replay, resource: str, seconds: float, lang:
 def explain_last_decision(
     builder: AlternativeBuilder[Any], resource: str, lang: str, *, must_be_final: bool = False
 ) -> str:
-    """Explain the last placement that only the alternative has. If final, the original has no later one."""
-    before = _index_outcomes(builder.original, resource, [action.original.time for action in builder.actions])
-    after = _index_outcomes(builder.alternative, resource, [action.alternative.time for action in builder.actions])
-    added = [key for key in after if key not in before and key.kind not in ("stopped", "demoted")]
-    if not added:
+    """Explain the last placement that only the alternative has, or return "" if there is none.
+
+    With `must_be_final`, the result is also "" if a later action of the user had an outcome only in the original.
+    """
+    original_times = [action.original.time for action in builder.actions]
+    alternative_times = [action.alternative.time for action in builder.actions]
+    original = _index_outcomes(builder.original, resource, original_times)
+    alternative = _index_outcomes(builder.alternative, resource, alternative_times)
+    new_placements = [key for key in alternative if key not in original and key.kind not in ("stopped", "demoted")]
+    if not new_placements:
         return ""
-    last = added[-1]
-    removed = before.keys() - after.keys()
-    if must_be_final and any(key.earlier_actions > last.earlier_actions for key in removed):
+    last = new_placements[-1]
+    only_in_original = original.keys() - alternative.keys()
+    if must_be_final and any(key.earlier_actions > last.earlier_actions for key in only_in_original):
         return ""
-    episode, outcome = after[last]
+    episode, outcome = alternative[last]
     return _explain_outcome(builder.alternative, episode, outcome, lang)
 
 
@@ -151,7 +163,7 @@ def _index_outcomes(
     """Return the outcomes of a resource, keyed so that they can be compared with those of another session."""
     outcomes = {}
     for episode, outcome in _list_outcomes(session, resource):
-        kind = "started" if outcome.kind == "moved" else outcome.kind
+        kind = "started" if outcome.kind == "moved" else outcome.kind  # Only the destination matters.
         node = "" if kind == "restarted" else outcome.node  # A restart does not choose a node.
         earlier_actions = bisect_right(action_times_ms, outcome.decision.time)
         outcomes[_OutcomeKey(earlier_actions, kind, node)] = episode, outcome
@@ -160,10 +172,10 @@ def _index_outcomes(
 
 def explain_added_fencing(builder: AlternativeBuilder[Any], lang: str) -> str:
     """Say why the alternative fences the last node that the original does not."""
-    known = {event.node for event in builder.original.replay.timeline().fencings}
+    fenced_in_original = {event.node for event in builder.original.replay.timeline().fencings}
     for episode in reversed(builder.alternative.replay.timeline().episodes):
         for fencing in episode.fencings:
-            if fencing.node not in known:
+            if fencing.node not in fenced_in_original:
                 reaction = ReactionExplainer([episode], builder.alternative.world, lang).explain_fencing(fencing.node)
                 return reaction.decider if reaction else ""
     return ""
@@ -174,17 +186,18 @@ def describe_setting(
 ) -> str:
     """Return a recorded fact that decides whether a setting comes into play, or "" if there is none."""
     session = builder.alternative
-    first, second = builder.original.replay.timeline(), session.replay.timeline()
-    concerned = second.configuration.members.get(change.resource, second.primitives)
-    counts = [row for row in second.fail_counts if row.resource in concerned]
+    original, alternative = builder.original.replay.timeline(), session.replay.timeline()
+    # A change that names no resource concerns all primitives.
+    concerned = alternative.configuration.members.get(change.resource, alternative.primitives)
+    counts = [row for row in alternative.fail_counts if row.resource in concerned]
     match change.name:
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "stickiness" | "preferred_node":
             return explain_place(session, resource, lang)
-        case "fencing" if not first.fencings and not second.fencings:
+        case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)
-        case name if name in FAILURE_SETTINGS and not counts:
+        case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
             key = "what_if.why.no_failure.resource" if change.resource else "what_if.why.no_failure"
             return translate(key, lang, resource=change.resource)
         case "migration_threshold":
@@ -192,7 +205,7 @@ def describe_setting(
         case "failure_timeout":
             return _describe_failure_timeout(builder, change, counts, resource, lang, is_on_board)
         case "monitor_interval":
-            return _describe_intervals(first, second, lang)
+            return _describe_intervals(original, alternative, lang)
     return ""
 
 
@@ -216,15 +229,20 @@ def _describe_failure_timeout(
 ) -> str:
     """Say whether a failure has expired. `counts` are the alternative's fail counts that the change concerns."""
     session, seconds = builder.alternative, change.value
-    if not seconds:
+    if not seconds:  # The change turns expiry off, which matters only if a failure expired in the original.
         has_expired = any(row.cause == "expired" for row in builder.original.replay.timeline().fail_counts)
         return "" if has_expired else translate("what_if.why.never_expired", lang)
-    if expired := [row for row in counts if row.cause == "expired"]:
+
+    expired = [row for row in counts if row.cause == "expired"]
+    if expired:
+        # Report the last expiry, preferably one of `resource` itself.
         own = [row for row in expired if row.resource == resource]
         last = (own or expired)[-1]
         when = format_time(session.world, round(last.time * 1000))
         fields = {"resource": last.resource, "nodes": last.node, "seconds": seconds, "when": when}
         return translate("what_if.why.expired", lang, **fields)
+
+    # Nothing has expired yet. If a failure still can, say how to wait for it.
     sentences = [translate("what_if.why.not_expired", lang, seconds=seconds)]
     still_failed = list_failed(session.replay.timeline())
     if any(row.resource in still_failed for row in counts):
@@ -244,6 +262,7 @@ def _describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
 def list_inquorate(timeline: Timeline) -> list[str]:
     """Return the nodes that were ever without quorum, except briefly while they joined."""
     states = timeline.node_states
+    # The times at which a node came back, as (node, seconds) pairs.
     boots = {(row.node, row.end) for row in states if row.state in ("off", "offline")}
     lost = set()
     for row in states:
@@ -256,16 +275,19 @@ def list_inquorate(timeline: Timeline) -> list[str]:
 
 def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
     """Say which nodes of the alternative lost quorum and what the policy did, or why none lost it."""
-    session = builder.alternative
-    if lost := list_inquorate(session.replay.timeline()):
-        policy = read_setting(session.world, "no_quorum_policy").get("")
+    world, timeline = builder.alternative.world, builder.alternative.replay.timeline()
+    inquorate = list_inquorate(timeline)
+    if inquorate:
+        policy = read_setting(world, "no_quorum_policy").get("")
         key = policy if policy in ("ignore", "freeze", "stop") else "other"
-        if policy == "ignore" and session.replay.timeline().fencings:
+        if policy == "ignore" and timeline.fencings:
             key = "ignore.fencing"
-        return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(lost, lang), policy=policy)
-    has_two_node = any(stack.corosync and stack.corosync.two_node for stack in session.world.stacks.values())
-    if has_two_node and any(row.state in ("split", "off") for row in session.replay.timeline().node_states):
-        return translate("what_if.why.two_node", lang)
+        return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(inquorate, lang), policy=policy)
+
+    # No node of the alternative lost quorum.
+    has_two_node = any(stack.corosync and stack.corosync.two_node for stack in world.stacks.values())
+    if has_two_node and any(row.state in ("split", "off") for row in timeline.node_states):
+        return translate("what_if.why.two_node", lang)  # A node was alone, but two_node let it keep quorum.
     if list_inquorate(builder.original.replay.timeline()):
-        return translate("what_if.why.quorum.kept", lang)
+        return translate("what_if.why.quorum.kept", lang)  # The change has prevented the loss.
     return translate("what_if.why.quorate", lang) if is_policy_changed else ""

@@ -72,13 +72,17 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     series = [placement[member] for member in members if member in placement]
     # The last member of a group runs only where all others do.
     final = series[-1].current if series else PlacementSegment()
+    # Later rows overwrite earlier ones, which leaves the final count of each member on each node.
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
+
+    # An outage or a duplication that still lasts has the end None.
     outages = timeline.select_outages([name])
     downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
+    is_down = bool(outages) and outages[-1].end is None
     duplications = timeline.list_duplications(name)
     duplicated = sum(timeline.resolve_end(end) - start for start, end in duplications)
     is_duplicated = any(end is None for _, end in duplications)
-    is_down = bool(outages) and outages[-1].end is None
+
     state = _classify_end(session, name, final, is_duplicated=is_duplicated, is_down=is_down, has_failed=bool(counts))
     return ResourceSummary(
         resource=name,
@@ -132,41 +136,49 @@ def list_differences(before: ResourceSummary, after: ResourceSummary) -> list[Di
     differences = []
     # The duration of a problem that continues in both sessions depends on when they happen to end.
     duration_severity = _ORDINARY if after.is_healthy else _UNCERTAIN
-    seconds = abs(after.duplicated - before.duplicated)
-    if bool(after.duplicated) != bool(before.duplicated):
-        differences.append(Difference(_DUPLICATED_IN_ONE, seconds, "duplicated"))
-    elif seconds > TOLERANCE_SECONDS:
-        differences.append(Difference(duration_severity, seconds, "duplicated"))
+
+    duplicated_change = abs(after.duplicated - before.duplicated)
+    is_duplicated_in_one = bool(after.duplicated) != bool(before.duplicated)
+    if is_duplicated_in_one:
+        differences.append(Difference(_DUPLICATED_IN_ONE, duplicated_change, "duplicated"))
+    elif duplicated_change > TOLERANCE_SECONDS:
+        differences.append(Difference(duration_severity, duplicated_change, "duplicated"))
+
     is_elsewhere = (after.nodes, after.promoted) != (before.nodes, before.promoted)
     if is_elsewhere:
         differences.append(Difference(_ORDINARY, _MOVE_SECONDS, "placement"))
-    seconds = abs(after.downtime - before.downtime)
-    if seconds > TOLERANCE_SECONDS:
-        differences.append(Difference(duration_severity, seconds, "downtime"))
+
+    downtime_change = abs(after.downtime - before.downtime)
+    if downtime_change > TOLERANCE_SECONDS:
+        differences.append(Difference(duration_severity, downtime_change, "downtime"))
     elif after.outages != before.outages and not is_elsewhere:
-        differences.append(Difference(_ORDINARY, seconds, "outages"))
+        differences.append(Difference(_ORDINARY, downtime_change, "outages"))
     return sorted(differences, reverse=True)
 
 
 def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, preferred: str) -> str:
     """Return the resource with clients that differs most. A tie, or no difference at all, favors `preferred`."""
     members = timeline.configuration.members
-    services = {name: service for service in timeline.configuration.services for name in (service, *members[service])}
-    largest = {}
-    for name, pair in summaries.items():
-        has_clients = name in services or name not in members  # The latter is a service that a command created.
-        if has_clients and (differences := list_differences(*pair)):
+    service_of: dict[str, str] = {}  # The service of each member, and of the service itself.
+    for service in timeline.configuration.services:
+        service_of |= dict.fromkeys((service, *members[service]), service)
+
+    largest: dict[str, Difference] = {}  # The largest difference of each candidate.
+    for name, (before, after) in summaries.items():
+        has_clients = name in service_of or name not in members  # The latter is a service that a command created.
+        if has_clients and (differences := list_differences(before, after)):
             largest[name] = differences[0]
     if not largest:
         return preferred
     top = max(largest.values())
 
     def rank(name: str) -> tuple[bool, ...]:
+        """Return the criteria that favor a candidate, starting with the most important one."""
         difference = largest[name]
         is_largest = difference.severity == top.severity and difference.seconds >= top.seconds - TOLERANCE_SECONDS
         is_primitive = members.get(name, (name,)) == (name,)
         # The plot shows the outages of the whole service, so the figures should be the same as those.
-        pairs = zip(summaries[name], summaries[services.get(name, name)], strict=True)
+        pairs = zip(summaries[name], summaries[service_of.get(name, name)], strict=True)
         is_typical = all(abs(own.downtime - whole.downtime) <= TOLERANCE_SECONDS for own, whole in pairs)
         is_moved_instance = difference.kind == "placement" and name in timeline.cloned
         return is_largest, is_primitive, not is_moved_instance, is_typical, name == preferred
@@ -212,6 +224,7 @@ def compare_phases(builder: AlternativeBuilder[Any], resource: str) -> dict[str,
     alternative = _index_outages(builder.alternative.replay.timeline(), resource, alternative_times)
     is_same_interval = find_longest_interval(original.timeline) == find_longest_interval(alternative.timeline)
     parts: defaultdict[str, list[float]] = defaultdict(lambda: [0.0, 0.0])
+    # `side` is the index into the seconds of a part: 0 for the original, and 1 for the alternative.
     for side, (own, other) in enumerate([(original, alternative), (alternative, original)]):
         for key in own.outages:
             for part, seconds in _split_outage(resource, key, own, other, is_same_interval).items():
@@ -224,19 +237,22 @@ def _split_outage(
 ) -> dict[str, float]:
     """Return the seconds of each part of one outage of `own`. See `compare_phases`."""
     timeline, outage = own.timeline, own.outages[key]
-    twin = other.outages.get(key)
+    twin = other.outages.get(key)  # The same outage in the other session.
     if twin is None:
         return {"unshared": timeline.resolve_end(outage.end) - outage.start}
     phases = timeline.split_outage(resource, outage.start, outage.end)
     seconds = dict(phases.seconds)
     if is_same_interval and _get_interval(phases.detected_by):
+        # With the same interval, the time to detection depends only on when the failure happened to occur.
         seconds["chance"] = seconds.pop("detection")
     if outage.end is None and twin.end is None:
+        # Both outages still last, so the wait is only the time until the session ends.
         seconds["pause"] = seconds.pop("waiting")
     elif outage.end and twin.end:
         actions_before_end = bisect_left(own.action_times, outage.end)
         contains_action = actions_before_end > key.earlier_actions
-        if contains_action and actions_before_end == bisect_left(other.action_times, twin.end):
+        twin_actions_before_end = bisect_left(other.action_times, twin.end)
+        if contains_action and actions_before_end == twin_actions_before_end:
             # Both outages end after the same action, so the wait for it is the user's pause.
             action_time = own.action_times[actions_before_end - 1]
             seconds["pause"] = timeline.split_outage(resource, outage.start, action_time).waiting

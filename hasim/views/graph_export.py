@@ -15,10 +15,13 @@ def flatten_attributes(graph: _Graph) -> _Graph:
     """Remove unset attributes, join lists of names with spaces, and convert other containers to JSON, in place."""
     for attributes in (graph.graph, *graph.nodes.values(), *graph.edges.values()):
         for name, value in list(attributes.items()):
-            if value is None or (isinstance(value, list | tuple | dict) and not value):
+            is_empty_container = isinstance(value, list | tuple | dict) and not value
+            if value is None or is_empty_container:
                 del attributes[name]
             elif isinstance(value, list | tuple) and all(isinstance(item, str) for item in value):
                 attributes[name] = " ".join(value)
+            elif isinstance(value, str):
+                attributes[name] = str(value)  # Turn a subclass, such as a string enum, into a plain string.
             elif not isinstance(value, int | float):
-                attributes[name] = str(value) if isinstance(value, str) else json.dumps(value)
+                attributes[name] = json.dumps(value)
     return graph

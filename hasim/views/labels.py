@@ -74,6 +74,8 @@ def _label_state(instance: InstanceView, lang: str) -> str:
     if instance.state == "dead":
         is_node_lost = node.state in ABSENT_STATES or node.state == "unclean"
         return translate("caption.dead" if is_node_lost else "caption.dead.undetected", lang)
+
+    # The instance is running, so what remains to be said is whether it has failed here before.
     count = resource.fail_counts.get(node.name, 0)
     if count >= INFINITY:
         return translate("caption.fail_count.past", lang)
@@ -105,14 +107,16 @@ def list_bans(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
 
     Fence devices are left out, because they are routinely banned from the node that they fence.
     """
-    lineages: dict[str, list[tuple[str, ...]]] = {}
+    # For each constraint, the path to each primitive that it bans, such as (clone, group, primitive).
+    paths: dict[str, list[tuple[str, ...]]] = {}
     for resource in view.resources:
         if node in resource.banned and resource.kind != FENCE:
-            lineages.setdefault(resource.banned[node], []).append((*resource.parents, resource.id))
+            constraint = resource.banned[node]
+            paths.setdefault(constraint, []).append((*resource.parents, resource.id))
     bans = []
-    for constraint, (first, *others) in lineages.items():
+    for constraint, (first_path, *other_paths) in paths.items():
         # The row names the innermost resource that contains all the banned primitives.
-        shared = [name for name in first if all(name in other for other in others)]
+        shared = [name for name in first_path if all(name in path for path in other_paths)]
         bans.append((shared[-1], translate("caption.banned", lang, constraint=constraint)))
     return bans
 

@@ -184,6 +184,7 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
     sim = Simulation(world)
     link_count = max((count_links(sim, node) for node in world.nodes), default=0)
     networks = world.network.links[:link_count] if link_count else world.network.links
+    # The cluster options are those of the first node that has a report.
     fencing_enabled = next((get_flag(read_cluster_options(sim, node), "stonith-enabled") for node in reports), True)
     quorum_policy = next((get_cluster_option(sim, node, "no-quorum-policy") for node in reports), "")
     cib = get_current_cib(world)
@@ -237,43 +238,54 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
         if corosync is None or not corosync.expected:
             continue
         has_majority = 2 * corosync.total > corosync.expected
-        rule = ""
+        rule = ""  # The option that explains why quorum does not follow from the votes.
         if corosync.quorate and not has_majority:
             rule = "two_node" if corosync.two_node else "auto_tie_breaker"
         elif not corosync.quorate and corosync.total >= corosync.quorum:
             rule = "wait_for_all"
-        has_policy = not corosync.quorate and sim.stacks[node].cib is not None
-        policy = get_cluster_option(sim, node, "no-quorum-policy") if has_policy else ""
-        device = count_device_votes(corosync) if corosync.has_device_vote else 0
-        needed = corosync.expected if rule == "wait_for_all" else corosync.quorum
-        yield node, VoteCount(corosync.total, corosync.expected, needed, corosync.quorate, device, rule, policy)
+        policy = ""
+        if not corosync.quorate and sim.stacks[node].cib is not None:
+            policy = get_cluster_option(sim, node, "no-quorum-policy")
+        votes = VoteCount(
+            total=corosync.total,
+            expected=corosync.expected,
+            needed=corosync.expected if rule == "wait_for_all" else corosync.quorum,
+            quorate=corosync.quorate,
+            device=count_device_votes(corosync) if corosync.has_device_vote else 0,
+            rule=rule,
+            policy=policy,
+        )
+        yield node, votes
 
 
 def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown]]:
     """Yield each node that has lost a peer, with the token or consensus timeout that it is waiting for."""
     # The events are read in reverse, so that the first one of each node overwrites the others.
-    tokens = {event.node: event.time for event in reversed(sim.list_pending(events.TokenLost))}
-    rings: dict[str, int] = {}
+    token_loss_times = {event.node: event.time for event in reversed(sim.list_pending(events.TokenLost))}
+    new_ring_times: dict[str, int] = {}
     for formation in reversed(sim.list_pending(events.RingFormationDue)):
         if not formation.data.announced:
-            rings |= dict.fromkeys(formation.data.group, formation.time)
-    for node, due in rings.items():
+            new_ring_times |= dict.fromkeys(formation.data.group, formation.time)
+
+    for node, new_ring_time in new_ring_times.items():
         corosync = sim.stacks[node].corosync
         if corosync is None or all(can_communicate(sim, node, member) for member in corosync.members):
-            continue
-        if node in tokens and due - tokens[node] < corosync.conf.consensus:
-            yield node, Countdown("token", tokens[node] - sim.time, corosync.conf.token)
+            continue  # The node has not lost a peer.
+        token_loss_time = token_loss_times.get(node)
+        if token_loss_time is not None and new_ring_time - token_loss_time < corosync.conf.consensus:
+            yield node, Countdown("token", left=token_loss_time - sim.time, total=corosync.conf.token)
         else:
-            yield node, Countdown("consensus", due - sim.time, corosync.conf.consensus)
+            yield node, Countdown("consensus", left=new_ring_time - sim.time, total=corosync.conf.consensus)
 
 
 def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
     """Return the state of each node according to the observer of each partition that it is not in."""
     relevant = _list_relevant_observers(sim, reports)
-    # The observer of a partition is its DC, or else its first node.
+    # Map the members of each partition to its observer: its DC, or else its first node. Later entries overwrite.
     observers = {tuple(list_peers(sim, name)): name for name in reversed(relevant)}
     observers |= {tuple(list_peers(sim, name)): name for name in relevant if reports[name].dc == name}
-    beliefs: dict[str, dict[str, str]] = {}
+
+    beliefs: dict[str, dict[str, str]] = {}  # By observed node, and then by observer.
     for members, observer in observers.items():
         states = reports[observer].nodes
         for node in sim.nodes:
@@ -296,21 +308,24 @@ def _list_relevant_observers(sim: Simulation, reports: Mapping[str, ClusterStatu
 
 def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> Iterator[FencingView]:
     """Yield at most one fencing operation for each target: one in progress, or one that explains its state."""
-    seen: set[str] = set()
-    shown: set[str] = set()
+    seen_targets: set[str] = set()
+    shown_targets: set[str] = set()
     for node, report in reports.items():
         fencer, corosync = sim.stacks[node].fencer, sim.stacks[node].corosync
         if not fencer or not corosync:
             continue
-        for operation in fencer.history():
-            # Another node's history must not hide a request that this node is still working on.
-            is_active = not operation.ended and operation.owner == node
-            settled_targets = shown if is_active else seen
-            if operation.action == "on" or operation.target in settled_targets:
+        for operation in fencer.history():  # Pending operations come first, and then the newest.
+            target = operation.target
+            if operation.action == "on" or target in shown_targets:
                 continue
-            seen.add(operation.target)
-            if not operation.ended or _explains_target_state(sim, operation, report.nodes.get(operation.target, "")):
-                shown.add(operation.target)
+            # Only the first operation against a target counts, except that another node's history must not hide a
+            # request that this node is still working on.
+            is_own_request = not operation.ended and operation.owner == node
+            if target in seen_targets and not is_own_request:
+                continue
+            seen_targets.add(target)
+            if not operation.ended or _explains_target_state(sim, operation, report.nodes.get(target, "")):
+                shown_targets.add(target)
                 yield _describe_fencing(sim, operation)
 
 
@@ -341,6 +356,7 @@ def _is_retry(sim: Simulation, operation: FenceOperation) -> bool:
 
 
 def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView:
+    """Return the view of a fencing operation. Its origin is the node that used the device, or else the owner."""
     origin = operation.delegate if operation.delegate in sim.machines else operation.owner
     if operation.phase is FencePhase.FAILED:
         return FencingView(origin, operation.target, "failed")
@@ -364,21 +380,34 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
         _, steps = plan_next_level(sim, operation)
     else:
         steps = operation.steps
-    due = {event.data.id: event.time for event in sim.list_pending(events.FenceAgentDue)}
-    due |= {event.data.id: event.time for event in sim.list_pending(events.WatchdogFencingAssumed)}
-    left = due.get(operation.id, sim.time) - sim.time
-    if not steps:
+    due_times = {event.data.id: event.time for event in sim.list_pending(events.FenceAgentDue)}
+    due_times |= {event.data.id: event.time for event in sim.list_pending(events.WatchdogFencingAssumed)}
+    left_ms = due_times.get(operation.id, sim.time) - sim.time  # This is 0 if nothing is scheduled yet.
+
+    if not steps:  # There is no device to use, which leaves only the target's watchdog.
         if not can_self_fence(sim, operation.owner, target):
             return FencingView(origin, target, "pending")
-        wait = get_watchdog_timeout(sim, operation.owner)
-        return FencingView(origin, target, "pending", "watchdog", "", Countdown("assumed", left or wait, wait))
+        timeout_ms = get_watchdog_timeout(sim, operation.owner)
+        countdown = Countdown("assumed", left=left_ms or timeout_ms, total=timeout_ms)
+        return FencingView(origin, target, "pending", method="watchdog", countdown=countdown)
+
     attempt = steps[0][0]  # The first attempt of the first step.
-    if is_new and operation.delay >= 0 and (device := find_device(sim, attempt.peer, attempt.device)):
-        left = operation.delay + device.delay(target, operation.id)
-    is_delayed = operation.attempt <= 1 and left >= _MIN_FENCE_DELAY_MS
-    delay = Countdown("delay", left, sim.time + left - operation.started_at) if is_delayed else None
+    allows_delay = operation.delay >= 0  # -1 disables all delays.
+    if is_new and allows_delay and (device := find_device(sim, attempt.peer, attempt.device)):
+        # The delay has not begun, so all of it is left.
+        left_ms = operation.delay + device.delay(target, operation.id)
+    delay = None
+    if operation.attempt <= 1 and left_ms >= _MIN_FENCE_DELAY_MS:
+        elapsed_ms = sim.time - operation.started_at
+        delay = Countdown("delay", left=left_ms, total=elapsed_ms + left_ms)
     return FencingView(
-        attempt.peer, target, "pending", "device", attempt.device, delay, is_retry=_is_retry(sim, operation)
+        origin=attempt.peer,
+        target=target,
+        phase="pending",
+        method="device",
+        device=attempt.device,
+        countdown=delay,
+        is_retry=_is_retry(sim, operation),
     )
 
 
@@ -406,7 +435,8 @@ def _collect_watchdogs(sim: Simulation) -> Iterator[tuple[str, WatchdogView]]:
             due, reason = reset
             left = due - sim.time
             timeout = sbd.timeout if sbd else left
-            yield node, WatchdogView(timeout, Countdown("watchdog", left, max(left, timeout)), reason)
+            countdown = Countdown("watchdog", left=left, total=max(left, timeout))
+            yield node, WatchdogView(timeout, countdown, reason)
         elif sbd is not None and sbd.armed:
             yield node, WatchdogView(sbd.timeout)
 
@@ -425,10 +455,12 @@ def _list_shared_disks(storage: DiskStorage, volume: str) -> tuple[str, ...]:
 def _collect_disks(storage: DiskStorage) -> Iterator[DiskView]:
     """Yield the shared disks that hold a volume or a mount."""
     volumes = (*storage.volumes, *(mount.place for mount in storage.attached.values()))
-    for disk in sorted({disk for volume in volumes for disk in _list_shared_disks(storage, volume)}):
-        groups = (group for group in storage.groups.values() if disk in map(get_parent_disk, group.places))
+    used_disks = {disk for volume in volumes for disk in _list_shared_disks(storage, volume)}
+    for disk in sorted(used_disks):
+        groups = [group for group in storage.groups.values() if disk in map(get_parent_disk, group.places)]
+        owners = {group.name: group.system_id for group in groups}
         lost = sorted(node for node, path in storage.lost if path == disk)
-        yield DiskView(disk, {group.name: group.system_id for group in groups}, tuple(lost))
+        yield DiskView(disk, owners, tuple(lost))
 
 
 def _collect_mounts(storage: DiskStorage) -> Iterator[MountView]:
@@ -466,17 +498,20 @@ def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:
     """Return the countdown to the next recurring monitor, by primitive and node."""
     monitors: dict[tuple[str, str], Countdown] = {}
     for event in (*world.agenda, *world.dormant.values()):
-        if not isinstance(event.data, events.MonitorDue) or (executor := world.stacks[event.node].executor) is None:
+        if not isinstance(event.data, events.MonitorDue):
+            continue
+        executor = world.stacks[event.node].executor
+        if executor is None:
             continue
         monitor = executor.recurring.get(event.data.name)
-        if monitor is None or monitor.event != event.number:
+        if monitor is None or monitor.event != event.number:  # The monitor was canceled or rescheduled.
             continue
         left = event.time - world.time
         if left < 0:
             # A dormant event still has the time of its first skipped run, so compute the next run from the period.
             left %= event.period
-        primitive, _, _ = monitor.request.resource.partition(":")
+        primitive, _, _ = monitor.request.resource.partition(":")  # Remove the number of a clone instance.
         key = primitive, event.node
-        if key not in monitors or left < monitors[key].left:
+        if key not in monitors or left < monitors[key].left:  # Of several monitors, keep the next one.
             monitors[key] = Countdown("monitor", left, monitor.request.interval)
     return monitors

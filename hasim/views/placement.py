@@ -41,11 +41,12 @@ def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> n
             partition=node.partition,
             node_type=node.kind or "member",
         )
-    names = set(graph)
+
+    node_names = set(graph)
     for position, resource in enumerate(view.resources):
         graph.add_node(
             resource.id,
-            is_node=resource.id in names,
+            is_node=resource.id in node_names,  # A remote node has the name of its connection resource.
             is_resource=True,
             position=position,
             parents=resource.parents,
@@ -57,7 +58,8 @@ def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> n
             fail_counts=dict(resource.fail_counts),
         )
         for name, state in resource.classify_instances().items():
-            if name in resource.running or (constraints and name in names):
+            # With constraints, the graph also has the instances that are only believed to run.
+            if name in resource.running or (constraints and name in node_names):
                 count = resource.fail_counts.get(name, 0)
                 graph.add_edge(resource.id, name, role=resource.roles.get(name), state=state, fail_count=count)
     if constraints:
@@ -73,7 +75,9 @@ def _add_kind(graph: nx.DiGraph[str], source: str, target: str, kind: str, score
         return
     graph.add_edge(source, target)
     edge = graph.edges[source, target]
-    edge["kinds"] = tuple(dict.fromkeys((*edge.get("kinds", ()), kind)))
+    kinds = edge.get("kinds", ())
+    if kind not in kinds:
+        edge["kinds"] = (*kinds, kind)
     if score is not None:
         scores = edge.setdefault("scores", {})
         scores[kind] = add_scores(scores.get(kind, 0), score)
@@ -84,9 +88,10 @@ def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView) -> None:
     for node, edge in list(graph[resource.id].items()):
         if node in resource.running:
             _add_kind(graph, resource.id, node, "running")
+        # At most one more kind says what is special about the instance.
         if edge["state"] != "running":
             _add_kind(graph, resource.id, node, edge["state"])
-        elif node not in resource.running:
+        elif node not in resource.running:  # Only the cluster says that it runs.
             _add_kind(graph, resource.id, node, "reported")
         elif edge["role"] in _PROMOTED_ROLES:
             _add_kind(graph, resource.id, node, "promoted")
@@ -99,14 +104,18 @@ def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView) -> None:
 def _add_constraints(graph: nx.DiGraph[str], view: ClusterView) -> None:
     """Add the constraints, attaching those of groups and clones to their members."""
     constraints = _read_constraints(view.scheduler_input) if view.scheduler_input else []
-    evaluated = {data["id"] for _, _, data in constraints}
     members: dict[str, list[str]] = {}  # The primitives of each primitive, group, clone and bundle.
     for resource in view.resources:
         for name in (resource.id, *resource.parents):
             members.setdefault(name, []).append(resource.id)
-        for node, constraint in resource.banned.items():
-            if constraint not in evaluated:  # Bans are known even if the scheduler cannot read the configuration.
+
+    # Bans are known even if the scheduler cannot read the configuration.
+    evaluated_ids = {data["id"] for _, _, data in constraints}
+    for resource in view.resources:
+        for node, constraint_id in resource.banned.items():
+            if constraint_id not in evaluated_ids:
                 _add_kind(graph, resource.id, node, "ban")
+
     has_rules = any(target and data.get("rule") for _, target, data in constraints)
     usable = _find_usable_nodes(view) if has_rules else set()
     for source, target, data in constraints:
@@ -131,7 +140,10 @@ def _add_scored_constraint(
     if data["kind"] == "location" and (not data["rule"] or target in usable):
         _add_location(graph, members[source], target, data)
     elif data["kind"] == "colocation" and target in members and not data["implicit"]:
-        _add_kind(graph, members[source][0], members[target][0], "colocation" if score > 0 else "apart", score)
+        # The first primitive stands for a group or a clone.
+        dependent, primary = members[source][0], members[target][0]
+        kind = "colocation" if score > 0 else "apart"
+        _add_kind(graph, dependent, primary, kind, score)
 
 
 def _add_location(graph: nx.DiGraph[str], resources: list[str], node: str, data: dict[str, Any]) -> None:
@@ -154,6 +166,7 @@ def _add_orders(graph: nx.DiGraph[str], members: dict[str, list[str]], constrain
         if data["kind"] != "order" or source not in members or target not in members:
             continue
         first, then = members[source][-1], members[target][0]
+        # If the two are already linked in the other direction, share that edge. "first" records the real order.
         reverse_kinds = graph.get_edge_data(then, first, {}).get("kinds", ())
         has_reverse_edge = any(kind in RESOURCE_KINDS for kind in reverse_kinds)
         pair = (then, first) if has_reverse_edge else (first, then)
@@ -165,16 +178,20 @@ def _add_orders(graph: nx.DiGraph[str], members: dict[str, list[str]], constrain
 def _find_usable_nodes(view: ClusterView) -> set[str]:
     """Return the nodes that can run resources. A rule such as "not_defined pingd" matches others, but is no cause."""
     current = view.scheduler_input
-    states = read_cib_status(current.cib, current.now, current.timezone).nodes if current else {}
-    return {
-        node.name
-        for node in view.nodes
-        if node.state == states.get(node.name) == "online" and node.quorate is not False
-    }
+    cib_states = read_cib_status(current.cib, current.now, current.timezone).nodes if current else {}
+    usable = set()
+    for node in view.nodes:
+        is_online = node.state == "online" and cib_states.get(node.name) == "online"
+        if is_online and node.quorate is not False:
+            usable.add(node.name)
+    return usable
 
 
 def _read_constraints(source: SchedulerInput) -> _Constraints:
-    """Evaluate the constraints. Between the events of a step, usually nothing changes that they depend on."""
+    """Evaluate the constraints, or reuse a recent result if nothing that they depend on has changed.
+
+    This is usually the case between the events of a step.
+    """
     cib = source.cib
     sections = [section for section in cib.configuration.children if section.tag != "nodes"]
     node_names = [node.get("uname") for node in cib.nodes.children]
@@ -182,13 +199,13 @@ def _read_constraints(source: SchedulerInput) -> _Constraints:
     tags = {element.tag for element in cib.constraints.walk()}
     attributes = read_cib_status(cib, source.now, source.timezone).attributes if "rule" in tags else None
     now = source.now if "date_expression" in tags else None
-    inputs = (sections, node_names, attributes, now)
-    for cached, constraints in tuple(_RECENT):
-        if cached == inputs:
-            return constraints
+    cache_key = (sections, node_names, attributes, now)
+    for cached_key, cached_constraints in tuple(_RECENT):
+        if cached_key == cache_key:
+            return cached_constraints
     try:
         constraints = list(iter_constraints(source.cib, source.decision.cluster))
     except (CibError, Unsupported):  # The placement is still known.
         constraints = []
-    _RECENT.append((inputs, constraints))
+    _RECENT.append((cache_key, constraints))
     return constraints

@@ -29,8 +29,10 @@ class ProgressLine:
             self._show("")
 
     def _show(self, text: str) -> None:
+        """Replace the text of the line. Nothing is shown outside a notebook or a terminal."""
         ipython = sys.modules.get("IPython")
-        if ipython and hasattr(ipython.get_ipython(), "kernel"):
+        is_notebook = ipython and hasattr(ipython.get_ipython(), "kernel")
+        if is_notebook:
             from IPython.display import display
 
             bundle = {"text/plain": text}
@@ -39,5 +41,6 @@ class ProgressLine:
             else:
                 self._handle = display(bundle, raw=True, display_id=True)  # type: ignore[no-untyped-call]
         elif sys.stderr.isatty():
+            # Return to the start of the line and erase it first.
             print(f"\r\x1b[K{text}", end="", file=sys.stderr, flush=True)
         self._text = text

@@ -48,8 +48,10 @@ def build_score_matrix(source: SchedulerSource, seen_from: str | None = None) ->
     promotion_scores: _ScoreTable = defaultdict(dict)
     for record in current.decision.scores:
         if record.node:  # Later steps overwrite earlier ones.
+            # Only allocation scores name the scheduler function that recorded them.
             table = scores if record.function else promotion_scores
             table[record.resource][record.node] = record.score
+
     rows = []
     for top in cluster.resources:
         leaves = [leaf for leaf in top.leaves() if not leaf.removed or leaf.id in scores]
@@ -62,14 +64,20 @@ def build_score_matrix(source: SchedulerSource, seen_from: str | None = None) ->
 def _build_row(leaf: Resource, leaves: Sequence[Resource], scores: _ScoreTable) -> ScoreRow:
     """Return the row of a primitive or clone instance. `leaves` are all those of its top-level resource."""
     instances = [other for other in leaves if other.configured_id == leaf.configured_id]
-    implied = {instance.assigned.name for instance in instances if instance.assigned}
+    # The nodes on which a score of -INFINITY would only follow from other assignments. See `ScoreRow.implied`.
+    explained = {instance.assigned.name for instance in instances if instance.assigned}
     if leaf.assigned and isinstance(leaf.parent, Group) and leaf.parent.colocated:
         # The whole group could have run on the nodes that its first member allows.
         leader = leaf.parent.children[0]
-        implied |= {node for node, score in scores[leader.id].items() if score > -INFINITY}
+        explained |= {node for node, score in scores[leader.id].items() if score > -INFINITY}
     excluded = {node for node, score in scores[leaf.id].items() if score <= -INFINITY}
-    chosen = (leaf.assigned.name,) if leaf.assigned else ()
-    return ScoreRow(leaf.id, frozenset({leaf.configured_id}), scores[leaf.id], chosen, frozenset(implied & excluded))
+    return ScoreRow(
+        resource=leaf.id,
+        primitives=frozenset({leaf.configured_id}),
+        scores=scores[leaf.id],
+        chosen=(leaf.assigned.name,) if leaf.assigned else (),
+        implied=frozenset(explained & excluded),
+    )
 
 
 def _build_promotion_row(top: Resource, leaves: Sequence[Resource], scores: _ScoreTable) -> ScoreRow | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from hasim.replay.history.state_sampling import StateSampler
-from hasim.replay.history.timeline import find_service_spans
+from hasim.replay.history.timeline import WEBSITE, find_service_spans
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 
@@ -19,5 +19,7 @@ def measure_step_downtime(before: World, steps: Sequence[Step]) -> float:
         trace, _ = sampler.sample_step(world, step)
         samples.extend(trace)
         world = step.world
-    outages = [span for span in find_service_spans(samples, "", world.time) if not span.nodes]
+    spans = find_service_spans(samples, WEBSITE, end_ms=world.time)
+    outages = [span for span in spans if not span.nodes]
+    # The part of an outage before time 0 does not count.
     return sum(max(0, outage.end - max(outage.start, 0)) for outage in outages) / 1000

@@ -46,10 +46,12 @@ def format_availability(estimate: AvailabilityEstimate, lang: str) -> str:
     """
     if isnan(estimate.mean):
         return translate("study.availability.unknown", lang)
-    if isnan(estimate.low):
+    if isnan(estimate.low):  # There is a mean, but no interval.
         percent = floor(estimate.mean * 1000) / 10
         key = "study.availability.single.high" if percent >= 99.9 else "study.availability.single"
         return translate(key, lang, value=f"{percent:g}")
+
+    # Keep the decimals up to the first significant digit of the interval's width.
     width_percent = 100 * max(estimate.high - estimate.low, 1e-9)
     decimals = max(0, ceil(-log10(width_percent)))
     scale = 10**decimals
@@ -57,7 +59,7 @@ def format_availability(estimate: AvailabilityEstimate, lang: str) -> str:
     high = ceil(100 * estimate.high * scale) / scale
     if low == high:
         return f"{low:g}%"
-    if not low and high >= 100:
+    if low == 0 and high >= 100:  # The interval rules nothing out.
         return translate("study.availability.uncertain", lang)
     key = "study.availability.at_least" if high >= 100 else "study.availability.interval"
     return translate(key, lang, low=f"{low:.10g}", high=f"{high:.10g}")

@@ -58,7 +58,10 @@ class StepSeries(Generic[_V]):
 
     @classmethod
     def from_intervals(cls, rows: Iterable[tuple[_V, float, float | None]], start: float, default: _V) -> Self:
-        """Create a series that begins at `start` from chronological (value, start, end) rows."""
+        """Create a series that begins at `start` from chronological (value, start, end) rows.
+
+        The value is `default` outside the rows. A row that has not ended has the end None.
+        """
         initial = default
         changes: list[tuple[float, _V]] = []
         for index, (value, row_start, row_end) in enumerate(rows):
@@ -165,15 +168,18 @@ class ResourceSeries(NamedTuple):
             NodeSeries(name, role.crop(start, end), count.crop(start, end), state.crop(start, end))
             for name, role, count, state in self.nodes
         ]
-        if view is not None:
+
+        if view is not None:  # Correct the last values to what the diagram shows.
             if view.client is not None and service == WEBSITE:
                 status = status.with_current(end, "served" if view.client.served else "down")
                 reason = reason.with_current(end, "" if view.client.served else view.client.result)
             for shown in view.resources:
                 if shown.id == self.resource:
                     nodes = [self._match_view(node, shown, end) for node in nodes]
+
         stop = bisect_right(self.actions, end, key=attrgetter("time"))
         last_action = max(stop - 1, 0)
+        # The upper bound keeps the last action even if it was taken before `start`.
         first = bisect_left(self.actions, start, key=attrgetter("time"), hi=last_action)
         return self._replace(
             client=ClientSeries(service, status, reason),
@@ -186,10 +192,10 @@ class ResourceSeries(NamedTuple):
         """Return a node's history with the role and the fail count that the diagram shows at `time`."""
         recorded = node.role.current
         if node.name not in shown.running:
-            role = "workers" if recorded == "workers" else ""
+            role = "workers" if recorded == "workers" else ""  # Child processes can outlive the resource.
         elif self.is_exclusive and len(shown.running) > 1:
             role = "duplicate"
-        elif recorded in ("", "duplicate", "workers"):
+        elif recorded in ("", "duplicate", "workers"):  # The diagram contradicts these roles.
             role = "running"
         else:
             role = recorded
@@ -211,14 +217,19 @@ class Moment(NamedTuple):
     view: ClusterView
 
     def locate(self, changes: Sequence[float], actions: Sequence[Action]) -> float:
-        """Return the position on the timeline in seconds. The view of an event may already include its effects."""
-        end = self.view.time / 1000
-        is_next_step = any(action.time == end for action in actions)
-        # The changes at the time of an action belong to the next step, so the view does not include them.
-        shown_count = bisect_left(changes, end) if is_next_step else bisect_right(changes, end)
+        """Return the position on the timeline in seconds, given the sorted times of the timeline's `changes`.
+
+        The view of an event may already include its effects. The position is then that of the last change shown.
+        """
+        own_time, view_time = self.time / 1000, self.view.time / 1000
+        if any(action.time == view_time for action in actions):
+            # The changes at the time of an action belong to the next step, so the view does not include them.
+            shown_count = bisect_left(changes, view_time)
+        else:
+            shown_count = bisect_right(changes, view_time)
         if shown_count == 0:
-            return self.time / 1000
-        return max(self.time / 1000, changes[shown_count - 1])
+            return own_time
+        return max(own_time, changes[shown_count - 1])
 
 
 class ResourceSelection(NamedTuple):
@@ -240,6 +251,7 @@ def choose_resource(timeline: Timeline, selection: ResourceSelection | None = No
     selected = timeline.list_members(selection.resource) if selection and selection.resource else ()
     ranking = _rank_primitives(timeline, primitives, selected)
 
+    # Only the episodes since the oldest action on display, and since the selection, count.
     since = -inf
     if len(timeline.actions) >= RECENT_ACTIONS:
         since = timeline.actions[-RECENT_ACTIONS].time
@@ -247,6 +259,8 @@ def choose_resource(timeline: Timeline, selection: ResourceSelection | None = No
         since = max(since, selection.time)
     if concerned := _find_last_concerned(timeline, ranking, since):
         return concerned
+
+    # No such episode concerned a primitive, so take the best-ranked one that is selected or has clients.
     with_clients = _collect_members(timeline, timeline.configuration.services)
     for name in ranking:
         if name in selected or name in with_clients:
@@ -276,10 +290,14 @@ def _find_last_concerned(timeline: Timeline, ranking: Sequence[str], since: floa
 
 
 def _find_concerned(timeline: Timeline, episode: Episode) -> set[str]:
-    """Return the primitives that an episode is about."""
+    """Return the primitives that an episode is about.
+
+    These are the primitives with clients in the first of these sets that has any: those whose fail count changed,
+    those that a trigger named and that were affected, those that were affected, and those that were named.
+    """
     services = timeline.configuration.services
     counts = (each for each in episode.select(FailCountRecord) if each.cause in ("failure", "cleanup", "expired"))
-    failed_or_cleared = {each.resource.partition(":")[0] for each in counts}
+    failed_or_cleared = {each.resource.partition(":")[0] for each in counts}  # Without clone instance numbers.
     named = _collect_members(timeline, (name for trigger in episode.triggers for name in trigger.resources))
     # What is lost together with its node has no outcome until it starts elsewhere.
     lost = {row.resource for row in timeline.placement if row.end is not None and row.end >= episode.start / 1000}
@@ -302,12 +320,13 @@ def find_latest_outage(timeline: Timeline, client: ClientSeries) -> tuple[float,
     if not outages:
         return None
     with_clients = _collect_members(timeline, timeline.configuration.services)
+    latest = outages[-1]
     for episode in reversed(timeline.episodes):
-        if episode.start / 1000 <= outages[-1].end:
+        if episode.start / 1000 <= latest.end:
             break
         if any(outcome.resource in with_clients for outcome in episode.outcomes):
             return None
-    return outages[-1].start, outages[-1].end
+    return latest.start, latest.end
 
 
 def _list_by_importance(timeline: Timeline) -> list[str]:
@@ -316,6 +335,7 @@ def _list_by_importance(timeline: Timeline) -> list[str]:
     names: list[str] = []
     for service in (configuration.website, *timeline.spans):
         if service in configuration.resources:
+            # Within a service, web servers come first and addresses last. Otherwise, later parts come first.
             parts = configuration.resources[service].parts[::-1]
             ranked = sorted(parts, key=lambda part: (not part.is_web_server, part.kind is ServicePartKind.ADDRESS))
             names += [part.id for part in ranked if part.id in configuration.primitives]
@@ -338,12 +358,15 @@ def _choose_service(timeline: Timeline, resource: str) -> str:
     The diagram and the captions report on the website. Another service therefore replaces it only if it has an address
     or data of its own, and never hides an outage of the website after the last action by being up.
     """
-    configuration, website = timeline.configuration, timeline.spans.get(WEBSITE, ())
-    own = [name for name in _list_services(timeline, resource) if name in timeline.spans]
-    service = own[0] if own else timeline.main_resource
-    has_website = bool(website) and website[-1].is_current
+    configuration = timeline.configuration
+    own_services = [name for name in _list_services(timeline, resource) if name in timeline.spans]
+    service = own_services[0] if own_services else timeline.main_resource
+    website_spans = timeline.spans.get(WEBSITE, ())
+    has_website = bool(website_spans) and website_spans[-1].is_current
     if service == WEBSITE or not has_website:
         return service
+
+    # Both the website and another service could be shown.
     is_auxiliary = all(part.kind is ServicePartKind.PROGRAM for part in configuration.resources[service].parts)
     if is_auxiliary or service in configuration.website_services:
         return WEBSITE
@@ -370,11 +393,13 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
     configuration = timeline.configuration
     service = _choose_service(timeline, resource or choose_resource(timeline))
     parts = configuration.resources[service].parts if service in configuration.resources else ()
-    up = "address" if {part.kind for part in parts} == {ServicePartKind.ADDRESS} else "served"
+    is_only_address = {part.kind for part in parts} == {ServicePartKind.ADDRESS}
+    up_status = "address" if is_only_address else "served"
     statuses = []
     for span in timeline.spans.get(service, ()):
+        status = up_status if span.nodes else "down"
         end = None if span.is_current else span.end / 1000
-        statuses.append((up if span.nodes else "down", span.start / 1000, end))
+        statuses.append((status, span.start / 1000, end))
     reasons = [(row.reason, row.start, row.end) for row in timeline.outage_reasons if row.resource == service]
     return ClientSeries(
         service=service,
@@ -410,7 +435,7 @@ def _build_roles(
     timeline: Timeline, resource: str, node: str, placement: StepSeries[PlacementSegment]
 ) -> StepSeries[str]:
     """Return the roles of a primitive on one node. See `NodeSeries`."""
-    has_roles = resource in timeline.configuration.promotable
+    is_promotable = resource in timeline.configuration.promotable
     is_exclusive = resource not in timeline.cloned
     services = _list_services(timeline, resource)
     promoted_max = timeline.configuration.resources[services[0]].promoted if services else 0
@@ -422,8 +447,9 @@ def _build_roles(
         if node not in segment.nodes:
             return "workers" if has_workers.get(time) else ""
         if node in segment.promoted:
-            return "overpromoted" if len(segment.promoted) > promoted_max > 0 else "promoted"
-        if has_roles:
+            exceeds_limit = promoted_max > 0 and len(segment.promoted) > promoted_max
+            return "overpromoted" if exceeds_limit else "promoted"
+        if is_promotable:
             return "unpromoted"
         return "duplicate" if is_exclusive and len(segment.nodes) > 1 else "running"
 
@@ -444,11 +470,13 @@ def _build_states(timeline: Timeline, node: str) -> StepSeries[str]:
     fence_times = [event.time for event in timeline.fencings if event.node == node]
     action_times = {action.time for action in timeline.actions}
     changes: list[tuple[float, str]] = []
-    shown = ""
-    for period in StepSeries.from_intervals(rows, timeline.start, "off").list_periods():
-        if new_changes := _list_state_changes(period, shown, fence_times, action_times):
+    recorded = StepSeries.from_intervals(rows, timeline.start, default="off")
+    shown_state = ""
+    for period in recorded.list_periods():
+        new_changes = _list_state_changes(period, shown_state, fence_times, action_times)
+        if new_changes:
             changes += new_changes
-            _, shown = changes[-1]
+            _, shown_state = changes[-1]
     _, initial = changes[0]
     return StepSeries.from_changes(initial, changes[1:])
 
@@ -460,13 +488,18 @@ def _list_state_changes(
     start, end, state = period
     is_absent = state in ("off", "offline")
     is_transient = end - start < _TRANSIENT_SECONDS and not _contains_any(period, action_times)
+    is_rejoining = is_transient and previous in ("offline", "fenced")
+
+    # The change at the start of the period.
     changes = []
     if state == "off" and is_transient and _contains_any(period, fence_times):
-        changes.append((start, "fenced"))
+        changes.append((start, "fenced"))  # The node is off only because fencing is resetting it.
     elif previous == "fenced" and is_absent and start not in action_times:
         return []  # The node has neither rejoined nor been switched on.
-    elif not is_transient or previous not in ("offline", "fenced"):
+    elif not is_rejoining:  # The brief states on the way back into the cluster are not shown.
         changes.append((start, state))
+
+    # The fencings during the period.
     for time in fence_times:
         if start <= time < end:
             changes.append((time, "fenced"))
@@ -501,6 +534,8 @@ def _build_placement(intervals: list[PlacementInterval], timeline: Timeline) -> 
             changes[start][node] = role
         if end is not None:
             changes[end][node] = ""
+
+    # Apply the changes in chronological order, and record the placement after each time.
     roles = dict.fromkeys(timeline.nodes, "") | initial_roles
     initial = _create_segment(roles)
     segments = []

@@ -82,14 +82,18 @@ def build_transition_graph(
     records = _list_records(source)
     starts = _find_starts(records, current.seen_from if current else "")
 
-    graph = _read_running(world, current.node, number) if world and current else None
-    is_planned = number is None and current is not None and bool(current.decision.graph.synapses)
-    if graph is None and world and not is_planned:
+    # Try the running transition, then a past one unless the planned one takes precedence, then the planned one.
+    graph = None
+    if world and current:
+        graph = _read_running(world, current.node, number)
+    prefers_planned = number is None and current is not None and bool(current.decision.graph.synapses)
+    if graph is None and world and not prefers_planned:
         graph = _find_past(world, records, starts, number)
     if graph is None:
         if number is not None:
             raise ValueError(_describe_unknown_number(number, starts, get_language(source)))
         graph = _read_planned(current)
+
     if current:
         if current.seen_from:
             graph.graph["seen_from"] = current.seen_from
@@ -191,29 +195,37 @@ def _read_running(world: World, dc: str, number: int | None) -> nx.DiGraph[int] 
 
 def _read_past(world: World, start: TransitionRecord, records: Sequence[EventRecord]) -> nx.DiGraph[int]:
     """Recompute a transition from its saved input, and read its results from the later records."""
-    import networkx as nx
-
     time = start.time / 1000
-    transition = SchedulerInput(start.cib, int(world.start + time), start.node, world.timezone).decision.graph
-    graph = _convert(transition, "unconfirmed", status="past", number=start.number, dc=start.node, time=time)
+    saved_input = SchedulerInput(start.cib, now=int(world.start + time), node=start.node, timezone=world.timezone)
+    transition = saved_input.decision.graph
+    graph = _convert(transition, state="unconfirmed", status="past", number=start.number, dc=start.node, time=time)
     # Another partition may run its own transitions at the same time.
     own_records = (record for record in records if record.node == start.node)
     end = next((record for record in own_records if isinstance(record, TransitionRecord | TransitionEndRecord)), None)
     if isinstance(end, TransitionEndRecord) and end.number == start.number:
-        _set_state(graph, graph, "skipped")
-        _set_state(graph, end.confirmed & set(graph), "completed")
-        _set_state(graph, end.failed_actions & set(graph), "failed")
-        return graph
-    # No end is recorded if the DC was lost or every initiated action failed.
+        actions = set(graph)
+        _set_state(graph, actions, "skipped")  # This remains for those that neither completed nor failed.
+        _set_state(graph, end.confirmed & actions, "completed")
+        _set_state(graph, end.failed_actions & actions, "failed")
+    else:
+        # No end is recorded if the DC was lost or every initiated action failed.
+        _infer_states(graph, transition, records)
+    return graph
+
+
+def _infer_states(graph: nx.DiGraph[int], transition: Transition, records: Sequence[EventRecord]) -> None:
+    """Set the state of each action that has a result in `records`, and skip those that wait for a failed one."""
+    import networkx as nx
+
     results = _read_results(records)
     for action in transition.actions.values():
         key = (action.primitive.id if action.primitive else "", action.operation, action.node, action.interval_ms)
         if key in results:
             graph.nodes[action.id]["state"] = results[key]
-    for failed in [action for action, data in graph.nodes.items() if data["state"] == "failed"]:
+    failed_actions = [action for action, data in graph.nodes.items() if data["state"] == "failed"]
+    for failed in failed_actions:
         waiting = [action for action in nx.descendants(graph, failed) if graph.nodes[action]["state"] == "unconfirmed"]
         _set_state(graph, waiting, "skipped")
-    return graph
 
 
 def _read_results(records: Sequence[EventRecord]) -> dict[tuple[str, str, str, int], str]:
@@ -224,9 +236,10 @@ def _read_results(records: Sequence[EventRecord]) -> dict[tuple[str, str, str, i
             break
         if isinstance(record, OperationResultRecord):
             key = (record.resource, record.operation, record.node, record.interval)
-            results.setdefault(key, "failed" if record.failed else "completed")
+            results.setdefault(key, "failed" if record.failed else "completed")  # The first result counts.
         elif isinstance(record, FenceResultRecord):
-            results["", "stonith", record.node, 0] = "completed" if isinstance(record, FenceSuccessRecord) else "failed"
+            key = ("", "stonith", record.node, 0)  # Fencing has no resource and no interval.
+            results[key] = "completed" if isinstance(record, FenceSuccessRecord) else "failed"
     return results
 
 
@@ -261,26 +274,32 @@ def simplify_transition(graph: nx.DiGraph[int]) -> nx.DiGraph[int]:
         Nodes have the additional attributes ``actions`` (merged ids), ``resources`` (their resources), ``monitors``
         (pairs of an action and its monitor) and ``junction`` (a pseudo-action that only orders other actions).
     """
-    import networkx as nx
-
     result = graph.copy()
     for action, data in result.nodes.items():
         data.update(actions=[action], resources=[data["resource"]] if data["resource"] else [], monitors=[])
         data["junction"] = data["pseudo"] and data["operation"] != "stonith"  # Guest fencing is a pseudo-action.
-    reducible = len(result) <= MAX_REDUCED_ACTIONS and nx.is_directed_acyclic_graph(result)
-    size = None
-    while size != len(result):
-        size = len(result)
-        if reducible:
-            result.remove_edges_from(set(result.edges) - set(nx.transitive_reduction(result).edges))
-        for action, data in list(result.nodes.items()):
-            inputs, outputs = len(result.pred[action]), len(result.succ[action])
-            # Bypassing an action replaces its edges with one for each pair of an input and an output.
-            if data["junction"] and inputs * outputs <= inputs + outputs:
-                bypass_action(result, action)
+    _remove_junctions(result)
     _merge_monitors(result)
     _merge_parallel_actions(result)
     return result
+
+
+def _remove_junctions(graph: nx.DiGraph[int]) -> None:
+    """Remove redundant edges, and the junctions that can be bypassed without adding edges, until none is left."""
+    import networkx as nx
+
+    is_reducible = len(graph) <= MAX_REDUCED_ACTIONS and nx.is_directed_acyclic_graph(graph)
+    previous_size = None
+    while len(graph) != previous_size:
+        previous_size = len(graph)
+        if is_reducible:
+            redundant_edges = set(graph.edges) - set(nx.transitive_reduction(graph).edges)
+            graph.remove_edges_from(redundant_edges)
+        for action, data in list(graph.nodes.items()):
+            inputs, outputs = len(graph.pred[action]), len(graph.succ[action])
+            # Bypassing an action replaces its edges with one for each pair of an input and an output.
+            if data["junction"] and inputs * outputs <= inputs + outputs:
+                bypass_action(graph, action)
 
 
 def bypass_action(graph: nx.DiGraph[int], action: int) -> None:
@@ -310,6 +329,8 @@ def _merge_parallel_actions(graph: nx.DiGraph[int]) -> None:
             neighbors = frozenset(graph.pred[action]), frozenset(graph.succ[action])
             signature = (*label, bool(data["interval"]), bool(data["monitors"]), *neighbors)
             groups.setdefault(signature, []).append(action)
+
+    # The first action of each group takes over the lists of the others.
     for group in groups.values():
         kept, *others = group
         for name in ("actions", "resources", "monitors"):
