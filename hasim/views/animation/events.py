@@ -96,7 +96,8 @@ def mention_fence_delay(claim: Claim, view: ClusterView | None) -> Claim:
     if view is None or claim.key != "fencing":
         return claim
     for fencing in view.mechanisms.fencing:
-        if (fencing.target,) == claim.nodes and fencing.countdown and fencing.countdown.kind == "delay":
+        is_same_target = claim.nodes == (fencing.target,)
+        if is_same_target and fencing.countdown and fencing.countdown.kind == "delay":
             values = {**claim.values, "seconds": ceil(fencing.countdown.left / 1000)}
             return replace(claim, key="fencing.delayed", values=values)
     return claim
@@ -120,6 +121,7 @@ def merge_events(claims: Sequence[Claim]) -> Iterator[Claim]:
     for _, run in groupby(ordered, key=lambda claim: "started" if claim.key in START_KEYS else claim.key):
         events: list[Claim] = []
         for claim in run:
+            # The claim absorbs the first recent event that is similar, or else becomes an event of its own.
             for index, earlier in enumerate(events):
                 if claim.time - earlier.time < SAME_EVENT_MS and (merged := earlier.merge(claim)):
                     del events[index]
@@ -132,11 +134,14 @@ def merge_events(claims: Sequence[Claim]) -> Iterator[Claim]:
 
 def find_token_loss(world: World, view: ClusterView, end: int) -> tuple[Claim, World] | None:
     """Return the claim and state of a token timeout that expires before `end`. The timeout leaves no record."""
-    timers = {node: timer.left for node, timer in view.mechanisms.membership.items() if timer.kind == "token"}
-    if not timers or world.time + max(timers.values()) >= end:
+    left_ms = {node: timer.left for node, timer in view.mechanisms.membership.items() if timer.kind == "token"}
+    if not left_ms:
         return None
-    later = advance_world(world, max(timers.values()))
-    return Claim("token_lost", STEP, nodes=tuple(sorted(timers)), time=later.time), later
+    until_last_timeout = max(left_ms.values())
+    if world.time + until_last_timeout >= end:
+        return None
+    later = advance_world(world, until_last_timeout)
+    return Claim("token_lost", STEP, nodes=tuple(sorted(left_ms)), time=later.time), later
 
 
 def advance_world(world: World, milliseconds: int) -> World:

@@ -149,6 +149,8 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     """
     if not steps:
         return build_still(before)
+
+    # Choose the moments to show, and replay the steps to get the state at each.
     narrative = build_narrative(before, steps)
     keyframes = _limit_replay(select_keyframes(narrative.claims))
     claims = [*narrative.claims, *caption_client_records(narrative)]
@@ -158,6 +160,8 @@ def build_animation(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     summary = compose_headline(narrative, lang).text
     if not pairs:
         return build_still(steps[-1].world, summary)
+
+    # Caption the frames, and distribute the events among them.
     claims += _caption_quorum_losses(pairs, narrative)
     events = replay.attach_views(list(merge_events(claims)), narrative.last.time)
     frames = list(_build_frames(pairs, narrative, lang))
@@ -175,7 +179,9 @@ def build_first_frame(before: World, steps: Sequence[Step], lang: str) -> Animat
     keyframe = keyframes[0]
     step = steps[keyframe.step]
     world = step.world
-    if keyframe.event_count is not None and world.time - keyframe.time >= LONG_GAP_MS:
+    ends_much_later = world.time - keyframe.time >= LONG_GAP_MS
+    if keyframe.event_count is not None and ends_much_later:
+        # Replay the step from its start up to the keyframe.
         start = steps[keyframe.step - 1].world if keyframe.step else before
         snapshots = replay_snapshots(start, step.input, [keyframe.event_count])
         world = snapshots.get(keyframe.event_count, world)
@@ -187,6 +193,7 @@ def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
     kept: list[Keyframe] = []
     replayed: dict[int, int] = {}  # The number of events to replay in each step.
     for keyframe in keyframes[:-1]:
+        # A step is replayed only once, so a later keyframe replaces the count of an earlier one in the same step.
         needed = replayed | {keyframe.step: keyframe.event_count or 0}
         if sum(needed.values()) <= MAX_REPLAYED_EVENTS:
             replayed = needed
@@ -198,11 +205,22 @@ def _choose_snapshots(keyframes: Sequence[Keyframe], claims: Sequence[Claim]) ->
     """Return the step and event count of each keyframe and, if the limits allow it, of each claim."""
     required = {(keyframe.step, keyframe.event_count) for keyframe in keyframes if keyframe.event_count}
     extended = required | {(claim.step, claim.event_count) for claim in claims if claim.event_count}
-    # Each step is replayed once, up to its last snapshot.
+    # Each step is replayed once, up to its last snapshot. Sorting makes the dict keep the highest count of each.
     events_by_step = dict(sorted(extended))
     if len(extended) <= MAX_EVENT_VIEWS and sum(events_by_step.values()) <= MAX_REPLAYED_EVENTS:
         return extended
     return required
+
+
+def _list_keyframes_at_end(keyframes: Sequence[Keyframe], steps: Sequence[Step]) -> list[Keyframe]:
+    """Return the final keyframe, and the last one of each other step if the step ends soon after it."""
+    last_by_step = {keyframe.step: keyframe for keyframe in keyframes}
+    at_end = []
+    for keyframe in last_by_step.values():
+        until_step_end = steps[keyframe.step].world.time - keyframe.time
+        if keyframe is keyframes[-1] or until_step_end < STEP_END_MS:
+            at_end.append(keyframe)
+    return at_end
 
 
 class _Replay:
@@ -210,13 +228,10 @@ class _Replay:
 
     def __init__(self, narrative: Narrative, keyframes: Sequence[Keyframe], claims: Sequence[Claim]) -> None:
         self._steps = steps = narrative.steps
-        last_by_step = {keyframe.step: keyframe for keyframe in keyframes}
-        self._at_end: list[Keyframe] = []
+        self._at_end = _list_keyframes_at_end(keyframes, steps)
         """The keyframes that show the end of their step, and so need no replay."""
-        for keyframe in last_by_step.values():
-            if keyframe is keyframes[-1] or steps[keyframe.step].world.time - keyframe.time < STEP_END_MS:
-                self._at_end.append(keyframe)
         self._views = {id(steps[-1].world): (steps[-1].world, narrative.last)}
+        """The worlds that have a view, and that view, by the ID of the world. Worlds are not hashable."""
         self._worlds: dict[tuple[int, int | None], World] = {}
         """The states by step and event count, which is None for the end of the step."""
 
@@ -243,13 +258,16 @@ class _Replay:
         return self._build_view(world or self._steps[keyframe.step].world)
 
     def attach_views(self, claims: Sequence[Claim], end: int) -> Iterator[tuple[Claim, ClusterView | None]]:
-        """Pair chronological claims with their states, and insert the token timeouts between them."""
+        """Pair chronological claims with their states, and insert the token timeouts between them.
+
+        `end` is the time at which the last step ends, in milliseconds.
+        """
         next_times = [claim.time for claim in claims[1:]] + [end]
         for claim, next_time in zip(claims, next_times, strict=False):
             world = self._worlds.get((claim.step, claim.event_count))
-            if claim is claims[-1]:
+            if claim is claims[-1]:  # The last event shows the final state.
                 world = self._steps[-1].world
-            elif world is None:
+            elif world is None:  # The limits did not allow replaying this moment.
                 yield claim, None
                 continue
             elif claim.key in ("fenced", "dc_elected"):  # The CIB records the result a moment later.
@@ -347,18 +365,18 @@ def _reconcile(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterato
     if claim.key not in START_KEYS or claim.is_spread:
         yield claim
         return
-    groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}  # The resources, by message key and nodes.
     for name in claim.resources:
-        running_on = locations.get(name, frozenset())
-        running = tuple(node for node in claim.nodes if node in running_on)
-        stopped = tuple(node for node in claim.nodes if node not in running_on)
+        shown_on = locations.get(name, frozenset())
+        still_running = tuple(node for node in claim.nodes if node in shown_on)
+        already_stopped = tuple(node for node in claim.nodes if node not in shown_on)
         key = claim.key
-        if key == "also_started" and running_on.issubset(running):
+        if key == "also_started" and shown_on.issubset(still_running):
             key = "failed_over"  # The frame no longer shows the other instance.
-        if running:
-            groups.setdefault((key, running), []).append(name)
-        if stopped:
-            groups.setdefault(("ran_briefly", stopped), []).append(name)
+        if still_running:
+            groups.setdefault((key, still_running), []).append(name)
+        if already_stopped:
+            groups.setdefault(("ran_briefly", already_stopped), []).append(name)
     for (key, nodes), names in groups.items():
         yield replace(claim, key=key, resources=tuple(names), nodes=nodes)
 
@@ -374,8 +392,11 @@ def _format_frame_text(
             return text
         return translate("caption.later", lang, duration=format_duration(round(gap / 1000), lang), text=text)
 
+    def fits(selected: Sequence[Claim]) -> bool:
+        return measure_width(format_text(selected)) <= MAX_WIDTH
+
     ranked = sorted(claims, key=lambda claim: -claim.priority)
-    stated = select_fitting(ranked[:1], ranked, lambda selected: measure_width(format_text(selected)) <= MAX_WIDTH)
+    stated = select_fitting(required=ranked[:1], ranked=ranked, fits=fits)
     return format_text(stated), stated
 
 
@@ -425,14 +446,14 @@ def _find_stopped(views: Sequence[ClusterView]) -> Iterator[tuple[InstanceView, 
         present = {item.key for item in view.instances}
         inactive = {resource.id for resource in view.inactive}
         stopped = tuple(item for item in previous if item.key not in present and item.resource.id in inactive)
-        previous = (*view.instances, *stopped)
+        previous = (*view.instances, *stopped)  # A stopped instance carries over for as long as it is stopped.
         yield stopped
 
 
 def _add_stopped_instances(frames: list[AnimationFrame]) -> list[AnimationFrame]:
     """Add stopped resources to the events and the intermediate frames, on the node where they last ran."""
     event_views = [event.view or frame.view for frame in frames for event in frame.events]
-    stopped_by_event = _find_stopped(event_views)
+    stopped_by_event = _find_stopped(event_views)  # An iterator, from which each event below takes one item.
     stopped_by_frame = list(_find_stopped([frame.view for frame in frames[:-1]]))
     stopped_by_frame.append(())  # The last frame shows the current state only.
     result = []
@@ -455,7 +476,8 @@ def _assign_durations(frames: Sequence[AnimationFrame], lang: str) -> Iterator[A
         is_served = _is_served(frame.view)
         minimum = MIN_RECOVERY_FRAME_MS if is_served and not was_served else MIN_FRAME_MS
         was_served = is_served
-        durations.append(min(MAX_FRAME_MS, max(minimum, estimate_reading_time(frame.text, lang))))
+        reading_time = estimate_reading_time(frame.text, lang)
+        durations.append(min(MAX_FRAME_MS, max(minimum, reading_time)))
     scale = min(1, MAX_ANIMATION_MS / sum(durations))
     for frame, duration in zip(frames, durations, strict=True):
         yield replace(frame, duration=int(duration * scale))

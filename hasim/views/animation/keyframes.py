@@ -66,7 +66,7 @@ def _merge_similar(claims: Sequence[Claim]) -> list[Claim]:
             starts.append(claim)
             result.append(claim)
             continue
-        if claim.priority > MINOR:
+        if claim.priority > MINOR:  # This ends the run.
             result = _merge_starts(result, starts)
             starts = []
         result = _append_or_merge(result, claim)
@@ -109,6 +109,8 @@ def _summarize_starts(starts: Sequence[Claim]) -> list[Claim]:
             merged[group] = start
     if len(merged) <= MAX_SEPARATE_STARTS:
         return [replace(each, time=last.time, step=last.step, event_count=last.event_count) for each in merged.values()]
+
+    # There are too many groups, so only say what has started and on which nodes.
     names = dict.fromkeys(name for start in starts for name in start.resources)
     nodes = sorted({node for start in starts for node in start.nodes})
     return [replace(last, key="started", resources=tuple(names), nodes=tuple(nodes), is_spread=len(nodes) > 1)]
@@ -118,34 +120,37 @@ def _drop_isolated_hints(claims: Sequence[Claim]) -> Iterator[Claim]:
     """Drop hints that are not promptly followed by another claim. Keep them if there is no STEP or RESULT claim."""
     keep_all = not any(claim.priority in (STEP, RESULT) for claim in claims)
     for index, claim in enumerate(claims):
-        following = next((other for other in claims[index + 1 :] if other.priority != HINT), None)
-        has_consequence = following is not None and following.time - claim.time < LONG_GAP_MS
+        next_non_hint = next((other for other in claims[index + 1 :] if other.priority != HINT), None)
+        has_consequence = next_non_hint is not None and next_non_hint.time - claim.time < LONG_GAP_MS
         if claim.priority != HINT or keep_all or has_consequence:
             yield claim
 
 
 def _group_by_time(claims: Sequence[Claim]) -> list[Keyframe]:
-    """Group simultaneous claims into keyframes. Minor claims are added to an adjacent keyframe or dropped."""
+    """Group simultaneous claims into keyframes. Minor claims are added to an adjacent keyframe or dropped.
+
+    A minor claim is either a stop, which is shown only if it is slow or affects clients, or a failed request of the
+    client, which has no text.
+    """
     keyframes: list[Keyframe] = []
-    unshown_stop: Claim | None = None
+    unshown_stop: Claim | None = None  # The last stop, which is held back in case a request fails after it.
     for index, claim in enumerate(claims):
         is_near_last = bool(keyframes) and claim.time - keyframes[-1].time < MINOR_MERGE_MS
         if claim.priority > MINOR:
             _add_major_claim(keyframes, claim)
             unshown_stop = None
-        elif claim.key:  # A stop is shown only if it is slow or affects clients.
+        elif claim.key:  # A stop.
             if not is_near_last and _is_followed_by_pause(claims, index):
                 keyframes.append(Keyframe((claim,)))
                 unshown_stop = None
             else:
                 unshown_stop = claim
-        # What remains is a claim without text, which marks a failed request of the client.
-        elif is_near_last:
+        elif is_near_last:  # A failed request right after a keyframe joins it.
             keyframes[-1] = Keyframe((*keyframes[-1].claims, claim))
-        elif unshown_stop is not None:
+        elif unshown_stop is not None:  # A failed request after a stop is shown together with that stop.
             keyframes.append(Keyframe((unshown_stop, claim)))
             unshown_stop = None
-        else:
+        else:  # Any other failed request.
             keyframes.append(Keyframe((claim,)))
     return keyframes
 
@@ -177,7 +182,8 @@ def _limit_keyframes(keyframes: list[Keyframe]) -> list[Keyframe]:
         ranks: dict[int, tuple[int, int]] = {}
         for index in range(1, len(keyframes) - 1):  # The first and the last keyframe always stay.
             priority = keyframes[index].priority
-            if keys[index] in keys[:index]:
+            is_repetition = keys[index] in keys[:index]
+            if is_repetition:
                 priority -= _REPETITION_PENALTY
             gap = keyframes[index].time - keyframes[index - 1].time
             ranks[index] = (priority, gap)

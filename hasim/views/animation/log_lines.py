@@ -45,7 +45,7 @@ class LogIndex:
 
     def __init__(self, before: World, after: World) -> None:
         self._world = after
-        self._lines: dict[str, list[str]] = {}
+        self._lines: dict[str, list[str]] = {}  # By the time in the line, as HH:MM:SS.
         for line in _read_new_lines(before, after):
             if clock := _CLOCK.search(line):
                 self._lines.setdefault(clock[0], []).append(line)
@@ -58,7 +58,8 @@ class LogIndex:
             "name": _match_any([str(claim.values.get("name"))]),
         }
         general_key, _, _ = claim.key.partition(".")
-        for template in _PATTERNS.get(claim.key) or _PATTERNS.get(general_key, ()):
+        templates = _PATTERNS.get(claim.key) or _PATTERNS.get(general_key, ())
+        for template in templates:
             pattern = re.compile(template.format(**fields))
             for offset in _SEARCH_OFFSETS_MS:
                 clock = format_clock(self._world, claim.time + offset)
@@ -78,6 +79,7 @@ def _read_new_lines(before: World, after: World) -> Iterator[str]:
     rings = (stack.corosync for world in (before, after) for stack in world.stacks.values())
     paths = sorted({ring.conf.logfile for ring in rings if ring and ring.conf.logfile})
     for name, machine in after.machines.items():
+        # Removing the old text from the start of a log leaves the new lines.
         old = before.machines.get(name, machine)
         yield from str(machine.journal).removeprefix(str(old.journal)).splitlines()
         for path in filter(machine.files.is_file, paths):

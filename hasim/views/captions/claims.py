@@ -94,11 +94,13 @@ class Claim:
     def merge(self, other: Claim) -> Claim | None:
         """Merge with a later claim that differs only in its resources or nodes, or return None."""
         is_alike = (self.key, self.values, self.side) == (other.key, other.values, other.side)
-        if self.key in ("", "promoted", "cluster_formed", "fenced.stop_failed") or not is_alike:
+        is_never_merged = self.key in ("", "promoted", "cluster_formed", "fenced.stop_failed")
+        if is_never_merged or not is_alike:
             return None
         # The nodes of a link claim are a pair, not a list.
         is_link = self.key.startswith(("fault.cut", "fault.heal"))
-        if self.nodes != other.nodes and (is_link or self.resources != other.resources):
+        differs_in_nodes = self.nodes != other.nodes
+        if differs_in_nodes and (is_link or self.resources != other.resources):
             return None
         resources = dict.fromkeys((*self.resources, *other.resources))
         nodes = {*self.nodes, *other.nodes}

@@ -95,6 +95,7 @@ def _classify_join(before: Partitions, ring: frozenset[str]) -> tuple[str, froze
     newcomers = ring - largest
     if not newcomers:
         return "", newcomers
+    # Single nodes that were already running form a cluster together, rather than one joining another.
     were_all_alone = len(largest) == 1 and any(partition & newcomers for partition in before)
     if not largest or were_all_alone:
         return "cluster_formed", ring
@@ -118,12 +119,18 @@ class EventCaptioner:
         self.failures: set[tuple[str, str]] = set()
         """The (resource, node) pairs whose failure the cluster is recovering from."""
         self.lost: set[_LostInstance] = set()
+        """The instances that a node has lost contact with, until their resource starts again or the contact is back."""
         self.last_kill: tuple[int, str, str] | None = None
-        self.leaving: set[str] = set()
-        self.fenced_nodes: set[str] = set()
+        """The time, node and process of the last kill that was captioned."""
+        self.leaving: set[str] = set()  # Nodes that have announced a shutdown.
+        self.fenced_nodes: set[str] = set()  # Nodes that were fenced and have not been seen since.
         self.rebooting: set[str] = set()  # Nodes that were reset or fenced and have not been seen since.
         self.operations = {(item.id, node) for item in view.resources for node in item.pending}
         """The (resource, node) pairs with an operation in progress."""
+        self._track_initial_instances(view)
+
+    def _track_initial_instances(self, view: ClusterView) -> None:
+        """Record where the resources run, have failed or are out of reach before the first event."""
         for instance in view.instances:
             name, node = instance.resource.id, instance.node
             self.last_nodes.setdefault(name, set()).add(node.name)
@@ -138,7 +145,7 @@ class EventCaptioner:
 
     def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Claim]:
         """Caption the events of one step."""
-        membership_end = 0
+        membership_end = 0  # The index after the last change of membership that has been handled.
         for index, record in enumerate(events):
             if isinstance(record, records.MembershipRecord):
                 if index < membership_end:
@@ -180,16 +187,19 @@ class EventCaptioner:
         if key == "contact_lost":
             lost = set(nodes)
             observers = {record.node for record in events if lost.issubset(record.left)}
-            if lost <= self.fenced_nodes or not observers:
+            is_expected = lost <= self.fenced_nodes  # The fencing has already been captioned.
+            if is_expected or not observers:
                 return None
             # The subject of this message is the nodes that noticed the loss.
             values = {"others": nodes}
             nodes = tuple(sorted(observers))
+
+        # The nodes that the claim names are no longer about to leave, or waiting to come back.
         self.leaving -= set(nodes)
         self.fenced_nodes -= set(nodes)
         if key in ("joined", "cluster_formed"):
             self.rebooting -= set(nodes)
-        return Claim(key, HINT if key == "node_left" else STEP, (), nodes, values)
+        return Claim(key, HINT if key == "node_left" else STEP, nodes=nodes, values=values)
 
     def _track_lost_instances(self, record: records.MembershipRecord) -> None:
         """Update the instances that the reporting node has lost contact with."""
@@ -213,23 +223,23 @@ class EventCaptioner:
             key = "killed"
         else:
             key = "killed.daemon"
-        return Claim(key, CAUSE, (), (record.node,), {"process": record.process})
+        return Claim(key, CAUSE, nodes=(record.node,), values={"process": record.process})
 
     def on_fault(self, record: records.FaultRecord) -> Claim | None:
         """Track a node failure, and caption a crash. The claims of injected faults come from their effects."""
         if record.fault in ("power-off", "broken", "crash"):
             self._mark_off(record.node)
-        return Claim("fault.crash", CAUSE, (), (record.node,)) if record.fault == "crash" else None
+        return Claim("fault.crash", CAUSE, nodes=(record.node,)) if record.fault == "crash" else None
 
     def on_reset(self, record: records.PanicRecord | records.WatchdogRecord) -> Claim:
         """Caption a node that resets itself."""
         self._mark_off(record.node)
         self.rebooting.add(record.node)
-        return Claim(classify_reset(record), RESULT, (), (record.node,))
+        return Claim(classify_reset(record), RESULT, nodes=(record.node,))
 
     def on_fatal(self, record: records.FatalErrorRecord) -> Claim:
         """Caption a fatal exit of Pacemaker."""
-        return Claim("fatal", RESULT, (), (record.node,))
+        return Claim("fatal", RESULT, nodes=(record.node,))
 
     def on_fail_count(self, record: records.FailCountRecord) -> Claim | None:
         """Caption a monitor failure. A jump to INFINITY is captioned by the failed operation instead."""
@@ -244,7 +254,7 @@ class EventCaptioner:
             key = "detected"
         else:
             key = "detected.threshold"
-        return Claim(key, RESULT, (name,), (record.node,), {"failures": count, "limit": limit})
+        return Claim(key, RESULT, resources=(name,), nodes=(record.node,), values={"failures": count, "limit": limit})
 
     def on_attribute(self, record: records.AttributeRecord) -> Claim | None:
         """Caption a changed node attribute if a rule refers to it."""
@@ -253,7 +263,7 @@ class EventCaptioner:
             self.leaving.add(record.node)
         if value is None or name not in self.context.attributes:
             return None
-        return Claim("attribute", HINT, (), (record.node,), {"name": name, "value": value})
+        return Claim("attribute", HINT, nodes=(record.node,), values={"name": name, "value": value})
 
     def on_dc_elected(self, record: records.DcElectionRecord) -> Claim | None:
         """Caption a DC election. Elections after the first are omitted while a node is leaving.
@@ -264,31 +274,31 @@ class EventCaptioner:
         self.has_dc = True
         if record.node in self.rebooting:
             self.rebooting.remove(record.node)
-            return Claim("rebooted", STEP, (), (record.node,))
+            return Claim("rebooted", STEP, nodes=(record.node,))
         if self.leaving and not is_first:
             return None
-        return Claim("dc_elected", STEP if is_first else HINT, (), (record.node,))
+        return Claim("dc_elected", STEP if is_first else HINT, nodes=(record.node,))
 
     def on_fencing(self, record: records.FenceRequestRecord) -> Claim:
         """Caption the start of fencing."""
-        return Claim("fencing", STEP, (), (record.target,), {"by": record.asker})
+        return Claim("fencing", STEP, nodes=(record.target,), values={"by": record.asker})
 
     def on_fenced(self, record: records.FenceSuccessRecord | records.FenceFailureRecord) -> Claim | None:
         """Caption successful or failed fencing."""
         target = record.target
         if not isinstance(record, records.FenceSuccessRecord):
             # An attempt that was in progress during a manual confirmation still fails, but no longer matters.
-            return None if target in self.fenced_nodes else Claim("fencing.failed", RESULT, (), (target,))
+            return None if target in self.fenced_nodes else Claim("fencing.failed", RESULT, nodes=(target,))
         self.fenced_nodes.add(target)
         self._mark_off(target)
         if not record.devices:
-            return Claim("fenced.confirmed", RESULT, (), (target,))
+            return Claim("fenced.confirmed", RESULT, nodes=(target,))
         self.rebooting.add(target)
-        return Claim("fenced", RESULT, (), (target,))
+        return Claim("fenced", RESULT, nodes=(target,))
 
     def on_fenced_alive(self, record: records.FencedAliveRecord) -> Claim:
         """Caption a running node that is notified of its own fencing."""
-        return Claim("fenced.alive", RESULT, (), (record.node,))
+        return Claim("fenced.alive", RESULT, nodes=(record.node,))
 
     def on_client(self, record: records.ClientRecord) -> Claim | None:
         """Add a claim without text, so that a frame is shown when a client request fails."""
@@ -300,7 +310,7 @@ class EventCaptioner:
         self.operations.add((name, record.node))
         if task != "stop" or self.context.is_background(name):
             return None
-        return Claim("stops", MINOR, (name,), (record.node,))
+        return Claim("stops", MINOR, resources=(name,), nodes=(record.node,))
 
     def on_operation_end(self, record: records.OperationRecord) -> Claim | None:
         """Caption a failed operation or a successful start, migration or promotion."""
@@ -311,13 +321,13 @@ class EventCaptioner:
         if task == "stop":
             self.running.get(name, set()).discard(record.node)
         elif task == "promote":
-            return Claim("promoted", RESULT, (name,), (record.node,))
+            return Claim("promoted", RESULT, resources=(name,), nodes=(record.node,))
         elif task in ("start", "migrate_from"):
             key = self._classify_start(name, record.node)  # This also tracks the start of a migrated resource.
             if task == "migrate_from":
                 key = "migrated"
             priority = HINT if self.context.is_background(name) else RESULT
-            return Claim(key, priority, (name,), (record.node,))
+            return Claim(key, priority, resources=(name,), nodes=(record.node,))
         return None
 
     def _caption_failed_operation(self, record: records.OperationRecord) -> Claim | None:
@@ -327,9 +337,9 @@ class EventCaptioner:
         if not is_healthy:
             self.failures.add((name, record.node))
         if task in ("start", "stop"):
-            return Claim(f"failed.{task}", RESULT, (name,), (record.node,))
+            return Claim(f"failed.{task}", RESULT, resources=(name,), nodes=(record.node,))
         if task in REPORTED_OPERATIONS:
-            return Claim("failed.other", RESULT, (name,), (record.node,), {"task": task})
+            return Claim("failed.other", RESULT, resources=(name,), nodes=(record.node,), values={"task": task})
         return None
 
     def _classify_start(self, name: str, node: str) -> str:
@@ -337,21 +347,27 @@ class EventCaptioner:
 
         A move is a failover only if the previous node was lost, or if the resource or its group failed there.
         """
-        elsewhere = self.running.get(name, set()) - {node}
-        before = self.last_nodes.get(name, set())
-        is_lost = any(_LostInstance(name, old, observer=node) in self.lost for old in before)
+        # Read the state before the start.
+        still_running_on = self.running.get(name, set()) - {node}
+        previous_nodes = self.last_nodes.get(name, set())
+        is_lost = any(_LostInstance(name, old, observer=node) in self.lost for old in previous_nodes)
 
+        # Track the start.
         self.running.setdefault(name, set()).add(node)
         self.last_nodes[name] = {node}
         self.lost = {item for item in self.lost if item.resource != name}
         self.failures.discard((name, node))
-        if node in before:
+
+        if node in previous_nodes:
             return "restarted"
-        if not before or self.context.is_background(name):
+        if not previous_nodes or self.context.is_background(name):
             return "started"
-        if elsewhere:
+        if still_running_on:
             return "also_started" if is_lost else "started"
-        has_failed = any(old in before and self.context.is_same_group(name, other) for other, old in self.failures)
+        has_failed = any(
+            failed_node in previous_nodes and self.context.is_same_group(name, failed_resource)
+            for failed_resource, failed_node in self.failures
+        )
         return "failed_over" if is_lost or has_failed else "moved"
 
     def _mark_off(self, node: str) -> None:
@@ -366,15 +382,15 @@ class EventCaptioner:
     def on_cleanup(self, record: records.CleanupRecord) -> Claim:
         """Caption a cleanup or a refresh, both of which delete the history of a resource."""
         self.failures.discard((record.resource, record.node))
-        return Claim("cleanup", CAUSE, (record.resource,), (record.node,))
+        return Claim("cleanup", CAUSE, resources=(record.resource,), nodes=(record.node,))
 
     def on_double_mount(self, record: records.DoubleMountRecord) -> Claim:
         """Caption a file system that is mounted on two nodes."""
-        return Claim("double_mount", RESULT, (), tuple(sorted(record.nodes)), {"device": record.device})
+        return Claim("double_mount", RESULT, nodes=tuple(sorted(record.nodes)), values={"device": record.device})
 
     def on_split_brain(self, record: SplitBrainRecord) -> Claim:
         """Caption replicated data that has diverged."""
-        return Claim("data_diverged", RESULT, (record.resource,), tuple(sorted(record.nodes)))
+        return Claim("data_diverged", RESULT, resources=(record.resource,), nodes=tuple(sorted(record.nodes)))
 
 
 def drop_outdated_count(claim: Claim, view: ClusterView) -> Claim:
@@ -393,7 +409,9 @@ def caption_misplaced_server(view: ClusterView) -> Claim | None:
     if view.client is None or not (name := view.client.misplaced):
         return None
     nodes = next(resource.running for resource in view.resources if resource.id == name)
-    return Claim("result.apart", CAUSE, (name,), nodes, {"holder": view.client.servers}, view.time)
+    return Claim(
+        "result.apart", CAUSE, resources=(name,), nodes=nodes, values={"holder": view.client.servers}, time=view.time
+    )
 
 
 def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Claim:

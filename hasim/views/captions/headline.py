@@ -129,16 +129,19 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     results = list_results(episode, narrative)
     if not causes and not results:
         return Headline("", (), ())
+
     has_input = any(claim.priority == CAUSE for claim in episode.claims)
     if has_input and not is_abridged and not is_only_monitoring(Simulation(narrative.before)):
         # The cluster was still reacting to something else, which may be the real cause.
         results = [restate_start(result) for result in results]
+
     impact = find_client_impact(narrative, with_downtime=not is_abridged)
     old_client = narrative.first.client
     was_served = old_client is not None and old_client.served
     if impact and impact.key == "impact.down" and not results and not was_served:
         impact = None  # Next to the causes alone, an older outage would read as their result.
-    return _choose_layout(Headline("", causes, results, impact, is_abridged), episode, lang)
+    full = Headline(text="", causes=causes, results=results, impact=impact, is_abridged=is_abridged)
+    return _choose_layout(full, episode, lang)
 
 
 def _choose_layout(full: Headline, episode: Narrative, lang: str) -> Headline:
@@ -171,14 +174,11 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     """
 
     def compose(selected: Sequence[Claim], remark: str = "", *, with_rejoin: bool = False) -> Headline:
+        """Word the selected claims in their original order. `with_rejoin` adds that a fenced node is back."""
         selected = _add_rejoins(selected, full.results)
         causes = [cause for cause in full.causes if cause in selected]
         results = [result for result in full.results if result in selected]
-        if causes and not causes[0].key.startswith("fail"):  # Merged failures are dated at the last one.
-            started_earlier = {name for start in starts if start.time < causes[0].time for name in start.resources}
-            for index, result in enumerate(results):
-                if started_earlier.intersection(result.resources):
-                    results[index] = restate_start(result)
+        results = _restate_earlier_starts(results, causes, starts)
         worded = causes
         if with_rejoin:
             omitted = [result for result in full.results if result not in selected]
@@ -190,28 +190,52 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
         return Headline(join_sentences([first, second], lang), causes, results, impact, full.is_abridged)
 
     def fits(selected: Sequence[Claim], remark: str = "") -> bool:
+        """Return whether the headline of the selected claims has few enough clauses and is short enough."""
         headline = compose(selected, remark)
         clause_counts = len(headline.causes), len(headline.results)
         is_simple = sum(clause_counts) <= MAX_CLAUSES and max(clause_counts) <= MAX_CLAUSES_PER_SENTENCE
         return is_simple and measure_width(headline.text) <= MAX_WIDTH
 
-    # Prefer the later of two equal causes, because it may have reverted the earlier one.
-    # A failover precedes the other results of its priority.
-    ranked = [*full.results, *reversed(full.causes)]
-    ranked.sort(key=lambda claim: (-claim.priority, claim.key != "failed_over"))
+    # The main cause and the main result come first.
+    ranked = _rank_claims(full)
     ranked_causes = [claim for claim in ranked if claim in full.causes]
     ranked_results = [claim for claim in ranked if claim in full.results]
     main = ranked_causes[:1] + ranked_results[:1]
-    if main[0].side and not fits(main):
+    if main[0].side and not fits(main):  # A change that reached only one side takes more words.
         main = main[:1]
+
+    # The remaining room goes to the essential claims, the remark about the website, and the other claims, in turn.
     essential = select_fitting(main, _select_essential(ranked), fits)
     impact = full.impact.format(context, lang) if full.impact else ""
     remark = impact if fits(essential, impact) else ""
     selected = select_fitting(essential, ranked, partial(fits, remark=remark))
+
     longer = compose(selected, remark, with_rejoin=True)
     if measure_width(longer.text) <= MAX_WIDTH:
         return longer
     return compose(selected, remark)
+
+
+def _rank_claims(full: Headline) -> list[Claim]:
+    """Return the causes and results, starting with the most important."""
+    # Prefer the later of two equal causes, because it may have reverted the earlier one.
+    claims = [*full.results, *reversed(full.causes)]
+    # A failover precedes the other results of its priority.
+    return sorted(claims, key=lambda claim: (-claim.priority, claim.key != "failed_over"))
+
+
+def _restate_earlier_starts(results: list[Claim], causes: Sequence[Claim], starts: Sequence[Claim]) -> list[Claim]:
+    """Reword the results of the resources that started before the first cause, which cannot have led to them."""
+    if not causes or causes[0].key.startswith("fail"):  # Merged failures are dated at the last one.
+        return results
+    started_earlier = {name for start in starts if start.time < causes[0].time for name in start.resources}
+    restated = []
+    for result in results:
+        if started_earlier.intersection(result.resources):
+            restated.append(restate_start(result))
+        else:
+            restated.append(result)
+    return restated
 
 
 def _mention_rejoin(cause: Claim, omitted: Sequence[Claim]) -> Claim:
@@ -239,7 +263,10 @@ def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Cl
 
 
 def _list_causes(narrative: Narrative) -> list[Claim]:
-    """Return the inputs and the decisive events in chronological order, with their priorities in the headline."""
+    """Return the inputs and the decisive events in chronological order, with their priorities in the headline.
+
+    An event absorbs the earlier causes that one message can tell together with it, such as a stop and a start.
+    """
     causes: list[Claim] = []
     running = {resource.id: resource.running for resource in narrative.last.resources}
     for event in _rank_events(narrative):
@@ -252,7 +279,7 @@ def _list_causes(narrative: Narrative) -> list[Claim]:
                 continue  # A later attempt succeeded.
             if key.endswith(".links") and earlier is not causes[-1]:
                 continue  # The faults of two links are combined only if nothing came between them.
-            if key == "fenced.stop_failed":
+            if key == "fenced.stop_failed":  # The message names every resource that failed to stop.
                 resources = dict.fromkeys((*combined.resources, *earlier.resources))
                 combined = replace(combined, resources=tuple(resources))
             causes.remove(earlier)
@@ -276,20 +303,25 @@ def _merge_neighbors(causes: Sequence[Claim]) -> list[Claim]:
 
 def _count_constraints(earlier: Claim, later: Claim) -> Claim | None:
     """Merge the claims of several created or deleted constraints, which would not all fit by name."""
-    key = f"{later.key}.several"
-    if not later.key.startswith("constraint.") or earlier.key not in (later.key, key) or earlier.side != later.side:
+    if not later.key.startswith("constraint.") or earlier.side != later.side:
         return None
-    return replace(later, key=key, values={"number": earlier.values.get("number", 1) + 1})
+    several_key = f"{later.key}.several"
+    if earlier.key not in (later.key, several_key):
+        return None
+    earlier_count = earlier.values.get("number", 1)  # The earlier claim may already stand for several.
+    return replace(later, key=several_key, values={"number": earlier_count + 1})
 
 
 def _rank_events(narrative: Narrative) -> Iterator[Claim]:
     """Yield the claims that may explain the result. A symptom counts as a cause only if nothing precedes it."""
-    has_cause = False
-    has_started = False
-    down: set[str] = set()
-    attribute_trigger_times: set[int] = set()
+    attribute_trigger_times: set[int] = set()  # When a changed node attribute triggered an episode.
     for episode in narrative.episodes:
         attribute_trigger_times.update(trigger.time for trigger in episode.triggers if trigger.kind == "attribute")
+
+    # What the claims so far have established.
+    has_cause = False
+    has_started = False  # Whether any resource has started.
+    down: set[str] = set()  # The nodes that went down other than by fencing.
     for claim in narrative.claims:
         key = MONITOR_KEYS.get(claim.key, claim.key)
         if key in START_KEYS:
@@ -303,6 +335,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
             priority = _rank_event(claim, narrative.context, down, has_cause)
         if priority is None:
             continue
+
         if key.startswith(DOWN_KEYS) and not key.startswith("fenced"):
             down.update(claim.nodes)
         if priority == CAUSE and key not in ("maintenance.off", "managed"):
@@ -316,7 +349,7 @@ def _rank_event(claim: Claim, context: CaptionContext, down: set[str], has_cause
     `down` are the nodes that went down earlier, and `has_cause` is whether an earlier claim counts as a cause.
     """
     key = claim.key
-    if claim.priority == CAUSE:
+    if claim.priority == CAUSE:  # An input or a fault.
         return STEP if key.startswith(SETTING_KEYS) else CAUSE
     if claim.resources and down.issuperset(claim.resources):
         return None  # Skip the connection to a remote node that is off.
@@ -324,6 +357,7 @@ def _rank_event(claim: Claim, context: CaptionContext, down: set[str], has_cause
         return HINT
     if has_cause:
         return _rank_consequence(claim, context)
+    # No cause is known so far, so the first sign of trouble stands in for it.
     is_symptom = key in ("contact_lost", "node_left", "attribute", *MONITOR_KEYS)
     if is_symptom or key.startswith((*REACTION_KEYS, "split")):
         return CAUSE
@@ -366,15 +400,20 @@ def _is_superseded(earlier: Claim, later: Claim) -> bool:
     is_same_node = earlier.nodes == later.nodes
     is_same_resource = earlier.resources == later.resources
     is_same_object = is_same_node and is_same_resource
+    # A detected failure replaces the kill on that node, and an earlier failure of the same instance.
     if later.key.startswith("failure"):
         if earlier.key in ("killed", "killed.resource"):
             return is_same_node
         return is_same_object and earlier.key.startswith("failure")
+    # A successful fencing replaces a failed attempt.
     if earlier.key == "fencing.failed" and later.key in ("fenced", "fenced.confirmed"):
         return is_same_object
+    # A split replaces the cut links and the splits before it.
     if later.key.startswith("split"):
         return earlier.key.startswith(("fault.cut", "split"))
+    # A new move or ban replaces the removal of the previous one.
     if earlier.key == "cleared" and later.key in ("move_requested", "ban"):
         return is_same_resource
+    # Otherwise, only a repetition does, or a constraint that is created again.
     is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("constraint.removed", "constraint.added")
     return is_repeated and is_same_object and (earlier.values, earlier.side) == (later.values, later.side)

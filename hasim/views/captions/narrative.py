@@ -41,27 +41,32 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     last = build_cluster_view(steps[-1].world)
     captioner = EventCaptioner(before, context, first)
     claims: list[Claim] = []
-    world = before
+    world = before  # The state before the current step.
     for number, (step, effects) in enumerate(zip(steps, list_effects(before, steps), strict=True)):
+        # What the user did. The captioner needs to know this to word the events that follow.
         for cause in _caption_effects(effects, number, captioner.rebooting):
             claims.append(cause)
             if cause.key in SHUTDOWN_KEYS:
                 captioner.leaving.update(cause.nodes)
             if cause.time == world.time and not cause.key.startswith(("fault", "killed")):
                 captioner.failures.clear()  # The command may be the reason for the next move.
+
+        # What the cluster did. Only the caption of a fail count needs the thresholds, and so the views.
         if any(isinstance(record, FailCountRecord) for record in step.records):
             old = build_cluster_view(world) if number else first
             new = last if step is steps[-1] else build_cluster_view(step.world)
             captioner.thresholds = _find_unchanged_thresholds(old, new)
         claims += captioner.caption_events(step.records, number)
         world = step.world
+
     rebooted = tuple(sorted(name for name in captioner.rebooting if world.machines[name].on))
     if rebooted:  # These nodes are not running the cluster software, or they would have rejoined.
-        claims.append(Claim("rebooted", STEP, (), rebooted, time=world.time, step=len(steps) - 1))
+        claims.append(Claim("rebooted", STEP, nodes=rebooted, time=world.time, step=len(steps) - 1))
     shutdowns = list(_list_shutdowns(steps))
     claims = [_move_to_shutdown(claim, shutdowns) for claim in claims]
     claims.sort(key=lambda claim: claim.time)
-    return Narrative(before, steps, claims, first, last, context, list_episodes(before, steps))
+    episodes = list_episodes(before, steps)
+    return Narrative(before, steps, claims, first=first, last=last, context=context, episodes=episodes)
 
 
 def _caption_effects(effects: Iterable[Effect], step: int, rebooting: Collection[str]) -> Iterator[Claim]:
@@ -89,7 +94,7 @@ def _list_shutdowns(steps: Sequence[Step]) -> Iterator[Claim]:
     for number, step in enumerate(steps):
         for count, record in enumerate(step.records, 1):
             if isinstance(record, AttributeRecord) and record.name == "shutdown" and record.value:
-                yield Claim("", CAUSE, (), (record.node,), time=record.time, step=number, event_count=count)
+                yield Claim("", CAUSE, nodes=(record.node,), time=record.time, step=number, event_count=count)
 
 
 def find_last_episode(narrative: Narrative) -> Narrative:
@@ -98,6 +103,7 @@ def find_last_episode(narrative: Narrative) -> Narrative:
     if episode is None:
         return narrative
     steps = narrative.steps
+    # The index of the step that starts from the state before the episode. Counting from 1 gives the following step.
     first_step = next((count for count, step in enumerate(steps, 1) if step.world is episode.before), 0)
     claims = [claim for claim in narrative.claims if claim.step >= first_step and claim.time >= episode.start]
     if episode.triggers[0].kind != "attribute":  # The previous reaction can end just after the next input has begun.
@@ -110,7 +116,7 @@ def find_last_episode(narrative: Narrative) -> Narrative:
 def _find_last_new_cause(narrative: Narrative) -> Episode | None:
     """Return the last episode that has a cause of its own and follows a visible reaction, if there is one."""
     last = None
-    has_reacted = False
+    has_reacted = False  # Whether the cluster has visibly reacted since the start, or since `last` began.
     for episode in narrative.episodes:
         if has_reacted and not _is_symptom(episode):
             last = episode
@@ -132,6 +138,7 @@ def _is_symptom(episode: Episode) -> bool:
 def _replay_to_episode(episode: Episode, step: Step) -> World:
     """Return the state before an episode, which can begin in the middle of the command line of `step`."""
     earlier = [record for record in step.records if record.time < episode.start]
+    # If transitions of this step ended before the episode, replay the step up to the last of them.
     transition_ends = [count for count, record in enumerate(earlier, 1) if isinstance(record, TransitionEndRecord)]
     if not transition_ends:
         return episode.before

@@ -61,13 +61,14 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
     end of the last step.
     """
     results = [*_list_promotions(episode), *_list_resource_results(episode), *_list_node_results(episode)]
-    if episode is not narrative:
+    if episode is not narrative:  # There were earlier episodes.
         named = {name for result in results for name in result.resources}
         for earlier in _list_resource_results(narrative):
             if earlier.priority > MINOR and named.isdisjoint(earlier.resources):
                 results.append(replace(_restate_earlier(earlier), time=narrative.last.time))
     results += _list_damage(narrative)
     if narrative.claims and (misplaced := caption_misplaced_server(narrative.last)):
+        # That the web server runs apart from its address replaces the plain statements that something runs.
         results = [result for result in results if result.key not in ("started", "result.running")]
         results.append(misplaced)
     if not results:
@@ -149,10 +150,14 @@ def _find_unclean_nodes(world: World) -> set[str]:
 
 
 def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[str]) -> ResourceStatus:
-    """Return the status of a resource. `unclean` are the nodes that are UNCLEAN in `view`."""
+    """Return the first status that applies: pending, a clone, duplicated, blocked, running, or running nowhere.
+
+    `unclean` are the nodes that are UNCLEAN in `view`.
+    """
     states = resource.classify_instances()
     active = tuple(node for node, state in states.items() if node in resource.running or state == "running")
-    if not ROLE_OPERATIONS.isdisjoint(resource.pending.values()):
+    is_changing_role = any(operation in ROLE_OPERATIONS for operation in resource.pending.values())
+    if is_changing_role:
         return ResourceStatus("pending", active)
     if resource.cloned:
         return ResourceStatus("running", active)
@@ -196,15 +201,16 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
         starts = starts_by_resource.get(resource.id, [])
         if new.key == "pending" or (new == old and not starts):
             continue
+        # A start is dated when it happened, and any other state at the end.
         time = starts[-1].time if starts and new.key == "running" else last.time
-        make = partial(Claim, resources=(resource.id,), time=time)
+        create_claim = partial(Claim, resources=(resource.id,), time=time)
         if narrative.context.is_background(resource.id) or resource.cloned:
             if change := _find_background_change(resource, old, new, starts, last):
-                yield make(change.key, MINOR, nodes=change.nodes)
+                yield create_claim(change.key, priority=MINOR, nodes=change.nodes)
         elif new.key in PROBLEM_KEYS:
-            yield make(new.key, CAUSE, nodes=new.nodes)
+            yield create_claim(new.key, priority=CAUSE, nodes=new.nodes)
         elif key := _name_change(narrative, old, new, starts):
-            yield make(key, RESULT, nodes=new.nodes)
+            yield create_claim(key, priority=RESULT, nodes=new.nodes)
 
 
 def _find_background_change(
@@ -229,12 +235,14 @@ def _find_stops(old: ResourceStatus, new: ResourceStatus, view: ClusterView) -> 
 
 def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus, starts: Sequence[Claim]) -> str:
     """Return the message key for a resource that went from `old` to `new`, or "" if there is nothing to say."""
-    if new.key != "running":
+    if new.key != "running":  # Any other status is a message key already.
         return new.key
     if old.key in _DUPLICATE_KEYS:
         # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
         has_ended = any(claim.key == "stops" or claim.key.startswith(LOSS_KEYS) for claim in narrative.claims)
         return "result.single" if has_ended else "result.running"
+
+    # It runs now, and did not run twice at the beginning.
     is_same_node = new.nodes == old.nodes
     if is_same_node and _was_duplicated(narrative, starts, new.nodes):
         return "result.single"
@@ -255,6 +263,7 @@ def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[s
         return False
     if len(elsewhere) == len(starts):
         return True  # It is at home without having started there, so it has never left.
+    # It started at home, too. It has moved if it stopped there, or its node went down, before its last start elsewhere.
     for claim in narrative.claims:
         if claim.nodes == home and claim.time <= elsewhere[-1].time:
             is_stop = claim.key == "stops" and claim.resources == starts[0].resources
@@ -295,8 +304,9 @@ def _list_node_results(narrative: Narrative) -> Iterator[Claim]:
     if joined:
         yield joined
         rebooted -= set(joined.nodes)
-    nodes = narrative.last.nodes
-    if up := tuple(node.name for node in nodes if node.name in rebooted and node.state not in ("off", "booting")):
+    powered = [node.name for node in narrative.last.nodes if node.state not in ("off", "booting")]
+    up = tuple(name for name in powered if name in rebooted)
+    if up:
         yield Claim("rebooted", HINT, nodes=up, time=_find_last_time(narrative, "rebooted"))
     if unclean := _list_newly_unclean(narrative):
         yield Claim("result.unclean", HINT, nodes=unclean, time=narrative.last.time)
@@ -322,7 +332,8 @@ def _find_joins(narrative: Narrative) -> Claim | None:
     joined = tuple(node.name for node in members if node.name in arrived and partitions.count(node.partition) > 1)
     if not joined:
         return None
-    is_whole = len(joined) == len(members) and not any(partitions)
+    is_split = any(partitions)  # The numbers are 0 unless the cluster is split.
+    is_whole = len(joined) == len(members) and not is_split
     time = _find_last_time(narrative, *_JOIN_KEYS)
     return Claim("cluster_formed" if is_whole else "joined", STEP, nodes=joined, time=time)
 
@@ -340,7 +351,7 @@ def _find_quorum_loss(narrative: Narrative) -> Claim | None:
     """Return the claim for the nodes without quorum, unless they all lacked it before."""
     was_quorate = {node.name: node.quorate for node in narrative.first.nodes}
     inquorate = tuple(node.name for node in narrative.last.nodes if node.quorate is False)
-    if all(was_quorate.get(name) is False for name in inquorate):
+    if all(was_quorate.get(name) is False for name in inquorate):  # This includes the case that there are none.
         return None
     # A node that has just started has not lost quorum. It has yet to gain it.
     newcomers = _find_claimed_nodes(narrative, *_RESTART_KEYS, *_JOIN_KEYS)
@@ -377,12 +388,16 @@ def _has_placement_stayed(narrative: Narrative) -> bool:
 def find_client_impact(narrative: Narrative, *, with_downtime: bool) -> Claim | None:
     """Return the remark that gives the duration of the client's outage, or states that the outage is ongoing."""
     old, new = narrative.first.client, narrative.last.client
-    if new is None or new.misplaced:
+    if new is None or new.misplaced:  # A misplaced web server is reported as a result.
         return None
     if any(instance.state == "dead" for instance in narrative.last.instances):
+        # The cluster has yet to react, so only say whether child processes still answer.
         return Claim("impact.workers", HINT) if new.is_served_by_workers else None
     if not new.served:
-        return None if len(new.servers) > 1 else Claim("impact.down", HINT)
+        has_several_servers = len(new.servers) > 1
+        return None if has_several_servers else Claim("impact.down", HINT)
+
+    # The client is served now.
     if old is not None and not old.served:
         return Claim("impact.restored", HINT)
     if old is None or not with_downtime:

@@ -47,6 +47,8 @@ def format_sentence(
         else:
             ending = "state" if claim.key.startswith(STATE_KEYS) else "final"
             clause = _complete_clause(claim.format(context, lang), lang, ending, remark)
+
+        # Find the subject, if the clause begins with one. `prefix` is its text.
         template = get_template(f"caption.{claim.key}", lang)
         field = "what" if claim.resources else "node"
         prefix = translate("caption.clause.subject", lang, subject=claim.format_fields(context, lang)[field])
@@ -61,7 +63,9 @@ def format_sentence(
         else:
             groups.append([clause[:1].upper() + clause[1:]])
         previous_subject = subject
-    text = _join([_join(group, "same", lang) for group in groups], "last", lang)
+
+    joined_groups = [_join(group, "same", lang) for group in groups]
+    text = _join(joined_groups, "last", lang)
     if is_abridged:
         text = translate("caption.abridged", lang, text=text)
     return CJK_SPACE.sub("", text)
@@ -71,7 +75,7 @@ def _complete_clause(clause: str, lang: str, ending: str, remark: str) -> str:
     """Add the ending to a clause unless it is a complete sentence."""
     if clause.endswith(translate("sentence.end", lang)):
         return clause
-    stem, _, note = clause.partition("|")
+    stem, _, note = clause.partition("|")  # In a message, "|" separates the clause from a remark of its own.
     return translate(f"caption.clause.{ending}", lang, stem=stem, remark=note.replace("|", "") + remark)
 
 

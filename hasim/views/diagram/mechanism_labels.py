@@ -156,8 +156,9 @@ def _serialize_broken_links(view: ClusterView, groups: Sequence[Sequence[str]], 
             text = f"{one} ✂ {other}" + _format_link_suffix(number, len(links), lang)
             broken.append({"text": text, "selection": str(Selection("link", (one, other)))})
     listed = broken[:_MAX_LISTED_LINKS]
-    if len(broken) > len(listed):
-        listed[-1]["text"] += f" +{len(broken) - len(listed)}"
+    omitted_count = len(broken) - len(listed)
+    if omitted_count:
+        listed[-1]["text"] += f" +{omitted_count}"
     return listed
 
 
@@ -175,11 +176,7 @@ def _create_fact(icon: str, tone: str, text: str, countdown: CountdownData | Non
 def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactData]:
     """Yield the lines at the bottom of a node's card."""
     mechanisms, name = view.mechanisms, node.name
-    for failure in mechanisms.failures:
-        if failure.node == name:
-            text = translate("diagram.failure", lang, resource=failure.resource, operation=failure.operation)
-            reason = shorten(failure.reason, _MAX_REASON_LENGTH, placeholder=" …")
-            yield _create_fact("failure", "error", f"{text}: {reason}" if reason else text)
+    yield from _list_failure_facts(view, name, lang)
     yield from _list_storage_facts(view, name, lang)
     for number, unplugged in enumerate(mechanisms.unplugged):
         if name in unplugged:
@@ -196,6 +193,15 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
         if fencing.target == name:
             text = _label_fencing(fencing, node, lang)
             yield _create_fact("fence", "error", text, serialize_countdown(fencing.countdown, lang))
+
+
+def _list_failure_facts(view: ClusterView, node: str, lang: str) -> Iterator[FactData]:
+    """Yield a line for each failed operation that has set a fail count on the node to INFINITY."""
+    for failure in view.mechanisms.failures:
+        if failure.node == node:
+            text = translate("diagram.failure", lang, resource=failure.resource, operation=failure.operation)
+            reason = shorten(failure.reason, _MAX_REASON_LENGTH, placeholder=" …")
+            yield _create_fact("failure", "error", f"{text}: {reason}" if reason else text)
 
 
 def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactData]:
@@ -217,7 +223,8 @@ def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator
 
 
 def _label_fencing(fencing: FencingView, target: NodeView, lang: str) -> str:
-    key = f"diagram.fencing.{fencing.phase}.{fencing.method}".rstrip(".")
+    """Return the line about a fencing operation on the card of its target."""
+    key = f"diagram.fencing.{fencing.phase}.{fencing.method}".rstrip(".")  # The method can be "".
     if (fencing.phase, fencing.method, target.state) == ("done", "device", "off"):
         key += ".off"  # The requested action may be "reboot" although the node stays off.
     elif fencing.is_retry:
@@ -266,6 +273,7 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
     else:
         note, tone = "", ""
     if host.kind == "quorum":
+        # Mark the nodes that have the device's vote, and name them unless all or none have it.
         voted = [name for name, votes in view.mechanisms.votes.items() if votes.device and name not in lost]
         wires |= dict.fromkeys(voted, "vote")
         if 0 < len(voted) < len(view.mechanisms.votes):

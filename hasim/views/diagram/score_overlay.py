@@ -36,7 +36,7 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
         return None
     top = leaves[0].top
     members = list(dict.fromkeys(leaf.configured_id for leaf in leaves))
-    instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]
+    instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]  # Those of the first member.
     if top.promotable:
         title = translate("diagram.scores.promotion", lang, resource=name)
         records = _find_promotion_scores(decision, top)
@@ -124,15 +124,16 @@ def _format_signed(score: int, plus: str = "") -> str:
 
 
 def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> ScoreData:
-    """Serialize a score with its largest terms."""
+    """Serialize a score with its largest terms. Each term is a pair of a formatted value and its cause."""
     causes = [cause for cause in record.causes if cause.score]
     causes.sort(key=lambda cause: -abs(cause.score))
     if record.score <= -INFINITY:  # Nothing outweighs a ban, so show only one, preferably not that of the group.
         bans = [cause for cause in causes if cause.score <= -INFINITY]
         causes = sorted(bans, key=_is_group_colocation)[:1]
     if _follows_group(record):  # The node is usable, but the member has no choice of its own.
-        return {"total": "", "negative": False, "chosen": chosen, "terms": [["", _describe_term(causes[0], lang)]]}
-    terms = [[_format_signed(cause.score, "+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
+        only_term = ["", _describe_term(causes[0], lang)]
+        return {"total": "", "negative": False, "chosen": chosen, "terms": [only_term]}
+    terms = [[_format_signed(cause.score, plus="+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
     if len(causes) > MAX_TERMS:
         terms.append(["", "…"])
     return {"total": _format_signed(record.score), "negative": record.score < 0, "chosen": chosen, "terms": terms}

@@ -53,7 +53,7 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
 def _describe_inactive(view: cluster.ClusterView, resources: Sequence[cluster.ResourceView], lang: str) -> str:
     """Name the stopped resources that share the first known reason, or all of them if no reason is known."""
     reasons = {resource.id: explain_inactive(view, resource, lang) for resource in resources}
-    reason = next(filter(None, reasons.values()), "")
+    reason = next((text for text in reasons.values() if text), "")
     names = [name for name in reasons if reasons[name] == reason]
     context = CaptionContext({resource.id: resource.kind for resource in resources})
     what = context.format_resources(names, lang)
@@ -64,7 +64,7 @@ def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, 
     """Explain why no node can run a resource. Return "" if the reason is unknown for any node."""
     if resource.is_unmanaged:
         return label_unmanaged(resource, lang)
-    reasons: dict[str, list[str]] = {}
+    reasons: dict[str, list[str]] = {}  # The nodes, by the first reason that applies to each.
     for node in view.nodes:
         if node.state in cluster.ABSENT_STATES:
             key = "absent"
@@ -77,10 +77,10 @@ def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, 
         else:
             return ""
         reasons.setdefault(key, []).append(node.name)
-    return format_list(
-        [translate(f"caption.inactive.{key}", lang, node=format_nodes(names, lang)) for key, names in reasons.items()],
-        lang,
-    )
+    clauses = [
+        translate(f"caption.inactive.{key}", lang, node=format_nodes(names, lang)) for key, names in reasons.items()
+    ]
+    return format_list(clauses, lang)
 
 
 _CSS_CLASSES: Final = {
@@ -109,6 +109,7 @@ def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[clust
 def _serialize_node(
     view: cluster.ClusterView, node: cluster.NodeView, stopped: Sequence[cluster.InstanceView], lang: str
 ) -> NodeData:
+    """Serialize the card of a node, with its instances and the `stopped` ones that last ran on it."""
     positions = {item.id: position for position, item in enumerate(view.resources)}
     resources = [_serialize_instance(instance, positions, lang) for instance in view.instances if instance.node is node]
     for instance in stopped:
