@@ -66,6 +66,7 @@ class ExerciseSetup:
             imported = parse_config(settings.pop("import"))
             settings = {"scenario": "own", "cib": imported.cib.text(), "dialect": str(imported.dialect), **settings}
         is_configured = bool(settings.keys() & {"configure", "cib"})
+        # A cluster with its own configuration has different defaults: it starts from two servers, and settles.
         scenario = settings.pop("scenario", "two-servers" if is_configured else "tutorial")
         script = settings.pop("inputs", [{"settle": True}] if is_configured else [])
         alternatives = tuple(map(cls.from_table, settings.pop("alternatives", ())))

@@ -50,14 +50,14 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
     [{'at': 'a', 'run': 'date'}, {'at': 'a', 'run': 'uptime'}, {'settle': True}]
     """
     for item in list_items(script):
-        is_whole_script = item is script
+        is_whole_script = item is script  # The script is a single item, not a list.
         if is_whole_script and isinstance(item, dict) and find_board_action(item):  # It is not bound to a tool.
             yield from _address_inputs([item], nodes, node)
             yield {"settle": True}
         elif is_whole_script or isinstance(item, str):
             for entry in parse_solution(item, nodes, node):
                 yield from (entry, {"settle": True})
-        else:
+        else:  # A table in a list, after which the cluster does not settle.
             yield from _address_inputs([item], nodes, node)
 
 

@@ -81,16 +81,17 @@ def draw_option(options: Any, seed: int, label: str) -> Any:
 
 def _choose_value(entry: Any, seed: int, label: str) -> Any:
     """Choose from a list or a range. Without ``draw``, consecutive seeds go through all options in a shuffled order."""
-    if not isinstance(entry, Mapping):
+    if not isinstance(entry, Mapping):  # A list or a single value is short for a table with "from".
         entry = {"from": entry if isinstance(entry, list) else [entry]}
     options = entry.get("from") or range(entry["min"], entry["max"] + 1)
-    if names := entry.get("names"):
+    if names := entry.get("names"):  # Each option gives a different item to each name.
         options = [dict(zip(names, items, strict=True)) for items in permutations(options, len(names))]
     if not options:
         raise TableError(("values", label.rpartition(" ")[2]), "there is nothing to choose from")
     if "draw" in entry:
         return draw_option(options, seed, entry["draw"])
     cycle, position = divmod(seed, len(options))
+    # Sorting by a hash is a shuffle that is the same on every computer.
     shuffled = sorted(options, key=lambda option: blake2b(f"{label} {cycle} {option}".encode()).digest())
     return shuffled[position]
 

@@ -111,7 +111,8 @@ def find_improvement(cases: Sequence[AcceptanceCase], lang: str) -> Improvement 
         with suppress(SessionError):  # The change does not apply to this cluster.
             downtimes = [case.measure_downtime_with(change) for case in cases]
             recovered = [round(seconds, 1) for seconds in downtimes if seconds is not None]
-            if len(recovered) == len(cases) and sum(recovered) <= sum_downtime(cases) - MIN_SAVING_SECONDS:
+            always_recovers = len(recovered) == len(cases)
+            if always_recovers and sum(recovered) <= sum_downtime(cases) - MIN_SAVING_SECONDS:
                 improvements.append(Improvement(description, sum(recovered)))
     return min(improvements, key=lambda each: each.downtime_seconds, default=None)
 
@@ -158,7 +159,7 @@ def list_cases(task: Task, session: Session, lang: str) -> list[AcceptanceCase]:
         for trial in goal.list_trials(session, lang):
             if trial.is_survived:
                 cases.append(AcceptanceCase(trial, origin))
-            elif not is_met:
+            elif not is_met:  # This fault is why the goal is unmet.
                 return [*cases, AcceptanceCase(trial, origin)]
         if not is_met:
             return []

@@ -52,6 +52,7 @@ class Incident:
         settings["configure"] = base["setup"]["configure"] + own_setup.get("configure", "")
         self._nodes = settings["nodes"]
 
+        # The setup has three phases: the inputs of the base, the history, and the trigger.
         inputs = list(self.parse_inputs(base.get("inputs", ())))
         self.history_index = len(inputs)
         inputs += [{"wait": 60}, *self.parse_inputs(variant.get("history", ())), {"wait": 300}]
@@ -69,10 +70,11 @@ class Incident:
         """Convert commands and faults to inputs. The cluster settles after each item, except at a wait."""
         parts = [list(parse_solution(item, self._nodes, self._home, tools)) for item in list_items(items, tools=tools)]
         inputs: list[dict[str, Any]] = []
-        for part, following in pairwise([*filter(None, parts), []]):
-            is_timed = following and (is_wait(part[-1]) or is_wait(following[0]))
+        nonempty_parts = [part for part in parts if part]
+        for part, following in pairwise([*nonempty_parts, []]):
+            is_next_to_wait = following and (is_wait(part[-1]) or is_wait(following[0]))
             inputs += part
-            if not is_timed:
+            if not is_next_to_wait:
                 inputs.append({"settle": True})
         return tuple(inputs)
 

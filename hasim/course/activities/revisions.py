@@ -36,6 +36,7 @@ def compute_revision(table: Table) -> str:
 
 
 def _select_graded_parts(table: Table) -> Table:
+    """Return a table without the keys that do not affect a grade, at every level."""
     parts = {key: value for key, value in table.items() if key not in _UNGRADED_KEYS}
     if goals := parts.get("goals"):
         goals = goals if isinstance(goals, list) else [goals]
@@ -97,6 +98,7 @@ def update_archive(previous: Table, activities: Mapping[str, Table], *, is_draft
             tables = {revision: tables[revision] for revision in archived}
         else:
             tables.pop(compute_revision(current), None)
+        # A revision is stored as the keys in which it differs from the current table. None marks an absent key.
         for revision, table in tables.items():
             digests = {}
             for key in sorted({*table, *current}):

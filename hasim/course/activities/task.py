@@ -102,6 +102,7 @@ def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
     failover = {"failover": base["failover"] | variant.get("failover", {})}
     if inputs := variant.get("before_failover"):
         failover = {"after": {"inputs": inputs, **failover}}
+    # An incident without an answer or a repair condition does not get that goal.
     conditions = {
         "up": base["up"],
         "answer": variant.get("answer") and {"answer": variant["answer"]},
@@ -135,6 +136,7 @@ class Misconception:
             return False
         if any(goal.examine(session, lang).met for goal in must_be_unmet):
             return False
+        # The remaining keys form a condition, which is evaluated like a goal.
         own = {key: value for key, value in self.table.items() if key not in ("example", "met", "unmet", "problem")}
         return Goal.from_table(own).examine(session, lang).met
 
@@ -280,10 +282,12 @@ class Task:
         if all(met for _, met in goals):
             if not self.has_solution:
                 return ExerciseResult(True, goals, warnings=(translate("warning.no_solution", lang),))
+            # Harm fails graded work. In a step, it is only a warning.
             if not self.is_step and (harm := self._find_first_harm(session)):
                 goals = (*goals, (translate("harm.goal", lang), False))
                 return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
             return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
+        # A known misconception takes precedence over the hints of the unmet goals.
         unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
         findings = (goal.examine(session, lang) for goal in unmet)
         trial: Inputs = next((finding.trial for finding in findings if finding.trial), ())
@@ -293,10 +297,12 @@ class Task:
         return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
 
     def _find_first_harm(self, session: Session) -> Harm | None:
+        """Return the first harm that a session has done in comparison with the solution, or None."""
         from hasim.course.harm.rules import find_harm  # Not needed for the first cluster view.
         from hasim.course.harm.survey import Survey, apply_inputs
 
         surveys, start = self._surveys, session.replay.initial_world
+        # The surveys of the reference clusters are cached for as long as the initial world is the same.
         if not surveys or surveys["start"].world is not start:
             solved = apply_inputs(start, self.list_solution(nodes=session.nodes))
             surveys.update(start=Survey(start), solved=Survey(solved))
@@ -310,14 +316,17 @@ class Task:
         return next(found, None)
 
     def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:
+        """Return the warnings for an attempt that meets the goals."""
         from hasim.course.harm import advice  # Not needed for the first cluster view.
 
         tools = session.replay.tools if session.replay.tools in TOOLS else self.text.tools
         solution = tuple(self.list_inputs(session, tools))
         commands = [data for data in solution if not is_wait(data)]
-        applied = [data for step in session.history if not is_wait(data := step.input.to_json())]
+        inputs = [step.input.to_json() for step in session.history]
+        applied = [data for data in inputs if not is_wait(data)]
         is_short_enough = len(applied) <= len(commands)
         pairs = zip(applied, commands, strict=False)
+        # An applied input matches a command if it has all its items. It may have further ones.
         if is_short_enough and all(command.items() <= given.items() for given, command in pairs):
             return ()  # The attempt is the solution.
         if not self.is_step:

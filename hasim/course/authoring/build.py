@@ -161,7 +161,8 @@ class LessonBuild(Build):
         recorded, session = [], None
         self._verify_setups(tools, report)
         with closing(recorder(self.lesson, Edition(self.lesson.languages[0], tools), _list_sources(cells))) as results:
-            for block in (cell.block for cell in cells):
+            for cell in cells:
+                block = cell.block
                 with block.locate_errors():
                     if source.is_step(block):
                         verify_activity(source.get_activity_id(block), source.get_table(block), [tools], session)

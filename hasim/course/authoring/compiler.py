@@ -102,7 +102,8 @@ class LessonSource:
         topic = choose_topic(self.name) if self.folder else self.name
         defaults = OWN_DEFAULTS if self.folder else COURSE_DEFAULTS
         settings: dict[str, Any] = {"topics": [topic], **defaults, **table}
-        for tags in (block.tags for cell in self.cells for block in cell.versions):
+        all_tags = [block.tags for cell in self.cells for block in cell.versions]
+        for tags in all_tags:
             for key, tag in (("languages", tags.lang), ("tools", tags.tools)):
                 if tag == settings[key][0]:
                     raise SourceError(tags.line, f"remove {tag!r}: the first of the lesson's {key} needs no tag")
@@ -112,6 +113,7 @@ class LessonSource:
         return settings
 
     def _compile_settings(self) -> dict[str, Any]:
+        """Return the ``lesson`` entry of the compiled file, with a title per language and a setup per tool."""
         settings = dict(self._settings)
         setup, tools = settings.pop("setup", None), settings["tools"]
         code = "\n".join(self._format_code(block) for block in self._list_blocks("task", "code-cell"))
@@ -127,6 +129,7 @@ class LessonSource:
         return heading[1] if heading else self.name
 
     def _compile_activities(self) -> Iterator[tuple[str, Any]]:
+        """Yield the id and the compiled table of each activity that the lesson defines, and record its block."""
         for block in self._list_blocks(*ACTIVITY_KINDS):
             if not block.body:
                 continue
@@ -139,6 +142,7 @@ class LessonSource:
             yield name, table
 
     def _compile_demos(self) -> Iterator[tuple[str, Any]]:
+        """Yield the name and the validated table of each demo, and record its block."""
         for block in self._list_blocks("demo"):
             name, table = block.argument or self.name, block.parse_table()
             _add_block(self.demo_blocks, name, block)
@@ -185,6 +189,7 @@ class LessonSource:
 
     def _assign_ids(self) -> list[str]:
         """Name the cells after their content, so that saved work still finds its cell when others are inserted."""
+        # Reserve the labels that the author has chosen, so that no derived ID takes one.
         used = {SETUP_ID} if self.lesson.setups else set()
         for cell in self._shown:
             if cell.label in used:
@@ -199,7 +204,8 @@ class LessonSource:
             elif stem:
                 cell_id = _choose_unused_id(stem, used)
             else:  # A text is named after the cell below it.
-                subject = (following or "text") if ids else "title"
+                is_first_cell = not ids
+                subject = "title" if is_first_cell else (following or "text")
                 cell_id = _choose_unused_id(f"about-{subject}", used)
             ids.append(cell_id)
             used.add(cell_id)
@@ -212,6 +218,7 @@ class LessonSource:
         return "" if block.kind == TEXT else f"{block.kind}-{compute_stamp(self._format_code(block))}"
 
     def _format_code(self, block: Block) -> str:
+        """Return the source of the code cell that a directive stands for."""
         if block.kind in ACTIVITY_KINDS:
             return self._format_call(block)
         if block.kind == "fault":
@@ -226,13 +233,14 @@ class LessonSource:
         return code
 
     def _format_call(self, block: Block) -> str:
+        """Return the call that opens a block's activity."""
         name = self.get_activity_id(block)
         match classify_table(self.get_table(block)), self._settings.get("setup"):
             case "step", _:
                 return f'your_turn("{name}")'
             case "incident", _:
                 return f'incident("{name.removeprefix(INCIDENT_PREFIX)}")'
-            case _, {"exercise": project} if project == name:
+            case _, {"exercise": project} if project == name:  # The task is graded on the lesson's own cluster.
                 return f'exercise("{name}", board=board)'
         return f'exercise("{name}")'
 

@@ -72,9 +72,10 @@ def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
     kinds = ""  # One letter for each cell so far: "p" for a prediction, "c" for other code, and "m" for Markdown.
     for cell in cells:
         kinds += "p" if classify_cell(cell.source) == "question" else cell.cell_type[0]
-        if re.search("pc?m$", kinds):
+        if re.search("pc?m$", kinds):  # The text after a prediction, with at most one code cell between them.
             cell.source = _fold(cell.source, lang, "hasim-explanation")
         elif re.search("pc?mcc?m$", kinds) and not cell.source.startswith("#"):
+            # The next text, one or two code cells later.
             follow_up, heading, section = cell.source.partition("\n\n#")
             cell.source = _fold(follow_up, lang, "hasim-follow-up") + heading + section
 
@@ -88,7 +89,7 @@ def _fold(text: str, lang: str, css_class: str) -> str:
 def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) -> None:
     """Say how to run the notebook in its first text, below the title. A cell of its own would take up space."""
     texts = [cell for cell in cells if cell.cell_type == "markdown"]
-    if not 0 < len(texts) < len(cells):
+    if not 0 < len(texts) < len(cells):  # The note needs a text to go into, and code to run.
         return
     if lesson.folder:
         command = f"hasim lab {lesson.get_notebook_name(edition)}.ipynb"
@@ -108,7 +109,7 @@ def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) ->
 def _select_sections(text: str, lang: str) -> str:
     """Return the sections of a documentation page, in one language if the page has both."""
     paragraphs = re.sub(r"<!--.*?-->", "", text[text.index("\n## ") :]).strip().split("\n\n")
-    if lang == "en":
+    if lang == "en":  # Keep only the part of each heading before " / ".
         paragraphs = [re.sub(r"^(## .*?) / .*", r"\1", paragraph) for paragraph in paragraphs]
     kept = []
     for paragraph in paragraphs:

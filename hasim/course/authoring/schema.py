@@ -145,12 +145,12 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
     }
     targets = {"node": _NODE, "between": _describe_list(_NODE), "host": STRING, "disk": STRING, "link": _INTEGER}
     targets["keep_bmc"] = BOOLEAN
-    needs = [
+    required_targets = [
         {"if": {"properties": {"fault": {"enum": list(kinds)}}}, "then": {"required": keys}}
         for kinds, keys in faults.items()
     ]
-    kinds = _describe_choice("fault", (kind for group in faults for kind in group))
-    kinds = _branch({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), kinds)
+    fault_choice = _describe_choice("fault", (kind for group in faults for kind in group))
+    fault = _branch({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), fault_choice)
     actions = {
         "freeze_sbd": describe_table({"freeze_sbd": _NODE}),
         "power": describe_table({"power": _NODE, "on": BOOLEAN}, "on"),
@@ -162,7 +162,7 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
         "kill": describe_table({"kill": _RESOURCE, "node": _NODE}),
         "settle": describe_table({"settle": {"const": True}}),
         "wait": describe_table({"wait": _NUMBER}),
-        "fault": describe_table({"fault": kinds, **targets}) | {"allOf": needs},
+        "fault": describe_table({"fault": fault, **targets}) | {"allOf": required_targets},
         "write": describe_table({"at": _NODES, "write": STRING, "text": STRING}, "text"),
         "run": describe_table({"at": _NODES, "run": command, "typed": {"type": "array"}}),
     }
@@ -182,11 +182,12 @@ def _list_parameters(function: Callable[..., object]) -> list[Parameter]:
 def _describe_arguments(function: Callable[..., object], **overrides: Schema) -> Schema:
     """Return the schema of a table with the arguments of a function."""
     parameters = _list_parameters(function)
-    keys = {
-        each.name: _BY_PARAMETER.get(each.name) or _BY_ANNOTATION[each.annotation.removesuffix(" | None")]
-        for each in parameters
-    }
-    return describe_table(keys | overrides, *(each.name for each in parameters if each.default is each.empty))
+    keys = {}
+    for parameter in parameters:
+        annotation = parameter.annotation
+        keys[parameter.name] = _BY_PARAMETER.get(parameter.name) or _BY_ANNOTATION[annotation.removesuffix(" | None")]
+    required = [parameter.name for parameter in parameters if parameter.default is parameter.empty]
+    return describe_table(keys | overrides, *required)
 
 
 def _describe_method(method: Callable[..., object], **overrides: Schema) -> Schema:
@@ -197,7 +198,9 @@ def _describe_method(method: Callable[..., object], **overrides: Schema) -> Sche
         return _describe_mapping(value)
     if first.kind is Parameter.POSITIONAL_ONLY:
         return value
-    return table if len(table["required"]) > 1 else _branch({"type": "object"}, table, value)
+    if len(table["required"]) > 1:  # The first argument alone is not enough.
+        return table
+    return _branch({"type": "object"}, table, value)
 
 
 def _describe_tagged(tag: str, title: str, tables: Mapping[str, Schema]) -> Schema:
@@ -210,9 +213,9 @@ def _describe_tagged(tag: str, title: str, tables: Mapping[str, Schema]) -> Sche
         }
         for name, table in tables.items()
     ]
-    with_arguments = {"enum": [name for name, table in tables.items() if table["required"]]}
-    short = choice | _forbid(with_arguments, f"expected a table with the {tag} and the arguments")
-    return _branch({"type": "object"}, {"required": [tag], "properties": {tag: choice}, "allOf": cases}, short)
+    needs_arguments = {"enum": [name for name, table in tables.items() if table["required"]]}
+    name_only = choice | _forbid(needs_arguments, f"expected a table with the {tag} and the arguments")
+    return _branch({"type": "object"}, {"required": [tag], "properties": {tag: choice}, "allOf": cases}, name_only)
 
 
 def _iter_events(base: type[EventRecord] = EventRecord) -> Iterator[tuple[str, Schema]]:
@@ -244,6 +247,7 @@ def _build_definitions() -> dict[str, Schema]:
     shared = _forbid({}, "these commands define the cluster of every edition, so give only one version")
     places = _branch({"enum": ["anywhere", "nowhere"]}, {}, _NODES)
     return {
+        # Each condition gets a schema from its signature. The entries below override some of them.
         **{
             f"check_{name}": _describe_method(getattr(ConditionChecker, f"check_{name}")) for name in _list_conditions()
         },
@@ -409,7 +413,8 @@ def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
             key = next(key for key in value if key not in schema["properties"])
             path, reason = (*path, key), describe_unknown(schema.get("title", "key"), key, schema["properties"])
             # 'setup' and 'trigger' select the form, and 'node' is more often a wrong guess at an argument.
-            if path[1:] and key in {*top_keys, "setup", "trigger"} - {"node"}:
+            is_nested = len(path) > 1
+            if is_nested and key in {*top_keys, "setup", "trigger"} - {"node"}:
                 reason = f"{key!r} does not belong here; put it above the first line in square brackets"
         case "required":
             reason = f"missing key {next(key for key in error.validator_value if key not in value)!r}"
@@ -436,6 +441,7 @@ def _include_base(table: Table) -> dict[str, Any]:
     """Return an incident's table with its healthy cluster and the shared values, so that it needs no other file."""
     shared = load_toml("incident_bases")
     base = shared["bases"][table.get("base", "web")]
+    # A base overrides the one that it extends. Likewise, the more specific values take precedence.
     base = shared["bases"].get(base.get("extends"), {}) | base
     values = shared["values"] | base.pop("values", {}) | table.get("values", {})
     if "answer" in table:

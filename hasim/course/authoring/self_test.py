@@ -50,9 +50,9 @@ def verify_activity(
         with _locate_errors(("setup",)):
             activity = build_activity(name, table, seed)
         try:
-            _verify_variant(activity, tools, start, thorough and seed == seeds[0])
+            _verify_variant(activity, tools, start, thorough=thorough and seed == seeds[0])
         except TableError as error:
-            if "values" not in table:
+            if "values" not in table:  # The author may have expected a placeholder to be filled in.
                 if braces := re.search(r"(?<![$%])\{\w+\}", error.quote):
                     note = f"{braces[0]} is not replaced: only incidents and tasks with 'values' have placeholders."
                     raise TableError(error.path, f"{error.reason}\n{note}", error.quote) from None
@@ -65,6 +65,7 @@ def verify_activity(
 
 
 def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool) -> None:
+    """Raise TableError if one variant of a question or a task does not work."""
     if isinstance(activity, Question):
         _verify_question(activity, _create_session(activity))
         return
@@ -101,6 +102,7 @@ def _prefer_unknown_node(activity: Activity, start: Session | None = None) -> It
 
 
 def _create_session(activity: Activity) -> Session:
+    """Create an activity's initial cluster. Raise TableError if an input of its setup fails."""
     incident = activity.incident if isinstance(activity, Task) else None
 
     def locate(index: int) -> KeyPath:
@@ -143,6 +145,7 @@ def _require_success(path: KeyPath, steps: Iterable[Step]) -> None:
 
 
 def _collect_names(worlds: Sequence[World]) -> dict[str, set[str]]:
+    """Return the names of the nodes, primitives, and resources that exist in any of the worlds, by kind."""
     primitives = {name for world in worlds for name in find_running(world)}
     resources = primitives | {name for world in worlds for name in read_resources(world)}
     return {
@@ -157,6 +160,7 @@ def _list_options() -> dict[str, set[str]]:
 
 
 def _verify_question(quiz: Question, before: Session) -> None:
+    """Raise TableError unless a question's names exist, a choice is correct, and each distractor is a wrong choice."""
     with _prefer_unknown_node(quiz, before):
         after = apply_inputs(before, quiz.inputs, lambda _: ("inputs",))
     _require_success(("inputs",), after.history)
@@ -185,9 +189,10 @@ def _apply_answer(task: Task, start: Session, path: KeyPath, answer: Solution, t
 def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
     """Raise TableError unless a task's names exist, doing nothing fails, and the solution for each tool passes."""
     solution = task.variant["solution"]
-    distinct = {repr(task.list_solution(tool, start.nodes)): tool for tool in tools}.values()
+    # Tools with identical solutions are tested only once.
+    distinct_tools = {repr(task.list_solution(tool, start.nodes)): tool for tool in tools}.values()
     solved: list[tuple[KeyPath, Session]] = []
-    for tool in distinct:
+    for tool in distinct_tools:
         path = ("solution", tool) if isinstance(solution, dict) and tool in solution else ("solution",)
         solved.append((path, _apply_answer(task, start, path, solution, tool)))
     steps = [step for _, session in solved for step in session.history]
@@ -227,6 +232,7 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
     ]
     failures, causes = _find_failures(session.history), list_causes(session)
     lines = ["this solution does not meet these goals:", *unmet, *failures.values(), *causes]
+    # If every command has succeeded, the setup may be to blame.
     if not failures and (line := find_broken_line(task.setup, session)) is not None:
         lines[0] = "a resource never starts in this cluster, so the solution does not meet these goals:"
         raise TableError(("setup", "configure"), "\n".join(lines), line)
@@ -234,6 +240,7 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
 
 
 def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -> None:
+    """Raise TableError unless an incident shows its symptom, still needs its repair, and has all its evidence."""
     checker = ConditionChecker(incident.start, "en")
     if not (symptom := checker.evaluate(variant.get("symptom", {}))).met:
         raise TableError(("symptom",), f"the symptom is absent: {symptom.text}")
@@ -247,12 +254,14 @@ def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -
 
 
 def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
+    """Raise TableError unless alternatives pass, wrong answers do not, and each example shows its misconception."""
     path: KeyPath
     for name, answer in task.variant.get("alternatives", {}).items():
         path = ("alternatives", name)
         _require_pass(task, path, _apply_answer(task, start, path, answer, tools))
     for name, answer in task.variant.get("wrong", {}).items():
         result = task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools))
+        # In a step, a warning is enough to reject a wrong answer.
         if result and not (task.is_step and result.warnings):
             raise TableError(("wrong", name), "this answer meets every goal")
     for mistake in task.misconceptions:

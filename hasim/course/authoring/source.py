@@ -152,22 +152,24 @@ def parse_source(text: str) -> list[SourceCell]:
     if text.startswith("---\n"):
         raise SourceError(1, "put the settings in a ```{lesson} block instead of front matter")
     cells: list[SourceCell] = []
+    # The label and the tags that wait for the next block. Empty tags mean that it starts a new cell.
     label, tags = "", Tags()
+    # The extra break at the end reveals tags that nothing follows.
     for part in (*_split_parts(text), Tags()):
         if not isinstance(part, Block) and tags != Tags():
             raise SourceError(tags.line, f'"{tags}" must be followed by text or a directive')
-        if isinstance(part, str):
+        if isinstance(part, str):  # A target, which names the next cell.
             label = part
-        elif isinstance(part, Tags):
+        elif isinstance(part, Tags):  # A break.
             tags = part
-        elif tags == Tags():
+        elif tags == Tags():  # A block without tags.
             cells.append(SourceCell([part], label))
             label = ""
         elif not cells or _classify_block(part) != _classify_block(cells[-1].original):
             raise SourceError(tags.line, f'"{tags}" must be between two texts, two code cells, or two activities')
         elif any(block.tags == tags for block in cells[-1].versions):
             raise SourceError(tags.line, f'this cell already has a "{tags}" version; start a new cell with "+++"')
-        else:
+        else:  # Another version of the previous cell.
             cells[-1].versions.append(replace(part, tags=tags))
             tags = Tags()
     return cells
@@ -180,7 +182,7 @@ def _classify_block(block: Block) -> object:
 
 def _split_parts(text: str) -> Iterator[Block | Tags | str]:
     """Yield the blocks, breaks, and target names of a source in order."""
-    lines, start = text.split("\n"), 0
+    lines, text_start = text.split("\n"), 0
     # An HTML block would swallow a break on the line below it.
     for token in MarkdownIt().use(myst_block_plugin).disable(["inline", "html_block"]).parse(text):
         if token.map is None:
@@ -192,22 +194,23 @@ def _split_parts(text: str) -> Iterator[Block | Tags | str]:
             _check_fence(token, line, lines[line:end])
         if directive and token.level:
             raise SourceError(line, "a directive cannot be inside a list or a quotation")
+        # Ordinary Markdown accumulates from `text_start` until a directive, a break, or a target ends it.
         if token.level or not (directive or token.type.startswith("myst_")):
             continue
         if token.type == "myst_line_comment":
             lines[first:end] = [""] * (end - first)  # Blank lines keep the numbers of the later ones.
             continue
-        yield from _parse_text(lines[start:first], start + 1)
-        start = end
+        yield from _parse_text(lines[text_start:first], text_start + 1)
+        text_start = end
         if directive:
             yield from _parse_directive(directive[1], directive[2].strip(), token.content, line)
         elif token.type == "myst_block_break":
             yield _parse_tags(token.content, line)
-        elif re.fullmatch(r"[\w-]{1,64}", token.content, re.ASCII):
+        elif re.fullmatch(r"[\w-]{1,64}", token.content, re.ASCII):  # A target.
             yield token.content
         else:
             raise SourceError(line, "a cell ID consists of up to 64 ASCII letters, digits, hyphens, and underscores")
-    yield from _parse_text(lines[start:], start + 1)
+    yield from _parse_text(lines[text_start:], text_start + 1)
 
 
 def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
@@ -220,6 +223,7 @@ def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
 
 
 def _parse_text(lines: Sequence[str], line: int) -> Iterator[Block]:
+    """Yield lines as one text block without the blank lines around it, if any is filled. The first is at `line`."""
     for number, text in enumerate(lines, line):
         if re.match(r"\s*(:::+|``)\{", text):
             raise SourceError(number, "a directive starts with three backticks")
@@ -230,6 +234,7 @@ def _parse_text(lines: Sequence[str], line: int) -> Iterator[Block]:
 
 
 def _parse_tags(text: str, line: int) -> Tags:
+    """Parse the words after ``+++``, each of which is a language, a tool, or a stamp."""
     tags = Tags(line=line)
     for word in text.split():
         if word in LANGUAGES:
@@ -250,17 +255,24 @@ def _parse_directive(kind: str, argument: str, content: str, line: int) -> Itera
     usage, pattern, valid_options = DIRECTIVES[kind]
     if not re.fullmatch(pattern, argument, re.ASCII):
         raise SourceError(line, f"expected ```{{{kind}}} {usage}".rstrip())
-    lines, body_line, options = content.split("\n"), line + 1, {}
+
+    # Take the options off the top of the content.
+    lines = content.split("\n")
+    body_line = line + 1
+    options = {}
     while option := _OPTION.fullmatch(lines[0]):
-        if option[1] not in valid_options:
-            raise SourceError(body_line, describe_unknown("option", option[1], valid_options))
-        if option[1] in options:
-            raise SourceError(body_line, f"the option {option[1]!r} is given twice")
-        options[option[1]] = option[2].strip()
+        name, value = option[1], option[2]
+        if name not in valid_options:
+            raise SourceError(body_line, describe_unknown("option", name, valid_options))
+        if name in options:
+            raise SourceError(body_line, f"the option {name!r} is given twice")
+        options[name] = value.strip()
         lines, body_line = lines[1:], body_line + 1
     for number, text in enumerate(lines, body_line):
         if (option := _OPTION.fullmatch(text.strip())) and option[1] in valid_options:
             raise SourceError(number, f"put :{option[1]}: directly below the line that opens the block, unindented")
+
+    # In code, each "+++ TAGS" line starts another version. The split keeps those lines as parts.
     body = "\n".join(lines)
     parts = [body]
     if kind in CODE_KINDS:
@@ -289,10 +301,11 @@ def format_source(cells: Sequence[SourceCell]) -> str:
     paragraphs = []
     for index, cell in enumerate(cells):
         first, *others = cell.versions
+        # Versions of code that differ only in their bodies share one directive.
         if first.kind in CODE_KINDS and all(replace(block, body=first.body, tags=Tags()) == first for block in others):
             body = "\n".join([first.body, *(f"{block.tags}\n{block.body}" for block in others)])
             first, others = replace(first, body=body), []
-        follows_text = index and first.kind == cells[index - 1].original.kind == TEXT
+        follows_text = index > 0 and first.kind == cells[index - 1].original.kind == TEXT
         if cell.label:
             head = f"({cell.label})=\n"
         elif follows_text:

@@ -17,11 +17,11 @@ def compute_stamp(text: str) -> str:
 
 def check_stamps(cells: Sequence[SourceCell], lang: str) -> None:
     """Raise SourceError if a text in the original language `lang` has changed since its translation was stamped."""
-    lines = [
-        block.tags.line or block.line
-        for block, stamp in _compute_stamps(cells, lang)
-        if block.options.get("stamp", block.tags.stamp) not in ("", stamp)
-    ]
+    lines = []
+    for block, current in _compute_stamps(cells, lang):
+        written = block.options.get("stamp", block.tags.stamp)
+        if written not in ("", current):
+            lines.append(block.tags.line or block.line)
     if lines:  # Name all of them, because --stamp accepts all of them.
         others = f" (see also line {', '.join(map(str, lines[1:]))})" if lines[1:] else ""
         raise SourceError(lines[0], f"the translation is out of date{others}; update it, then build with --stamp")
@@ -30,8 +30,9 @@ def check_stamps(cells: Sequence[SourceCell], lang: str) -> None:
 def write_stamps(text: str, cells: Sequence[SourceCell], lang: str) -> str:
     """Return the source of `cells` with a current stamp on every translation, and no other change."""
     lines = text.split("\n")
+    # Work from the end, so that an inserted line does not shift the remaining blocks.
     for block, stamp in reversed(list(_compute_stamps(cells, lang))):
-        if block.kind == TEXT:
+        if block.kind == TEXT:  # A text has its stamp in its break, and a directive in an option.
             lines[block.tags.line - 1] = str(replace(block.tags, stamp=stamp))
         elif "stamp" in block.options:
             lines[block.line + list(block.options).index("stamp")] = f":stamp: {stamp}"

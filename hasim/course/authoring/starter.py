@@ -80,6 +80,7 @@ def _replace_settings(block: Block, **settings: object) -> Block:
 
 
 def _keep_edition(block: Block, edition: Edition) -> Block:
+    """Return a block with only the language and the tool of an edition, and without its tags and stamp."""
     body = block.body
     if block.kind == TEXT:
         body = select_spans(body, edition.tools)
@@ -92,6 +93,7 @@ def _keep_edition(block: Block, edition: Edition) -> Block:
 def _keep_variant(document: str, choice: str, variants: set[str]) -> str:
     """Drop the TOML statements that have a counterpart for `choice`, and remove `choice` from dotted keys."""
     statements = list(split_statements(document))
+    # The key paths that have a variant for `choice`. Their other variants are dropped.
     parents = {each.path[: each.path.index(choice)] for each in statements if choice in each.path}
     others = variants - {choice}
     kept = []

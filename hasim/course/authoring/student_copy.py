@@ -24,6 +24,7 @@ def remove_solutions(compiled: Table) -> dict[str, Any]:
 
 
 def _remove_solution(table: Table) -> dict[str, Any]:
+    """Return a task's table without its solutions, its fix hint, and the examples of its misconceptions."""
     kept = _omit_keys(table, *_SOLUTION_KEYS)
     if "hints" in kept:
         kept["hints"] = _omit_keys(kept["hints"], "fix")

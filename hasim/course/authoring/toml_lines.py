@@ -50,13 +50,14 @@ def split_statements(document: str) -> Iterator[Statement]:
     lines, start = document.split("\n"), 0
     table: KeyPath = ()
     lengths: Counter[KeyPath] = Counter()  # The number of items so far in each array of tables.
+    # Extend the text from `start` line by line until it parses, which makes it one statement.
     for end in range(1, len(lines) + 1):
         text = "\n".join(lines[start:end])
         try:
             value = tomllib.loads(text)
         except tomllib.TOMLDecodeError:
             continue  # The statement goes on in the next line.
-        if text.lstrip().startswith("["):
+        if text.lstrip().startswith("["):  # A header, which changes the current table.
             is_array_item = text.lstrip().startswith("[[")
             keys = _list_keys(value)
             table = ()
@@ -67,9 +68,10 @@ def split_statements(document: str) -> Iterator[Statement]:
                 if lengths[table]:  # The name of an array stands for its latest item.
                     table += (lengths[table] - 1,)
             yield Statement(start, text, table)
-        elif value and (match := _KEY.match(text)):
-            yield Statement(start, text, table + _list_keys(tomllib.loads(f"{match[0]}= 0")), match[0].rstrip())
-        else:
+        elif value and (match := _KEY.match(text)):  # An assignment.
+            keys = _list_keys(tomllib.loads(f"{match[0]}= 0"))  # A dummy value keeps out the keys of an inline table.
+            yield Statement(start, text, table + keys, match[0].rstrip())
+        else:  # A comment or a blank line.
             yield Statement(start, text)
         start = end
 
@@ -78,6 +80,7 @@ def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple
     """Return the index of the line that makes a document invalid, and the reason."""
     reason, _, position = str(error).rpartition(" (at ")
     lines = document.split("\n")
+    # The invalid statement starts after the last one that parses.
     start = sum(statement.text.count("\n") + 1 for statement in split_statements(document))
     # The message has a line and a column, except at the end of the document.
     index, column = [int(number) - 1 for number in re.findall(r"\d+", position)] or (len(lines), 0)
@@ -87,7 +90,7 @@ def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple
     if start < index and (is_at_end or is_in_next_statement):
         return start, "the quotes or brackets that open on this line are not closed"
     character = lines[index][column : column + 1]
-    if not character.isascii() and not character.isalpha():
+    if not character.isascii() and not character.isalpha():  # Such as a curly quote or a full-width space.
         name = unicodedata.name(character, "unnamed").lower()
         return index, f"replace {character!r} ({name}) with its ASCII form"
     advice = [text for prefix, text in _ADVICE.items() if reason.startswith(prefix)]
@@ -151,6 +154,7 @@ def _find_item(lines: Sequence[str], path: Sequence[str | int]) -> int:
                     break
                 value, depth = value[key], depth + 1
         depths.append(depth)
+    # The item begins on the first line after which the most keys exist.
     return depths.index(max(depths))
 
 

@@ -213,6 +213,7 @@ class ConditionChecker:
             default = load_toml("defaults").get(kind, {}).get(name, "")
             met = matches_value(actual, wanted) or (not actual and matches_value(default, wanted))
             subject = translate("condition.of", self._lang, name=name, owner=owner) if owner else name
+            # Choose the message: the value is set, is set in the wrong place, or is not set.
             if actual:
                 can_quote_wanted = wanted != "" and isinstance(wanted, str | int)
                 key = "wrong_value" if not met and can_quote_wanted else "value"
@@ -284,7 +285,7 @@ class ConditionChecker:
     ) -> Iterator[Finding]:
         """Check where each primitive of a resource actually runs, optionally in a role."""
         other = same_node_as or apart_from
-        others = {node for name in self._list_primitives(other or resource) for node in self._locate(name)}
+        other_nodes = {node for name in self._list_primitives(other or resource) for node in self._locate(name)}
         for name in self._list_primitives(resource):
             nodes = self._locate(name, role)
             if on == "anywhere":
@@ -297,11 +298,13 @@ class ConditionChecker:
             fields = {"resource": label, "nodes": format_list(sorted(nodes), self._lang)}
             yield self._report(met, "runs" if nodes else "stopped", **fields)
             if other:
-                is_together = nodes <= others if same_node_as else bool(nodes & others)
+                # `same_node_as` needs every node to be shared, whereas one shared node violates `apart_from`.
+                is_together = nodes <= other_nodes if same_node_as else bool(nodes & other_nodes)
                 key = "together" if is_together else "apart"
                 if not is_together:  # A resource that runs twice may be apart on only one of its nodes.
-                    fields["nodes"] = format_list(sorted(nodes - others), self._lang)
-                yield self._report(is_together == bool(same_node_as), key, other=other, **fields)
+                    fields["nodes"] = format_list(sorted(nodes - other_nodes), self._lang)
+                should_be_together = bool(same_node_as)
+                yield self._report(is_together == should_be_together, key, other=other, **fields)
 
     def check_resource(
         self,
@@ -333,7 +336,7 @@ class ConditionChecker:
             return _combine(finding for leaf in resource.leaves() for finding in compare(leaf))
 
         resources = self._list_resources(id)
-        if not id:
+        if not id:  # The candidates are the primitives with the agent.
             leaves = (leaf for leaf in resources if isinstance(leaf, Primitive))
             resources = [leaf for leaf in leaves if matches_value(_format_agent(leaf), agent or {})]
         if id or not agent:
@@ -381,7 +384,8 @@ class ConditionChecker:
     def check_location(self, resource: str, on: Nodes = "all", score: Any = _EMPTY) -> Iterator[Finding]:
         """Check the total score of a resource's location constraints on one of the nodes, except those of moves."""
         permanent = [item for item in self._cluster.locations if not is_from_move(item.id)]
-        entries = [entry for item in permanent if self._is_related(item.resource, resource) for entry in item.entries]
+        related = [item for item in permanent if self._is_related(item.resource, resource)]
+        entries = [entry for item in related for entry in item.entries]
         scores = {node: [entry.score for entry in entries if entry.node.name == node] for node in self._list_nodes(on)}
         totals = {node: format_score(reduce(add, values)) for node, values in scores.items() if values}
         findings = (
@@ -396,6 +400,7 @@ class ConditionChecker:
         """Check that a colocation constraint or a group places a resource relative to a primary resource."""
         findings = []
         expected = {"score": score, "with-rsc-role": primary_role}
+        # There are three ways to meet the condition. The first is a direct constraint.
         for item in self._cluster.colocations:
             if self._is_related(item.dependent, resource) and self._is_related(item.primary, primary):
                 role = "Started" if item.primary_role is Role.UNKNOWN else item.primary_role.text
@@ -403,12 +408,14 @@ class ConditionChecker:
                 key = "colocation" if item.score >= 0 else "anti_colocation"
                 found = self._report(True, key, name=item.id, resource=resource, primary=primary, score=actual["score"])
                 findings.append(_combine([*self._compare(actual, expected, item.id), found]))
+        # The second is a group that has both resources.
         for group in self._list_groups(primary, resource):
             if not group.colocated:
                 continue
             actual = {"score": "INFINITY", "with-rsc-role": "Started"}
             found = self._report(True, "group_colocation", name=group.id, resource=resource, primary=primary)
             findings.append(_combine([*self._compare(actual, expected, group.id), found]))
+        # The third is a chain of mandatory colocations through other resources.
         if primary_role is None and matches_value("INFINITY", score):
             links = (
                 (item.primary, item.dependent)
@@ -425,6 +432,7 @@ class ConditionChecker:
         """Check that an ordering constraint, a resource set, or a group orders two resources."""
         findings = []
         expected = {"first-action": first_action, "then-action": then_action, "kind": kind}
+        # There are three ways to meet the condition. The first is a direct constraint or a resource set.
         for element in self._cluster.cib.constraints.all("rsc_order"):
             for (before, before_action), (after, after_action) in iter_ordered_pairs(element):
                 earlier, later = self._list_resources(before), self._list_resources(after)
@@ -433,12 +441,14 @@ class ConditionChecker:
                     actual["kind"] = read_order_kind(element)
                     found = self._report(True, "order", name=element.id, first=first, then=then)
                     findings.append(_combine([*self._compare(actual, expected, element.id), found]))
+        # The second is a group that has both resources.
         for group in self._list_groups(first, then):
             if not group.ordered:
                 continue
             actual = {"first-action": "start", "then-action": "start", "kind": "Mandatory"}
             found = self._report(True, "group_order", name=group.id, first=first, then=then)
             findings.append(_combine([*self._compare(actual, expected, group.id), found]))
+        # The third is a chain of mandatory start orders through other resources.
         if matches_value("Mandatory", kind) and matches_value("start", first_action) and then_action == "start":
             if self._is_chained(first, then, self._iter_mandatory_starts(), "ordered"):
                 findings.append(self._report(True, "chained_order", first=first, then=then))
@@ -564,6 +574,7 @@ class ConditionChecker:
         for node in self._list_nodes(on):
             for state, negation, wanted in (("active", "inactive", active), ("enabled", "disabled", enabled)):
                 if wanted is not None:
+                    # The exit status 0 means yes.
                     actual = not Sandbox(self._session.world).run(node, f"systemctl is-{state} {name}").exit
                     yield self._report(actual == wanted, state if actual else negation, name=name, node=node)
 
@@ -615,6 +626,7 @@ class ConditionChecker:
         injections, error = run_trial(self._session, **options)
         for event, before, after in injections:
             inputs = tuple(entry.to_json() for entry in after.inputs)
+            # The inputs before this index lead up to the fault, and the others inject it.
             start = len(before.inputs)
             is_survived = error is None or error.step is not after
             self.trials.append(FaultTrial(event.describe(self._lang), inputs[start:], is_survived, inputs[:start]))
@@ -645,6 +657,7 @@ class ConditionChecker:
                 return False
             return bool(re.search(output, step.result.stdout + step.result.stderr, re.MULTILINE))
 
+        # Only the steps up to and including the one in which `before` starts count.
         steps = []
         for step in self._session.history:
             steps.append(step)

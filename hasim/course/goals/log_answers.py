@@ -55,6 +55,7 @@ class LogAnswer(NamedTuple):
         given_time = recalled[1] if recalled else time
         if not any(is_same_time(given_time, each) for each in self.times):
             return False
+        # Each expected name must be the only one offered. If the other fields have none, it may be in the first.
         for name in self.words[1:]:
             offered = self._find_names(" ".join(names), name) or self._find_names(time, name)
             if offered != {name.lower()}:
@@ -67,6 +68,7 @@ class LogAnswer(NamedTuple):
         groups = [group for each in self.patterns for found in re.finditer(each, text) for group in found.groups()]
         if name in groups:
             text = " ".join(groups)
+        # Normalize the spelling, and then collect every word of the same kind as the name.
         kind = self.get_kind(name)
         text = re.sub("fail-count-|last-failure-", "", text.lower())
         text = re.sub("(?<=[a-z0-9])[\u2010-\u2015\u2212ー]", "-", text)  # Input methods replace the hyphen.
@@ -75,6 +77,7 @@ class LogAnswer(NamedTuple):
                 text = re.sub(synonyms, f" {operation} ", text)
         pattern = self.kinds.get(kind, rf"{re.escape(name)}|[^\s,]+")
         found = re.findall(rf"(?<![a-z0-9-])(?:{pattern})(?![a-z0-9-])", text, re.IGNORECASE)
+        # The other parts of the correct answer are not rival candidates.
         return set(found) - {other.lower() for other in self.words if other != name}
 
 
@@ -96,7 +99,7 @@ def find_answer(world: World, match: str | Sequence[str], last: bool = False) ->
                 return index, found
         raise ExerciseError(f"no line of the journals matches {pattern!r}")
 
-    index, found = search(first, 0, last)
+    index, found = search(first, start=0, is_last=last)
     node, line = lines[index]
     words = [line[_TIME_OF_DAY], *found.groups()]
     event_times = [line[_TIME_OF_DAY]]
@@ -110,6 +113,7 @@ def find_answer(world: World, match: str | Sequence[str], last: bool = False) ->
     for pattern in others:
         index, found = search(pattern, index)
         words += found.groups()
+    # For each kind of name, build a pattern that matches all its candidates.
     resources = {name for _, text in lines for name in re.findall(r"operation for (\S+) on ", text)}
     kinds = {"operation": _OPERATIONS, "file": r"pe-[a-z]+-\d+"}
     for kind, names in (("node", set(world.machines)), ("resource", resources)):
@@ -144,18 +148,18 @@ def parse_command(line: str) -> list[str]:
 
 def read_answer(history: Sequence[Step]) -> list[str]:
     """Return the fields of the last answer. In work that predates the form, it is any ``echo`` with a time of day."""
-    echoed: list[str] = []
+    fallback: list[str] = []
     for step in reversed(history):
         action = step.input.action
         if isinstance(action, RunAction) and (echo := re.match(r"\s*echo\s([^>]*)", action.line)):
-            if fields := parse_command(action.line):
+            if fields := parse_command(action.line):  # An answer from the form takes precedence over any plain echo.
                 return fields
             # A redirected command prints nothing, but its arguments are still an answer.
             words = (step.result.stdout or echo[1]).replace(",", " ").split()
             times = [word for word in words if re.search(r"\d:\d\d:\d\d", word)]
-            if times and not echoed:
-                echoed = [times[0], *(word for word in words if word not in times)]
-    return echoed
+            if times and not fallback:
+                fallback = [times[0], *(word for word in words if word not in times)]
+    return fallback
 
 
 def is_same_time(first: str, second: str) -> bool:

@@ -128,18 +128,21 @@ def has_failed_over(session: Session) -> bool:
     start = session.fork()
     start.reset()
     addresses = _find_primitives(session, ("IPaddr", "IPaddr2"))
-    server, lost = get_serving_node(start), None
-    for record in (record for step in session.history for record in step.records):
+    server = get_serving_node(start)  # The node that has the address, as of the current record.
+    lost_server = None  # The server that has lost power, until it rejoins.
+    records = (record for step in session.history for record in step.records)
+    for record in records:
         match record:
             case FaultRecord(fault="power-off" | "crash" | "broken") if record.node == server:
-                lost = record.node
-            case JoinRecord() if record.node == lost:
-                lost = None
+                lost_server = record.node
+            case JoinRecord() if record.node == lost_server:
+                lost_server = None
             # The client asks only once a second, so it can miss a move just before the fault.
             case OperationRecord(operation="start", failed=False) if record.resource in addresses:
                 server = record.node or ""
             case ClientRecord() if (record.address, record.seen) == (VIRTUAL_ADDRESS, OK):
-                if lost not in (None, record.servers[0]):
+                responder = record.servers[0]
+                if lost_server is not None and responder != lost_server:
                     return True
     return False
 
@@ -152,14 +155,16 @@ def has_moved_after_crashes(session: Session, types: list[str]) -> bool:
     """Return whether a resource of one of the agent types has crashed, reached its threshold, and started elsewhere."""
     names = _find_primitives(session, types)
     crashed_on, banned_on = set(), set()
-    for record in (record for step in session.history for record in step.records):
+    records = (record for step in session.history for record in step.records)
+    for record in records:
         match record:
             case MonitorFailureRecord() if record.resource in names:
                 crashed_on.add(record.node)
             case BanRecord() if record.resource in names and record.node in crashed_on:
                 banned_on.add(record.node)
             case OperationRecord(operation="start", failed=False) if record.resource in names:
-                if banned_on - {record.node}:
+                is_banned_elsewhere = bool(banned_on - {record.node})
+                if is_banned_elsewhere:
                     return True
     return False
 
@@ -234,6 +239,7 @@ def has_fencing_delay(session: Session, delay: str) -> bool:
         for node in session.nodes:
             if node in targets:
                 agent_delay = parse_duration(device.parameters.get("delay"))
+                # Both ends of the range count, so a random delay does not match.
                 delays |= {limit + agent_delay for limit in device.get_delay_range(node)}
     return delays == {parse_duration(delay)}
 

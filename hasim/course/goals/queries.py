@@ -135,7 +135,8 @@ def run_trial(session: Session, **options: Any) -> TrialOutcome:
     key = id(session.world), repr(sorted(options.items()))
     if key not in _trials:
         if len(_trials) >= _MAX_CACHED_TRIALS:
-            del _trials[next(iter(_trials))]
+            del _trials[next(iter(_trials))]  # Evict the oldest entry.
+        # The entry keeps the world alive, so that no other world can get its id.
         _trials[key] = session.world, FailoverTrial(**options).run(session.world)
     _, outcome = _trials[key]
     return outcome

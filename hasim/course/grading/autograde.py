@@ -282,6 +282,7 @@ def _grade_attempt(
     if tables[0].get("exam") and header.get("exam") != exam:
         return mark_ungraded(claim, translate("grade.other-exam", lang, number=exam), GradeStatus.REJECTED)
 
+    # Replay the inputs under a header with the grader's language.
     _, _, input_lines = text.lstrip().partition("\n")
     session = Session.loads(format_session_file({**header, "lang": lang}, ()) + input_lines)
     tools = _detect_tools(session)
@@ -290,6 +291,7 @@ def _grade_attempt(
         variant = exam if table.get("exam") else seed
         activities.append(build_activity(claim.exercise, table, variant, tools))
     if not activities[0].setup.is_origin_of(session):
+        # With a known revision and the same version of hasim, nothing excuses a different initial state.
         if claim.revision in revisions and not _has_other_version(claim):
             return mark_ungraded(claim, translate("grade.wrong-initial-state", lang), GradeStatus.REJECTED)
         return _mark_other_version(claim, lang)
@@ -311,6 +313,7 @@ def _grade_replay(
     origin, *later = activities
     current = list(revisions)[-1]
     is_known = claim.revision in revisions
+    # A session that names no revision is neither known nor foreign.
     is_foreign = bool(claim.revision) and not is_known
     if isinstance(origin, Question) and is_foreign:
         return _mark_other_version(claim, lang)
@@ -322,15 +325,17 @@ def _grade_replay(
     claim = replace(claim, max_points=get_max_points(revisions[current]))
     grades = [_evaluate_session(claim, each, session, lang) for each in candidates]
     best = max(reversed(grades), key=lambda each: (each.points, each.done))  # Of equal grades, the newest counts.
+    # A failure is not graded if another revision or another version of hasim may have caused it.
     if not best.done and (is_foreign or (_has_other_version(claim) and _has_diverged(session, best))):
         return _mark_other_version(claim, lang)
     if claim.revision == current:
         return best
 
+    # The session is not from the current revision, so add a remark that says how it was graded.
     newest = grades[-1]
     if not is_known:
         key = "unknown"
-    elif newest.revision == current:
+    elif newest.revision == current:  # The current goals were evaluated, too.
         key = "compared"
     else:
         key = "earlier"
@@ -380,6 +385,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         if not answer:
             return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
         if not first_answer and RESULT_KEY in session.replay.header:
+            # The answer was checked, but the first one is not recorded.
             return mark_ungraded(grade, translate("grade.no-first-answer", lang), GradeStatus.REJECTED)
         return replace(
             grade,
@@ -388,6 +394,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
             answer_label=shorten(exercise.format_choice(answer, lang)),
             correct_answer="" if result.done else exercise.format_choice(exercise.solve(), lang),
         )
+    # The rest applies to tasks, which can earn partial points.
     if not result.done and session.history:
         grade = replace(grade, points=_compute_partial_points(exercise, session, result, grade.max_points))
     return replace(
@@ -412,6 +419,7 @@ def _compute_partial_points(task: Task, session: Session, result: ExerciseResult
     start = session.fork()
     start.reset()
     pairs = zip(task.evaluate(start).goals, result.goals, strict=False)
+    # Only the goals that were unmet at the start earn points.
     outcomes = [is_met for (_, was_met), (_, is_met) in pairs if not was_met]
     if not outcomes:
         return 0
@@ -424,6 +432,7 @@ def _compute_partial_points(task: Task, session: Session, result: ExerciseResult
 
 
 def _describe_actions(steps: Iterable[Step]) -> Iterator[str]:
+    """Yield a short line for each input, except for waiting and settling."""
     for step in steps:
         match action := step.input.action:
             case WaitAction() | SettleAction():

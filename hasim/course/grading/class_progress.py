@@ -50,11 +50,12 @@ def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_t
 
     Each exercise counts by its newest file, unless another one holds a passed task or the first answer to a quiz.
     """
-    newest = sorted(files, key=lambda file: file.age)
-    if not newest:
+    newest_first = sorted(files, key=lambda file: file.age)
+    if not newest_first:
         return LearnerProgress(learner)
     by_exercise: dict[str, SessionGrade] = {}
-    for file in sorted(newest, key=lambda file: not _is_final(file.grade)):
+    # The first file of each exercise wins. The stable sort puts final results first, and keeps the order of age.
+    for file in sorted(newest_first, key=lambda file: not _is_final(file.grade)):
         if file.grade.exercise and not file.grade.status.is_inconclusive:
             by_exercise.setdefault(file.grade.exercise, file.grade)
     grades = by_exercise.values()
@@ -63,10 +64,10 @@ def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_t
         for result in grades
         if not result.done
     ]
-    notebook = newest[0].name.partition(".")[0]
+    notebook = newest_first[0].name.partition(".")[0]
     solved = sum(result.done for result in grades)
     return LearnerProgress(
-        learner, newest[0].age / 60, notebook, solved, tuple(unsolved), _find_last_action(newest_text)
+        learner, newest_first[0].age / 60, notebook, solved, tuple(unsolved), _find_last_action(newest_text)
     )
 
 

@@ -153,6 +153,7 @@ def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
     if answers := _list_quiz_answers(learner, task):
         selected = min(answers, key=lambda grade: grade.done)
     elif attempts := [grade for grade in learner.grades if grade.exercise == task and not grade.remark]:
+        # Of attempts with equal points, prefer a solved one, then one with actions, then one without Show me.
         selected = max(attempts, key=lambda each: (each.points, each.done, bool(each.actions), not each.uses_solution))
     else:
         return None

@@ -115,6 +115,7 @@ class ClassReport:
             for number, text in grade.unmet_goals:  # The text depends on the variant.
                 groups[grade.exercise, grade.revision, number].append((text, grade.misconception))
         rows = []
+        # Of equally frequent goals, the one whose task had fewer attempts comes first.
         ranked = sorted(groups, key=lambda key: (-len(groups[key]), attempted[key[0]]))
         for task, revision, number in ranked:
             group = groups[task, revision, number]

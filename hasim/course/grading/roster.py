@@ -45,15 +45,16 @@ def _read_entries(lines: list[str]) -> list[RosterEntry]:
     columns = [_normalize(cell) or "-" for cell in heading]
     name_column = next((name for name in NAME_COLUMNS if name in columns), "")
     id_column = next((name for name in ID_COLUMNS if name in columns), "")
-    if name_column and len(columns) > 1:
+    if name_column and len(columns) > 1:  # A table.
         entries = []
         for row in rows:
             cells = dict(zip(columns, map(str.strip, row), strict=False))
             identifier = cells.get(id_column, "").rpartition(" ")[2]  # Moodle writes "Participant 123".
             entries.append(RosterEntry(cells.get(name_column, ""), identifier))
         return entries
-    if id_column:
+    if id_column:  # A table without names.
         return []
+    # A list, which may have a heading.
     names = lines[1:] if name_column else lines
     return [RosterEntry(_parse_name(line)) for line in names]
 

@@ -86,11 +86,13 @@ class SessionGrader:
         pool = ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS))
         canceled = Event()
         try:
+            # First, grade in parallel, and keep the results of the learners without an aborted session.
             first_pass = pool.map(lambda item: self._grade_sessions(item, tasks, canceled, is_retry=False), submissions)
             for index, grades in enumerate(first_pass):
                 if not _count_aborted(grades):
                     results[index] = grades
                     progress(len(results), len(submissions))
+            # Then grade the others one at a time.
             for index, submission in enumerate(submissions):
                 if index not in results:
                     results[index] = self._grade_sessions(submission, tasks, canceled, is_retry=True)
@@ -110,7 +112,8 @@ class SessionGrader:
             has_passed = any(grade.exercise == name and grade.done and not grade.is_quiz for grade in grades.values())
             if canceled.is_set() or has_passed or not _should_grade(name, tasks):
                 continue
-            if _count_aborted(grades) >= (MAX_ABORTED_SESSIONS if is_retry else 1):
+            max_aborted = MAX_ABORTED_SESSIONS if is_retry else 1  # In the first pass, one already means a retry.
+            if _count_aborted(grades) >= max_aborted:
                 grade = _create_aborted_grade(translate("grade.skipped", self._options.lang))
             else:
                 grade = self._grade_text(session.text, is_retry=is_retry)

@@ -43,6 +43,7 @@ class _ClassReader:
 
     def get_reader(self, name: str) -> SubmissionReader:
         """Return the reader for the learner who owns the top-level file or folder with this name."""
+        # The key is the learner's name and their id in the learning management system, if any.
         if match := _match_lms_name(name):
             key = match["name"] or match["id"], match["id"]
         else:
@@ -82,11 +83,11 @@ def _read_paths(paths: Sequence[Path], lang: str, exclude: str) -> list[LearnerS
     if all(_is_class_archive(path, is_only=is_single) for path in paths):
         return [submission for path in paths for submission in _read_class_archive(path, lang)]
     first = paths[0]
-    if is_single and not first.is_dir():
+    if is_single and not first.is_dir():  # A single file.
         learners = _ClassReader(lang)
         learners.get_reader(first.name).read_path(first)
         return learners.list_submissions()
-    if is_single and first.name != LESSONS_FOLDER:
+    if is_single and first.name != LESSONS_FOLDER:  # A class folder, as opposed to one learner's lessons.
         return _read_class_folder(first, lang, exclude)
     return _read_learner_paths(paths, lang)
 
@@ -136,6 +137,7 @@ def _is_class_archive(path: Path, *, is_only: bool) -> bool:
 
 
 def _read_class_archive(path: Path, lang: str) -> list[LearnerSubmission]:
+    """Return one submission for each learner who has a file or a folder in a zip archive."""
     learners = _ClassReader(lang)
     with open_archive(path, lang) as archive:
         entries = [(split_entry_name(entry), entry) for entry in archive.infolist()]

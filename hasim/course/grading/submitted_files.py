@@ -124,6 +124,7 @@ def split_entry_name(entry: ZipInfo) -> list[str]:
     """Return the parts of an entry's path. Windows and macOS do not declare the encoding of names."""
     name = entry.orig_filename  # On Windows, `filename` has lost the backslashes that end some cp932 characters.
     if not entry.flag_bits & _UTF8_FLAG:
+        # zipfile has assumed cp437. Try other encodings on the original bytes; the last success wins.
         data = name.encode("cp437")
         with suppress(UnicodeError):
             japanese = data.decode("cp932")
@@ -154,6 +155,7 @@ class SubmissionReader:
             return
         for count, (folder, subfolders, names) in enumerate(os.walk(path, onerror=self._report_folder), 1):
             links = [name for name in subfolders if os.path.islink(Path(folder, name))]
+            # os.walk descends only into the folders that remain in this list.
             subfolders[:] = sorted(name for name in subfolders if name not in (*IGNORED, *links))
             for name in sorted((*names, *links)):
                 if name in links or get_file_kind(name):
@@ -173,12 +175,13 @@ class SubmissionReader:
                 self._report(entry.filename, "grade.outside-archive")
             elif not parts or any(part in IGNORED for part in parts):
                 continue
-            elif stat.S_ISLNK(entry.external_attr >> 16):
+            elif stat.S_ISLNK(entry.external_attr >> 16):  # The upper 16 bits are the Unix file mode.
                 self._report(parts[-1], "grade.link")
             elif not entry.is_dir():
                 self._read_entry(archive, entry, parts[-1], depth)
 
     def _read_file(self, path: Path) -> None:
+        """Read a file within the size limits, or report why it cannot be read. A link is not followed."""
         try:
             status = path.lstat()
             if stat.S_ISLNK(status.st_mode):
@@ -186,13 +189,14 @@ class SubmissionReader:
             elif self._admit(path.name, status.st_size):
                 self.submission.files.append(path)
                 data = read_bytes(str(path), regular_only=True)
-                # A compressed file has grown.
+                # Decompression can make the data larger than the file, and then the limits apply again.
                 if len(data) <= status.st_size or self._admit(path.name, len(data)):
                     self._parse(path.name, data, status.st_mtime, depth=0)
         except OSError as error:
             self._report(path.name, "grade.unreadable", reason=error.strerror or error)
 
     def _read_entry(self, archive: ZipFile, entry: ZipInfo, name: str, depth: int) -> None:
+        """Read a file in an archive within the size limits, or report why it cannot be read."""
         if get_file_kind(name) and entry.file_size > max(2**20, MAX_COMPRESSION_RATIO * entry.compress_size):
             self._report(name, "grade.bomb")
         elif self._admit(name, entry.file_size):
@@ -204,7 +208,7 @@ class SubmissionReader:
             except Exception as error:  # zipfile raises many types for damaged or encrypted data.
                 self._report(name, "grade.unreadable", reason=error)
             else:
-                self._parse(name, data, 0.0, depth)
+                self._parse(name, data, modified=0.0, depth=depth)
 
     def _admit(self, name: str, size: int) -> bool:
         """Return whether to read a file of `size` bytes, and count it toward the learner's limits."""
@@ -224,6 +228,7 @@ class SubmissionReader:
         return False
 
     def _parse(self, name: str, data: bytes, modified: float, depth: int) -> None:
+        """Add the work in a file to the submission. `depth` counts the archives around the file."""
         kind = get_file_kind(name)
         try:
             if kind != ARCHIVE_SUFFIX:
@@ -250,6 +255,7 @@ class SubmissionReader:
             self.submission.unused.append(name)
 
     def _add_predictions(self, record: NotebookRecord) -> None:
+        """Add the well-formed predictions of a record, up to a limit. An existing one is not replaced."""
         predictions = self.submission.predictions
         for key, data in record.select(PREDICTION_PREFIX).answers.items():
             if len(predictions) >= MAX_FILES:

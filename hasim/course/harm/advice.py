@@ -71,6 +71,7 @@ class StepReview:
     def list_warnings(self, lang: str, tools: str) -> tuple[str, ...]:
         """Return at most one warning for each input, and a note if a part of the review could not run."""
         warnings, notes = self._review(lang, tools)
+        # Harm that has passed is mentioned only if there is nothing else to say.
         if not (warnings or notes) and (detours := describe_detours(self._session, lambda: self._sample, lang)):
             return detours if self._sample_fits else ()
         texts = []
@@ -85,16 +86,18 @@ class StepReview:
         return [warning.text for warning in warnings if self._has_harm(later, warning.rule, warning.harm)]
 
     def _review(self, lang: str, tools: str) -> tuple[list[_HarmWarning], set[str]]:
-        warnings: dict[int | None, _HarmWarning] = {}
+        """Return the warnings, at most one per rule and per input, and notes on what could not be reviewed."""
+        warnings: dict[int | None, _HarmWarning] = {}  # By the index of the input that caused the harm.
         notes = set()
-        seen = []
+        seen_keys = []
         for rule in STEP_RULES:
             try:
                 harm = next(self._apply(rule, self._attempt), None)
-                if harm is None or harm.key in seen:
+                if harm is None or harm.key in seen_keys:
                     continue
-                seen.append(harm.key)
-                if rule not in (find_leftovers, find_new_hazards) and not self._sample_fits:
+                seen_keys.append(harm.key)
+                needs_sample = rule not in (find_leftovers, find_new_hazards)
+                if needs_sample and not self._sample_fits:
                     if self._differs_from_lesson(rule):
                         notes.add(translate("warning.no_reference", lang))
                         break
@@ -118,6 +121,7 @@ class StepReview:
         return any(find_harm(self._start, solved, self._attempt, is_step=True, rules=[rule]))
 
     def _apply(self, rule: Rule, attempt: Survey) -> Iterator[Harm]:
+        """Yield the harm that a rule finds in an attempt, except for a return to the lesson's own value."""
         for harm in find_harm(self._start, self._solved, attempt, is_step=True, rules=[rule]):
             if isinstance(aspect := harm.subject, Aspect):
                 recorded = self._checkpoint.qualities.get(aspect)
@@ -144,6 +148,7 @@ class StepReview:
         """Describe a harm and its origin. A suggested command removes it on a copy, and keeps the goals met."""
         sentences = [harm.describe(lang)]
         has_remedy = isinstance(harm.subject, Aspect) and harm.subject.kind in _SELF_EXPLAINING_KINDS
+        # The change to reverse is that of the input at `origin` or, if that is unknown, the whole attempt.
         before, after = self._session.replay.initial_world, self._session.world
         if origin is not None:
             step = self._session.history[origin]

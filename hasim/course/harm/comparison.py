@@ -74,7 +74,7 @@ class Comparison:
         if earlier_values:  # What the task or the solution changes is left to the goals.
             return earlier_values == {expected}
         # The solution has added the quality.
-        if self.original:
+        if self.original:  # This is the comparison after a reboot.
             return aspect.kind in _LASTING_KINDS and aspect in self.original.attempt.qualities
         if not self.is_step:
             return False

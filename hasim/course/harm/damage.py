@@ -150,6 +150,7 @@ def _compare_file(world: World, node: str, path: str, references: _References, r
     versions = references.list_versions(path)
     is_repaired = path in repairs.paths
 
+    # Risky permissions count for any file. The other kinds of damage count only for a protected one.
     if entry and entry.kind is before.kind and _has_gained(entry, _RISKY_BITS, versions):
         return Aspect("permissions", path, node)
     if not _is_protected(path, references, repairs):
@@ -219,7 +220,7 @@ def _is_moved(world: World, path: str) -> bool:
 def _find_lost_setting(path: str, entry: FileEntry, versions: Sequence[FileEntry]) -> str:
     """Return a job or a table entry that a file has lost, or one of its settings if it has lost most of them."""
     is_table = path.endswith(_TABLES)
-    is_strict = is_table or _JOBS.match(path)
+    is_strict = is_table or _JOBS.match(path)  # Here, a single lost item is damage.
     is_configuration = path.startswith("/etc/") and not path.startswith(_REWRITABLE) and not _MANAGED.match(path)
     if not (is_strict or is_configuration):
         return ""
@@ -229,8 +230,8 @@ def _find_lost_setting(path: str, entry: FileEntry, versions: Sequence[FileEntry
         return " ".join(lines).split() if is_table else lines
 
     first, *others = map(read, versions)
-    common = [item for item in dict.fromkeys(first) if all(item in other for other in others)]
+    common_settings = [item for item in dict.fromkeys(first) if all(item in other for other in others)]
     kept = read(entry)
-    lost = [item for item in common if item not in kept]
-    is_overwritten = len(common) >= _MIN_SETTINGS and len(lost) > len(common) / 2
+    lost = [item for item in common_settings if item not in kept]
+    is_overwritten = len(common_settings) >= _MIN_SETTINGS and len(lost) > len(common_settings) / 2
     return lost[0] if lost and (is_strict or is_overwritten) else ""

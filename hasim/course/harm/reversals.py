@@ -23,6 +23,7 @@ def iter_reversals(before: World, after: World, tools: str) -> Iterator[tuple[st
 
 
 def _reverse_cib(before: Cib, after: Cib, tools: str) -> Iterator[str]:
+    """Yield commands that delete a new constraint, end a standby, restore a setting, or delete a new setting."""
     delete = "pcs constraint delete" if tools == "pcs" else "crm configure delete"
     for constraint in after.constraints.children:
         if before.by_id(constraint.id) is None:
@@ -32,10 +33,10 @@ def _reverse_cib(before: Cib, after: Cib, tools: str) -> Iterator[str]:
         standby = f"crm_attribute -N {node}", "standby"
         if old.get(standby) != new.get(standby):
             yield f"pcs node unstandby {node}" if tools == "pcs" else f"crm node online {node}"
-    for (command, name), value in sorted(old.items() - new.items()):
+    for (command, name), value in sorted(old.items() - new.items()):  # Changed or deleted.
         option = "-p" if command.startswith("crm_resource") else "-n"
         yield f"{command} {option} {quote(name)} -v {quote(value)}"
-    for command, name in sorted(new.keys() - old.keys()):
+    for command, name in sorted(new.keys() - old.keys()):  # Added.
         option = "-d" if command.startswith("crm_resource") else "--delete -n"
         yield f"{command} {option} {quote(name)}"
 
@@ -61,11 +62,12 @@ def _read_settings(cib: Cib) -> dict[tuple[str, str], str]:
 
 
 def _reverse_machine(before: Machine, after: Machine) -> Iterator[str]:
-    old, new = set(list_boot_units(before.files)), set(list_boot_units(after.files))
-    if new - old:
-        yield f"systemctl disable {' '.join(sorted(new - old))}"
-    if old - new:
-        yield f"systemctl enable --now {' '.join(sorted(old - new))}"
+    """Yield commands that restore the enabled units, the active units, SELinux, or the mode of a file."""
+    enabled_before, enabled_after = set(list_boot_units(before.files)), set(list_boot_units(after.files))
+    if enabled_after - enabled_before:
+        yield f"systemctl disable {' '.join(sorted(enabled_after - enabled_before))}"
+    if enabled_before - enabled_after:
+        yield f"systemctl enable --now {' '.join(sorted(enabled_before - enabled_after))}"
     if stopped := [unit for unit in before.units if before.is_active(unit) and not after.is_active(unit)]:
         yield f"systemctl start {' '.join(stopped)}"
     if before.selinux is not after.selinux:

@@ -157,6 +157,7 @@ def find_needless_restrictions(case: Comparison) -> Iterator[Harm]:
                 yield Harm(aspect)
         elif aspect not in case.start.restrictions:
             yield Harm(aspect)
+    # A resource that now fails back, but did not before or in the solution, also lacks stickiness.
     for name in case.start.services:
         failback = Aspect("failback", name)
         has_stayed = all(each.qualities.get(failback) is False for each in (case.start, case.solved))
@@ -182,6 +183,7 @@ def find_needless_ties(case: Comparison) -> Iterator[Harm]:
 
 def find_broken_fencing(case: Comparison) -> Iterator[Harm]:
     """Fence each node on a copy if the devices were changed, because a wrong host map shows only then."""
+    # There is nothing to test if the solution has no fencing, or if the setup is that of a reference.
     if not case.solved.fence_setup or case.attempt.fence_setup in (case.start.fence_setup, case.solved.fence_setup):
         return
     for node in case.attempt.world.nodes:
@@ -263,7 +265,7 @@ def _compare_saved_confs(case: Comparison, node: str) -> Iterator[Harm]:
     own = _read_saved_conf(case.attempt.world, node)
     initial = _read_saved_conf(case.start.world, node)
     solved = _read_saved_conf(case.solved.world, node)
-    if initial is None or solved is None:
+    if initial is None or solved is None:  # There is nothing to compare with.
         return
     if own is None:
         yield Harm(Aspect("corosync_conf", node=node))
@@ -309,10 +311,10 @@ def _has_own_files(world: World, solved: World) -> bool:
         for path in {*own, *other}:
             if not path.startswith("/etc/"):
                 continue
-            first, second = own.get(path), other.get(path)
-            if first is second:
+            own_entry, solved_entry = own.get(path), other.get(path)
+            if own_entry is solved_entry:
                 continue
-            if first is None or second is None or str(first.content) != str(second.content):
+            if own_entry is None or solved_entry is None or str(own_entry.content) != str(solved_entry.content):
                 return True
     return False
 

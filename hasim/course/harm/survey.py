@@ -166,13 +166,13 @@ class Survey:
     @cached_property
     def exhausted(self) -> set[Aspect]:
         """The primitives and nodes whose fail count has reached the migration threshold."""
-        return {
-            Aspect("exhausted", name, node)
-            for status in read_statuses(self.world).values()
-            for name, leaf in self.services.items()
-            for node, count in status.failcounts.get(name, {}).items()
-            if 0 < leaf.migration_threshold <= count
-        }
+        found = set()
+        for status in read_statuses(self.world).values():
+            for name, leaf in self.services.items():
+                for node, count in status.failcounts.get(name, {}).items():
+                    if 0 < leaf.migration_threshold <= count:
+                        found.add(Aspect("exhausted", name, node))
+        return found
 
     @cached_property
     def restrictions(self) -> set[Aspect]:
@@ -206,16 +206,18 @@ class Survey:
 
     def _find_order_loops(self, cluster: WorkingSet) -> Iterator[Aspect]:
         """Yield the pairs of resources of which each is ordered to start before the other."""
+        # The "order" quality means that a group or a mandatory constraint starts `name` before `other`.
         for aspect, is_ordered in self.qualities.items():
             if aspect.kind != "order" or not is_ordered:
                 continue
-            reverse = Aspect("order", aspect.other, other=aspect.name)
-            if self.qualities[reverse]:
+            first, then = aspect.name, aspect.other
+            is_also_reversed = self.qualities[Aspect("order", then, other=first)]
+            if is_also_reversed:
                 yield aspect._replace(kind="order_loop")
         for order in cluster.cib.constraints.all("rsc_order"):  # An optional order can close a loop, too.
             for (first, first_action), (then, then_action) in iter_ordered_pairs(order):
-                reverse = Aspect("order", then, other=first)
-                if first_action == then_action == "start" and self.qualities.get(reverse):
+                is_also_reversed = self.qualities.get(Aspect("order", then, other=first))
+                if first_action == then_action == "start" and is_also_reversed:
                     yield Aspect("order_loop", first, other=then)
 
     def _find_weak_protections(self, cluster: WorkingSet) -> Iterator[Aspect]:
@@ -274,6 +276,7 @@ class Survey:
             yield Aspect("votes"), min(member.expected for member in self._members)
 
     def _read_resources(self) -> Iterator[Quality]:
+        """Yield each service's agent, and then its monitors, failure handling, and parameters."""
         for name, leaf in self.services.items():
             yield Aspect("resource", name), tuple(leaf.agent)
         for name, leaf in self.services.items():
@@ -289,6 +292,7 @@ class Survey:
                     yield Aspect("parameter", name, other=key), URL_HOST.sub("", value).rstrip("/")
 
     def _read_fencing(self, cluster: WorkingSet) -> Iterator[Quality]:
+        """Yield whether fencing is enabled and, if so, its action, devices, targets, and delays."""
         yield Aspect("fencing"), cluster.options.fencing_enabled
         if not cluster.options.fencing_enabled:
             return
@@ -316,6 +320,7 @@ class Survey:
 
         `delays` has the shortest and the longest time for which the fencing of each node is delayed.
         """
+        # The node whose fencing is delayed longer survives, but only for certain if the delays cannot overlap.
         loser, winner = sorted(delays, key=lambda node: delays[node])
         _, loser_longest = delays[loser]
         winner_shortest, _ = delays[winner]
@@ -375,7 +380,9 @@ class Survey:
             for (first, action), (then, _) in iter_ordered_pairs(order):
                 before, after = self._list_members(first), self._list_members(then)
                 is_stop = action in ("stop", "demote")
+                # An order of stops is recorded in reverse, as the order of starts that it mirrors.
                 pairs = set(product(after, before) if is_stop else product(before, after))
+                # A symmetrical constraint orders both starts and stops. Any other orders only its own action.
                 if is_symmetrical or not is_stop:
                     ordered |= pairs
                 if action == "promote" or (is_symmetrical and action == "demote"):
@@ -385,6 +392,7 @@ class Survey:
         return ordered, promoted, stopped
 
     def _read_relations(self, cluster: WorkingSet) -> Iterator[Quality]:
+        """Yield for each pair of services whether they share a node, and how they are ordered, even indirectly."""
         ordered, promoted, stopped = self._collect_orders(cluster)
         # Add the indirect orders (Warshall's algorithm). What follows a promotion continues with starts.
         for middle, first, then in product(self.services, repeat=3):
@@ -405,20 +413,23 @@ class Survey:
             if not is_from_move(location.id) and names & self._companions[name]:
                 for entry in location.entries:
                     scores[entry.node.name].append(entry.score)
-        unnamed = 0 if cluster.options.symmetric else -INFINITY
-        return {node: reduce(add, values) if values else unnamed for node, values in scores.items()}
+        default_score = 0 if cluster.options.symmetric else -INFINITY  # For a node that no constraint names.
+        return {node: reduce(add, values) if values else default_score for node, values in scores.items()}
 
     def _read_placement(self, cluster: WorkingSet) -> Iterator[Quality]:
-        anonymous = unpack_with_constraints(_remove_node_attributes(cluster.cib), self.world)
+        """Yield each service's allowed, banned, and preferred nodes, and whether a rule raises its score."""
+        without_attributes = unpack_with_constraints(_remove_node_attributes(cluster.cib), self.world)
         without_rules = unpack_with_constraints(_remove_location_rules(cluster.cib), self.world)
         for name in self.services:
             scores = self._score_nodes(cluster, name)
             # A rule can exclude a node only for the time being, such as while it has no ping attribute.
-            named = [node for node, score in self._score_nodes(without_rules, name).items() if score <= -INFINITY]
+            fixed_scores = self._score_nodes(without_rules, name)
+            banned_by_name = [node for node, score in fixed_scores.items() if score <= -INFINITY]
             allowed = {node: score for node, score in scores.items() if score > -INFINITY}
             yield from ((Aspect("allowed", name, node), True) for node in allowed)
-            yield from ((Aspect("banned", name, node), True) for node in named if node not in allowed)
-            if any(score < scores[node] for node, score in self._score_nodes(anonymous, name).items()):
+            yield from ((Aspect("banned", name, node), True) for node in banned_by_name if node not in allowed)
+            # A score that falls without the node attributes comes from a rule.
+            if any(score < scores[node] for node, score in self._score_nodes(without_attributes, name).items()):
                 yield Aspect("rule", name), True
             yield from self._read_preference(name, allowed)
         if cluster.options.placement_strategy != "default":
@@ -429,6 +440,7 @@ class Survey:
         if len(allowed) < 2 or any(self._leaves[each].in_clone for each in self._companions[name]):
             return
         best = max(allowed, key=lambda node: allowed[node])
+        # Over the second-best node.
         lead = allowed[best] - max(score for node, score in allowed.items() if node != best)
         fails_back = self._sum_stickiness(name) < lead
         yield Aspect("preference", name), best if lead else ""
@@ -475,6 +487,7 @@ class Survey:
                 yield Aspect("online", node=node), True
 
     def _read_activity(self) -> Iterator[Quality]:
+        """Yield the number of running instances of each service, and the floating addresses that serve a page."""
         running = find_running(self.world)
         for name, leaf in self.services.items():
             if nodes := running.get(name):
@@ -485,6 +498,7 @@ class Survey:
                 yield Aspect("served", address), True
 
     def _read_replication(self) -> Iterator[Quality]:
+        """Yield the DRBD resources that are up to date and connected, and the PostgreSQL resources with a standby."""
         sim = Simulation(self.world)
         for name in sorted({name for machine in self._machines for name in drbd.list_resources(machine)}):
             if all(
@@ -583,6 +597,7 @@ def _is_device_monitored(leaf: Primitive) -> bool:
 
 
 def _read_machine(machine: Machine) -> Iterator[Quality]:
+    """Yield the qualities of a machine's SELinux mode, SBD disk names, DRBD protocols, and active units."""
     if machine.selinux is SELinuxMode.ENFORCING:
         yield Aspect("selinux", node=machine.name), True
     disks = parse_devices(read_sysconfig(machine.files).get("SBD_DEVICE", ""))

@@ -74,11 +74,11 @@ def recommend_exercise(topics: Mapping[str, str], attempts: Iterable[PracticeAtt
     tried = list(statuses)
     missed = [name for name in tried if statuses[name] != "solved"]
     new = [name for name in topics if name not in statuses]
-    if tried and tried[-1] in missed:
+    if tried and tried[-1] in missed:  # The latest exercise was missed.
         for name in new:
             if topics[name] == topics[tried[-1]]:
                 return name
-    for name in tried[:-2]:
+    for name in tried[:-2]:  # At least two other exercises have followed these.
         if name in missed:
             return name
     candidates = new or missed or tried

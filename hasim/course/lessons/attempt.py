@@ -113,6 +113,7 @@ def _replay_lesson(step: str, lang: str) -> Session:
         for index, cell in enumerate(cells):
             if f'your_turn("{step}")' not in cell.source:
                 continue
+            # A cell with a header opens a cluster. The last one before the step opens the step's.
             opening = max(number for number in range(index) if cells[number].header)
             session = Session._from_header({**cells[opening].header, "lang": lang})
             for earlier in cells[opening:index]:

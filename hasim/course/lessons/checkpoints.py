@@ -113,8 +113,9 @@ class Checkpoints:
         if shared > len(self._reference.history):  # Reuse the states that the learner has already computed.
             self._reference = session.fork()
             self._reference.replay.seek(shared)
-        if shared == start == len(session.history):
+        if shared == start == len(session.history):  # The session is exactly the lesson's own.
             return True
+        # Otherwise, it must have the recorded state before the inputs and after them, and the same exit statuses.
         if summarize_state(session.world) != summarize_state(self.get(start).world):
             return False
         trial, expected = Sandbox(session.world), self.get(end).history[start:]

@@ -126,13 +126,16 @@ class ClusterProgress:
         checkpoint = self._checkpoints.get(self._locate(index).start)
         if not self.is_own(session):
             return Reset(checkpoint, is_in_use=True)
+        # First choice: the cell works on the learner's cluster as it is.
         if keep := self._try_keeping(index, session, may_ask=is_attended):
             return keep
+        # Second choice: the learner has worked ahead, and their own steps do what the cell would do.
         start = self._count_reached(session)
         before = rewind(session, start)
         if is_attended and self._try_keeping(index, before, may_ask=False):
             if entry := self._follow(index, session, start):
                 return entry
+        # Last resort: return to the checkpoint. What remains is to tell whether that discards any work.
         has_accepted_status = self._accepted_status == summarize_status(session.world)
         follows_solution = has_accepted_status and self._is_accepted(index, session)
         has_worked = summarize_state(before.world) != summarize_state(session.world)
@@ -184,31 +187,39 @@ class ClusterProgress:
             if trial is not None and self._has_recorded_answer(index, session, trial):
                 waits_for_learner = may_ask and kind in CARD_KINDS
                 return Keep(session.fork(), None if waits_for_learner else trial)
+        # Failing that, the state of the cluster must match the recorded one.
         return Keep(session.fork()) if self.can_continue(index, session) else None
 
     def _follow(self, index: int, session: Session, start: int) -> Keep | Credit | None:
-        """Match the learner's steps from `start` with this cell and the next ones. None of them may be left over."""
+        """Match the learner's steps from `start` with this cell and the next ones. None of them may be left over.
+
+        Return `Credit` if some of the steps reach the result of this cell, `Keep` if they have only begun a "Your turn"
+        step, and None otherwise.
+        """
         if index == self._stop or self._cells[index].kind not in ("shell", *CARD_KINDS):
             return None
         history = session.history
         before = rewind(session, start)
-        present = summarize_state(session.world)
+        present_state = summarize_state(session.world)
         trial = self._checkpoints.try_inputs(before, *self._locate(index))
         if trial is None or not has_same_files(before.world, trial.world):  # The status does not show an edited file.
             return None
         steps = trial.history[start:]
-        target = summarize_state(trial.world)
-        if target == summarize_state(before.world):
+        target_state = summarize_state(trial.world)
+        if target_state == summarize_state(before.world):
+            # The cell changes nothing, so no step can show that it was done.
             return None
+        # Find the step after which the learner had the result of the cell. Later steps must match later cells.
         for end in range(start + 1, len(history) + 1):
-            if summarize_state(history[end - 1].world) != target:
+            if summarize_state(history[end - 1].world) != target_state:
                 continue
             after = rewind(session, end)
             if not self._has_recorded_answer(index, before, after):
                 continue
-            if target == present or self._follow(index + 1, session, end):
+            if target_state == present_state or self._follow(index + 1, session, end):
                 return Credit(before, after, steps)
-        is_begun = self._cells[index].kind == "step" and any(summarize_state(step.world) == present for step in steps)
+        is_step = self._cells[index].kind == "step"
+        is_begun = is_step and any(summarize_state(step.world) == present_state for step in steps)
         return Keep(before) if is_begun else None
 
     # Bookkeeping

@@ -84,6 +84,7 @@ def _verify_condition(condition: Mapping[str, Any], session: Session) -> None:
 
 
 def _verify_row(row: Row, session: Session) -> None:
+    """Apply a row's input, if it has one, and raise an error unless the resources run where it expects."""
     if row.keys() - {"note", "hide", "running"}:
         try:
             _verify_input(row, session)

@@ -58,7 +58,10 @@ def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] |
     workshops = [each for each in GUIDED_NOTEBOOKS if not each.minutes and count_progress(each, done_keys or ()).done]
     rows += [_format_index_row(course, lesson, lang, done_keys) for lesson in (*course, *workshops)]
     table = "\n".join(f"| {' | '.join(row)} |" for row in rows)
-    following = _recommend_lesson([*course, *workshops], done_keys) if done_keys else course[0]
+    if done_keys:
+        following = _recommend_lesson([*course, *workshops], done_keys)
+    else:
+        following = course[0]
     if following is None:
         return table
     label = translate("course.continue" if done_keys else "course.start", lang, lesson=format_title(following, lang))
@@ -68,6 +71,7 @@ def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] |
 def _format_index_row(
     course: Sequence[Lesson], lesson: Lesson, lang: str, done_keys: Sequence[str] | None
 ) -> list[str]:
+    """Return the cells of a lesson's row. It has a progress cell only if the finished cards are known."""
     path = translate("course.core" if lesson.is_core else "course.optional", lang)
     duration = translate("course.minutes", lang, count=lesson.minutes) if lesson.minutes else ""
     cells = [_link(lesson, lang), path, duration, _link_prerequisite(course, lesson, lang)]
@@ -81,6 +85,7 @@ def _recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Les
     """Choose the latest lesson until its last card is done. Skipped cards do not hold the learner back."""
     cards = {lesson.name: list(list_cards(lesson).values()) for lesson in course}
     remaining = [lesson for lesson in course if cards[lesson.name][-1] not in done_keys]
+    # The last finished core lesson.
     reached = max((each.number for each in course if each.is_core and each not in remaining), default=0)
 
     def rank(lesson: Lesson) -> tuple[bool, bool, bool]:

@@ -138,7 +138,11 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
 
 
 def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyReport) -> bool:
-    """Return whether the learner's copy should be replaced, after backing it up if it might contain any work."""
+    """Return whether the learner's copy should be replaced, after backing it up if it might contain any work.
+
+    A truncated copy is replaced, and so is an untouched copy of another version. One that has been run or edited is
+    kept. `report` gains the damaged and the outdated copies.
+    """
     target = folder / name
     # Jupyter keeps the previous content in ".~NAME" while it saves, and uses that to recover from a failed save.
     if target.is_symlink() or not target.is_file() or target.with_name(f".~{target.name}").exists():
@@ -149,14 +153,14 @@ def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyRe
         current_hash = _hash_cells(copy)
         original_hash = copy["metadata"].get(COPY_KEY)
         was_run = _was_run(copy)
-    except (ValueError, RecursionError):
+    except (ValueError, RecursionError):  # It is not valid JSON.
         is_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
         if is_truncated and data:
             report.damaged[name] = _back_up(folder, name, data)
         return is_truncated
-    except (AttributeError, KeyError, TypeError):
+    except (AttributeError, KeyError, TypeError):  # It is JSON, but not a notebook.
         return False
-    if _hash_cells(lesson) in (current_hash, original_hash):
+    if _hash_cells(lesson) in (current_hash, original_hash):  # The copy is of the installed version.
         return False
     if original_hash:
         has_changed = current_hash != original_hash

@@ -21,10 +21,11 @@ def can_solve(step: Task, solution: Sequence[Mapping[str, Any]], session: Sessio
     The learner may have applied the first inputs of the solution already.
     """
     attempt_count = sum(not is_wait(each.input.to_json()) for each in session.history[since:])
-    for first in range(min(attempt_count + 1, len(solution))):
+    # Try the whole solution, and then skip as many of its first inputs as the learner may have applied.
+    for skipped in range(min(attempt_count + 1, len(solution))):
         trial = simulate(session, {"settle": True})
         with suppress(SessionError):  # An input does not fit this cluster.
-            for data in solution[first:]:
+            for data in solution[skipped:]:
                 trial = simulate(trial, data)
                 attempt = hide_history(trial, since)
                 if all(goal.is_met(attempt) for goal in step.goals):

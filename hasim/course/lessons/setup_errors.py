@@ -40,7 +40,7 @@ def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
     lines = [line.strip() for line in setup.settings["configure"].split("\n")]
     if resource := _find_failed_resource(start, stopped):
         return next((line for line in lines if line.startswith(f"primitive {resource} ")), "")
-    if not stopped or len(stopped) < len(initial):
+    if not stopped or len(stopped) < len(initial):  # Something runs, or there are no resources.
         return None
     # Nothing runs, so look for a setting that the diagnosis names.
     settings = set(re.findall(r"[\w-]+=[\w-]+", " ".join(list_causes(start))))
@@ -79,9 +79,11 @@ def create_session(setup: ExerciseSetup, path: KeyPath, locate: Callable[[int], 
         return setup.create_session()
     except (ValueError, CibError) as error:
         reason = str(error)
+    # Creation has failed, so find the cause. If it also fails without the inputs, a setting is to blame.
     if _try_settings(setup, setup.settings):
         raise _locate_setting(setup, path, reason)
     try:
+        # Otherwise, apply the inputs one by one to find the one that fails.
         apply_inputs(replace(setup, inputs=()).create_session(), setup.inputs, locate or (lambda _: (*path, "inputs")))
     except TableError as error:
         if isinstance(error.__cause__, VerbError) and (line := find_broken_line(setup)) is not None:

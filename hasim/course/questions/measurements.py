@@ -125,6 +125,7 @@ def is_down(session: Session, resource: str) -> bool:
 
 
 def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:
+    """List the outages of a resource or the main service, as seconds from and to. An ongoing one ends with None."""
     timeline = session.replay.timeline()
     if resource in timeline.primitives and all(row.resource != resource for row in timeline.placement):
         return [(timeline.start, None)]  # The timeline does not count the time before the first start.

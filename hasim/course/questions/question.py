@@ -134,7 +134,8 @@ def is_correct(answer: str, truth: str) -> bool:
     """
     low, is_range, high = answer.partition("..")
     if is_range:
-        return truth.lstrip("-")[:1].isdigit() and float(low) <= float(truth) < float(high)
+        is_number = truth.lstrip("-")[:1].isdigit()
+        return is_number and float(low) <= float(truth) < float(high)
     if answer.startswith("#"):
         return truth not in ("", NOWHERE) and answer == f"#{len(truth.split(','))}"
     return answer == truth or (answer == SEVERAL and "," in truth)
@@ -169,7 +170,8 @@ def describe_truth(question: ClusterQuestion, truth: str, lang: str, session: Se
     """Format the correct answer as a clause. An outage that has not ended in `session` is described as ongoing."""
     if not truth:
         return translate("check.no_cluster", lang)
-    key = KINDS[question.kind].facts.get(SEVERAL if "," in truth else truth, f"predict.fact.{question.kind}")
+    fact = SEVERAL if "," in truth else truth
+    key = KINDS[question.kind].facts.get(fact, f"predict.fact.{question.kind}")  # Some answers have their own wording.
     if session and question.kind == "downtime":
         if truth not in (MANUAL, "0") and measurements.is_down(session, question.resource):
             key = "predict.fact.downtime.ongoing"

@@ -142,13 +142,15 @@ class Question:
         feedback = translate("exercise.answer", lang, answer=self.format_choice(answer, lang))
         if is_correct(answer, truth):
             return ExerciseResult(True, ((feedback, True),))
-        known = next((each for each in self.misconceptions if each.answer == answer), None)
-        if known is None and self.question.is_tied(answer, after, before.time):
+        distractor = next((each for each in self.misconceptions if each.answer == answer), None)
+        if distractor is None and self.question.is_tied(answer, after, before.time):
             return ExerciseResult(True, ((translate("exercise.also_correct", lang, answer=answer, node=truth), True),))
         from hasim.course.questions.feedback import explain_answer  # Not needed for the first cluster view.
         from hasim.explain.summary import split_lead
 
         is_choice = answer in self.list_choices(before)
         reason = explain_answer(self.question, answer, before, after, lang) if is_choice else ""
-        hint = join_sentences([split_lead(reason, lang)[0], known.hint.render(lang) if known else ""], lang)
-        return ExerciseResult(False, ((feedback, False),), known.name if known else "", hint)
+        lead, _ = split_lead(reason, lang)
+        distractor_hint = distractor.hint.render(lang) if distractor else ""
+        hint = join_sentences([lead, distractor_hint], lang)
+        return ExerciseResult(False, ((feedback, False),), distractor.name if distractor else "", hint)

@@ -62,6 +62,7 @@ class Explainer:
         kind = self.question.kind
         extra = [name for name in self.chosen if name not in self.actual]
         omitted = [name for name in self.actual if name not in self.chosen]
+        # These questions have a single subject. For the others, only the first few wrong names are explained.
         if kind in ("fail_count", "score", "role", "downtime"):
             names = [self.question.node]
         elif kind in ("fenced", "restarted"):
@@ -91,7 +92,7 @@ class Explainer:
     def _search(self, node: str = "", past: TransitionRecord | None = None) -> BlockerSearch:
         """Run the scheduler on the input of a past transition, or on the present CIB as `node` sees it."""
         if not (node in self.after.nodes and self.after.cib(node)):
-            node = ""
+            node = ""  # The node has no CIB, so use the default view.
         cib = past.cib if past else self.after.cib(node or None)
         if cib is None:
             raise LookupError("no cluster is running")
@@ -151,10 +152,12 @@ class Explainer:
         state = self._diagnose(search, resource or self.resource)
         actual = self.after.running().get(state.primitive, [])
         if not (self._is_informed(search) and all(map(self._is_current, state.causes))):
+            # The scheduler's view is out of date.
             return ""
         if state.situation == "unmanaged" and not actual:
             return self._say("unmanaged", resource=state.primitive, causes=self._join(state.causes[:1]))
         if state.situation == "unmanaged" and set(state.nodes) != set(actual):
+            # It runs elsewhere than the cluster believes.
             return ""
         if state.situation in LASTING_PROBLEMS:
             return state.cause

@@ -77,6 +77,7 @@ class FailureExplainer(Explainer):
                 yield self._say("count.undetected", node=node, causes=self._join(causes[:1]))
                 return
         yield self._say("count.uncounted" if has_failed else "count.unchanged", node=node, old=self.truth)
+        # Add why a count was not cleared, or else that a clean stop is not a failure.
         cleaned = {event.node for event in self._select(records.CleanupRecord, resource=self.resource)}
         if self.truth != "0" and node not in cleaned:
             yield self._say("count.cleaned_elsewhere" if cleaned else "count.kept", nodes=sorted(cleaned))
@@ -88,13 +89,15 @@ class FailureExplainer(Explainer):
         return any(event.left for event in self._select(records.MembershipRecord, node=node))
 
     def _explain_downtime(self, _: str) -> Iterator[str]:
-        kinds = measurements.find_service_parts(self.after, self.resource)
-        if self.truth == MANUAL:
-            yield self._describe_lasting_outage(kinds)
+        """Explain the downtime. Only a single outage within the question is split into phases."""
+        parts = measurements.find_service_parts(self.after, self.resource)
+        if self.truth == MANUAL:  # The service does not recover by itself.
+            yield self._describe_lasting_outage(parts)
             return
         outages = measurements.find_outages(self.after, self.before, self.resource)
         if not outages:
-            if kinds and all(each.running().get(name) for each in (self.before, self.after) for name in kinds):
+            sessions = (self.before, self.after)
+            if parts and all(session.running().get(name) for session in sessions for name in parts):
                 yield self._say("no_outage")
             return
         start, end = outages[0]
@@ -105,7 +108,7 @@ class FailureExplainer(Explainer):
         elif start == self.before.time and measurements.is_down(self.before, self.resource):
             yield self._say("already_down")  # Its cause precedes the question, so later events do not explain it.
         else:
-            phases = split_outage(self.episodes, kinds, start, end)
+            phases = split_outage(self.episodes, parts, start, end)
             yield self._describe_detection(phases)
             for phase in ("fencing", "recovery", "waiting"):
                 if phases.seconds[phase] >= _MIN_PHASE_SECONDS:
@@ -126,6 +129,7 @@ class FailureExplainer(Explainer):
         return next(filter(None, problems), "")
 
     def _describe_detection(self, phases: OutagePhases) -> str:
+        """Say how the cluster noticed the outage, or that it was planned. Return "" if neither is known."""
         seconds = format_seconds(phases.detection)
         match phases.detected_by:
             case records.MonitorFailureRecord(resource=resource, status=status) if status == TIMED_OUT:
@@ -137,24 +141,30 @@ class FailureExplainer(Explainer):
         return self._say("phase.planned") if phases.is_planned else ""
 
     def _explain_restarted(self, resource: str) -> Iterator[str]:
+        """Explain why a resource has or has not stopped. It becomes the subject of the following sentences."""
         self.resource = resource
         if resource not in self.actual:
             yield self._describe_survival()
             return
         rows = measurements.find_stops(self.after) - measurements.find_stops(self.before)
-        _, node = min((row.end, row.node) for row in rows if row.resource == resource)
+        _, node = min((row.end, row.node) for row in rows if row.resource == resource)  # The node of its first stop.
         for episode in self.episodes:
             for outcome in self._list_outcomes(episode):
                 if (outcome.resource, outcome.kind, outcome.node) == (resource, "stopped", node):
                     reaction = ReactionExplainer([episode], self.world, self.lang).explain_outcome(episode, outcome)
                     yield from (reaction.event, reaction.decider)
                     return
+        # No reaction of the cluster accounts for the stop.
         operations = (records.OperationStartRecord, records.OperationRecord)
         if not self._select(*operations, resource=resource, node=node, operation="stop"):
             yield self._say("stopped.outside", node=node)
 
     def _describe_survival(self) -> str:
-        """Explain why a resource that ran before the question has not stopped."""
+        """Explain why a resource that ran before the question has not stopped.
+
+        In order of precedence: a problem keeps the cluster from acting on it, its own target-role overrides that of its
+        parent, it is independent of what has stopped, or no stop was attempted. Return "" if none applies.
+        """
         running = self.after.running()
         nodes = [node for node in running.get(self.resource, ()) if node in self.before.running()[self.resource]]
         if not nodes or not all(map(self._has_pacemaker, nodes)):

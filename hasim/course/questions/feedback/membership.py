@@ -16,6 +16,7 @@ class MembershipExplainer(Explainer):
     """Explains questions about nodes."""
 
     def _explain_quorum(self, node: str) -> Iterator[str]:
+        """Explain the quorum of a node: Corosync does not run, has no quorum provider, or has counted the votes."""
         state = self.world.stacks[node].corosync if self.world.machines[node].on else None
         if state is None:
             yield self._describe_absence(node)
@@ -26,13 +27,14 @@ class MembershipExplainer(Explainer):
             yield explainer.format_sentence(explainer.describe_quorum(node))
 
     def _explain_dc(self, node: str) -> Iterator[str]:
+        """Explain why a node is or is not a DC. Say nothing if its view disagrees with the DCs in its partition."""
         view, members = self.after.view(node), self._list_members(node)
-        leaders = [name for name in self.actual if name in members]
+        partition_dcs = [name for name in self.actual if name in members]
         if view is None:
             yield self._describe_absence(node)
-        elif not (view.dc or leaders):
+        elif not (view.dc or partition_dcs):
             yield self._say("dc.none", node=node)
-        elif leaders == [view.dc]:
+        elif partition_dcs == [view.dc]:
             if view.dc != node:
                 key = "dc.other"
             elif len(self.actual) == 1:
@@ -48,6 +50,7 @@ class MembershipExplainer(Explainer):
         return all(set(self._list_members(node)) & set(nodes) == {node} for node in nodes)
 
     def _explain_online(self, node: str) -> Iterator[str]:
+        """Explain why the node that the question asks from does or does not see `node` online."""
         viewer = self.question.node
         state = self.world.stacks[viewer].corosync
         search = self._search(viewer)
@@ -62,10 +65,11 @@ class MembershipExplainer(Explainer):
         elif state and not state.conf.provider:
             yield self._say("votes.none", node=viewer)
         elif state and self.after.cib(node) and node not in state.members:
+            # Both run Pacemaker, but in different partitions.
             yield self._say("online.unreachable", node=node, viewer=viewer)
             if obstacles := list(diagnose_link(self.world, viewer, node)):
                 yield translate("actual_state.separate", self.lang, cause=self._join(obstacles[:1]))
-        elif member:
+        elif member:  # Only the scheduler's view of the node can explain it.
             yield self._describe_node_problem(node, search.find_node_problems(member))
 
     def _describe_membership(self, node: str, viewer: str) -> str:
@@ -77,7 +81,7 @@ class MembershipExplainer(Explainer):
         up = {number for number, link in enumerate(self.world.network.links) if link.is_connected(viewer, node)}
         if node == viewer:
             key = "online.self"
-        elif len(down) == 1 and up - down and self._list_members(node):
+        elif len(down) == 1 and up - down and self._list_members(node):  # One link is down, and another one works.
             key = "online.link"
         else:
             key = "online.member"
@@ -89,16 +93,17 @@ class MembershipExplainer(Explainer):
         return self._say("online.not", node=node, causes=causes[-1:]) if causes else ""
 
     def _explain_fenced(self, node: str) -> Iterator[str]:
+        """Explain why a node was or was not fenced, from the most informative evidence that exists."""
         resets = self._select(records.WatchdogRecord, records.PanicRecord, node=node)
         attempts = self._select(records.FenceRequestRecord, records.FenceResultRecord, target=node)
         views = [view for name in self.before.nodes if (view := self.before.view(name))]
         if reaction := self._find_fencing(node):
             yield from (reaction.event, reaction.decider)
-        elif events := resets[:1] or attempts[-1:]:
+        elif events := resets[:1] or attempts[-1:]:  # Its first self-reset, or else the last attempt to fence it.
             yield self._say("event", event=translate_record(events[0], self.lang))
         elif not any(self._search(name).cluster.options.fencing_enabled for name in self.after.nodes):
             yield self._say("fenced.off", node=node)
-        elif all(view.nodes.get(node) != "unclean" for view in views):
+        elif all(view.nodes.get(node) != "unclean" for view in views):  # No node saw it as unclean before the question.
             yield self._say("fenced.not", node=node)
 
     def _find_fencing(self, node: str) -> Reaction | None:

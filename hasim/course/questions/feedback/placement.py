@@ -60,6 +60,7 @@ class PlacementExplainer(Explainer):
 
     def _describe_term(self, term: ScoreCause, total: int) -> str:
         """Describe where one term of a score comes from, with its value unless that is the total."""
+        # A term with a single underlying cause is described by that cause.
         root = term.because[0] if len(term.because) == 1 else term
         if root.id == GROUP_COLOCATION_ID:
             reason = self._say("group", other=root.resource)
@@ -72,7 +73,11 @@ class PlacementExplainer(Explainer):
         return self._say("term", term=reason, score=term.score)
 
     def _explain_where(self, node: str) -> Iterator[str]:
-        """Explain why the resource does or does not run on a node."""
+        """Explain why the resource does or does not run on a node.
+
+        The first reason that applies is given: the resource runs only once, something excludes the node, the scheduler
+        has chosen this placement, a copy runs unseen, or there is another problem.
+        """
         runs_here = node in self.actual
         if not runs_here and not self._has_pacemaker(node):
             yield self._describe_absence(node)
@@ -80,8 +85,9 @@ class PlacementExplainer(Explainer):
         search = self._search(node)
         leaf = self._find_leaf(search, node)
         state = self._diagnose(search, self.resource)
+        # The resource runs normally, and where the cluster believes that it does.
         is_steady = state.situation in ("running", "instance", "unpromoted") and set(state.nodes) == set(self.actual)
-        expects_copies = len(self.actual) == 1 and len(self.chosen) > 1
+        expects_copies = len(self.actual) == 1 and len(self.chosen) > 1  # The learner has named several nodes.
         yield self._describe_merge()
         if is_steady and expects_copies and not leaf.in_clone:
             yield self._say("single")
@@ -124,6 +130,7 @@ class PlacementExplainer(Explainer):
         count = ClusterQuestion("fail_count", self.resource, host).solve(self.after)
         has_failed = self._select(records.MonitorFailureRecord, resource=self.resource, node=host)
         if has_failed and count.isdecimal() and 0 < int(count) < leaf.migration_threshold < INFINITY:
+            # It has failed, but not often enough to move.
             yield self._say("below_threshold", node=host, failures=count, limit=leaf.migration_threshold)
         if node in self.actual:
             yield self._say("allowed", node=node)
@@ -137,8 +144,10 @@ class PlacementExplainer(Explainer):
             return ""
         epochs = {name: cib.version[:2] for name, cib in cibs.items()}  # The last part counts status updates.
         loser, winner = sorted(cibs, key=lambda name: epochs[name])
-        lost, kept, now = ((cib.resources, cib.constraints, cib.nodes) for cib in (cibs[loser], cibs[winner], merged))
-        is_replaced = epochs[loser] < epochs[winner] and lost != kept and now == kept
+        contents = [(cib.resources, cib.constraints, cib.nodes) for cib in (cibs[loser], cibs[winner], merged)]
+        loser_content, winner_content, merged_content = contents
+        has_taken_winner = loser_content != winner_content and merged_content == winner_content
+        is_replaced = epochs[loser] < epochs[winner] and has_taken_winner
         if is_replaced and loser in self._list_members(winner):
             return self._say("merged", node=winner)
         return ""
@@ -146,17 +155,19 @@ class PlacementExplainer(Explainer):
     def _explain_copy(self, asked: str, other: str) -> Iterator[str]:
         """Explain a copy on `other` that the partition of the node `asked` does not know about."""
         partition = (asked, *self._list_members(asked))
+        # Prefer the node of this partition that runs the resource.
         node = next((name for name in partition if name in self.actual), asked)
         if not self._has_pacemaker(other) and (self._describe_absence(other) or not self._list_members(other)):
             yield self._say("left_running", other=other)
         elif other in self._list_members(node) or self.world.stacks[other].remoted:
+            # The node is within reach, but the copy is not tracked.
             yield self._say("untracked", other=other)
-        elif node in self.actual:
+        elif node in self.actual:  # Each partition may run its own copy.
             view = self.after.view(other)
             if view and other in view.resources.get(self.resource, ()):
                 yield self._say("split", node=node, other=other)
-                is_fenced = any(self._search(name).cluster.options.fencing_enabled for name in (node, other))
-                if not is_fenced:
+                has_fencing = any(self._search(name).cluster.options.fencing_enabled for name in (node, other))
+                if not has_fencing:
                     yield self._say("no_fencing")
 
     def _compare(self, search: BlockerSearch, node: str) -> Iterator[str]:
@@ -170,6 +181,7 @@ class PlacementExplainer(Explainer):
             if ban := self._describe_ban(search, node, "banned.then"):
                 yield ban
                 return
+        # The scores that decide are those of the resource at the end of the chain of colocations.
         root = find_colocation_root(self._find_leaf(search))
         is_assigned_to_host = root.assigned is not None and root.assigned.name == host
         if is_assigned_to_host and not root.in_clone:
@@ -180,19 +192,21 @@ class PlacementExplainer(Explainer):
     def _compare_scores(self, search: BlockerSearch, root: Primitive, node: str, *, is_past: bool) -> Iterator[str]:
         """Compare the scores on a node and on the chosen one. `root` is the resource, or the one that it follows."""
         host = self.actual[0]
-        own = search.scores.get_breakdown(root.id, node).score
-        best = search.scores.get_breakdown(root.id, host).score
-        if own is None or best is None or own > best:
+        node_score = search.scores.get_breakdown(root.id, node).score
+        host_score = search.scores.get_breakdown(root.id, host).score
+        if node_score is None or host_score is None or node_score > host_score:
+            # The scores do not account for the choice.
             return
+        # The learner may have taken an order for a colocation, if the other resource runs on the node.
         for order in search.cib.constraints.all("rsc_order"):
             others = {order.get("first"), order.get("then")} - {self.resource}
             if len(others) == 1 and node in self.after.running().get(others.pop() or "", ()):
                 yield self._say("order", id=order.id)
-        if own == best:
-            yield self._describe_tie(search, root, node, best)
+        if node_score == host_score:
+            yield self._describe_tie(search, root, node, host_score)
         if root.configured_id != self.resource:
             yield self._say("follows", other=root.configured_id)
-        if own or best:
+        if node_score or host_score:
             yield self._describe_score(search, root, host, is_past=is_past)
             yield self._describe_score(search, root, node, is_past=is_past)
 
@@ -237,6 +251,7 @@ class PlacementExplainer(Explainer):
         yield from map(self._describe_final_score, (node, *self.actual[:2]))
 
     def _explain_score(self, node: str) -> Iterator[str]:
+        """Explain the resource's score on a node. A sentence that would only repeat the number is left out."""
         if not (node in self.after.nodes and self.after.cib(node)):
             yield self._describe_viewpoint()
         reason = self._describe_final_score(node, node)
@@ -251,9 +266,11 @@ class PlacementExplainer(Explainer):
             yield self._say("ban_wins")
 
     def _explain_promoted(self, node: str) -> Iterator[str]:
+        """Explain the role on a node: the resource is absent, not promotable, or blocked, or the scores decide."""
         search = self._search(node)
         leaf = self._find_leaf(search, node)
         promoted = measurements.list_promoted_nodes(self.after, self.resource)
+        # `_explain_where` reads this as the nodes on which the resource runs, in any role.
         self.actual = self.after.running().get(self.resource, [])
         is_promotable = leaf.in_clone and leaf.in_clone.promotable
         if node not in self.actual and (is_promotable or self.question.kind == "role"):
@@ -261,6 +278,7 @@ class PlacementExplainer(Explainer):
         elif not is_promotable:
             yield self._say("not_promotable")
         elif not (self._is_informed(search) and self._is_promoted_as_planned(search, promoted)):
+            # The scheduler's view differs from the actual state, so its reasons do not apply.
             return
         elif node not in promoted and (blockers := list(search.find_blockers(leaf, promoted=True))):
             if causes := self._select_causes(blockers, node):
